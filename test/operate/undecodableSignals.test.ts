@@ -98,15 +98,17 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>, unknown, unknow
   ["a record", Schema.Record(Schema.String, Schema.Date), at(day), at(typo)],
   ["an Option", Schema.Option(Schema.Date), { _tag: "None" }, { _tag: "Some", value: typo }],
   ["a union", Either, { _tag: "Text", until: typo }, { _tag: "Day", until: typo }]
-])("a signal schema rebuilt from the journal validates values like the original schema: %s", ([, schema, good, bad]) =>
-  Effect.gen(function* () {
-    const codec = textCodec((yield* storedSignal(schema)).payload)
-    for (const { decode } of [codec, textCodec(schema)]) {
-      expect(() => decode(JSON.stringify(good))).not.toThrow()
-      expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
-    }
-    expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
-  })
+])(
+  "after a signal's schema is stored in the journal and loaded again, it still accepts a valid payload and rejects an invalid one (schema: %s)",
+  ([, schema, good, bad]) =>
+    Effect.gen(function* () {
+      const codec = textCodec((yield* storedSignal(schema)).payload)
+      for (const { decode } of [codec, textCodec(schema)]) {
+        expect(() => decode(JSON.stringify(good))).not.toThrow()
+        expect(() => decode(JSON.stringify(bad))).toThrow(/Expected a/)
+      }
+      expect(JSON.parse(codec.encode(codec.decode(JSON.stringify(good))))).toEqual(good)
+    })
 )
 
 it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
@@ -114,7 +116,7 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
   ["any number", Schema.NumberFromString],
   ["a date with a default", Schema.Date.pipe(Schema.catchDecoding(() => Effect.succeedSome(new Date(0))))]
 ])(
-  "a signal schema rebuilt from the journal accepts a malformed date string if the original schema does: %s",
+  "a signal's schema that accepts a malformed date string still accepts it after being stored in the journal and loaded again (schema: %s)",
   ([, schema]) =>
     Effect.map(storedSignal(schema), ({ payload }) => {
       expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
@@ -122,9 +124,11 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
     })
 )
 
-it.effect("a dashboard form built from the journal's stored schema names the field that holds an invalid date", () =>
-  Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
-    const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
-    expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
-  })
+it.effect(
+  "submitting an invalid date in a signal's dashboard form gives an error for that field, using only the schema stored in the journal",
+  () =>
+    Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
+      const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
+      expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
+    })
 )

@@ -68,12 +68,12 @@ const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
     })
   )
 
-describe.each(["async functions", "Effect"])("the guide's patterns, written with %s", (form) => {
+describe.each(["async functions", "Effect"])("the guide's example workflows (code style: %s)", (form) => {
   it.each([
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
   ])(
-    "an order blocked by a carrier outage ends as $status if an operator chooses to $action it",
+    "an operator can end an order that a carrier outage has blocked (final status: $status, operator's action: $action)",
     async ({ action, effects, status }) => {
       const { books, carrier, order } = await money(form)
       const report = await survives(order, 4000, {
@@ -114,7 +114,7 @@ describe.each(["async functions", "Effect"])("the guide's patterns, written with
       expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
   })
 
-  it("a parent can read the outcome of an older child that lacks a new optional field", async () => {
+  it("a parent that expects a new optional field in its child's outcome still completes if the child runs older code without that field", async () => {
     const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
     const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
     const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))
@@ -153,7 +153,7 @@ it("a charge that succeeds after its timeout is refunded, so the customer does n
   expect(refund).toHaveBeenCalled()
 })
 
-it("the guide's billing workflow does not retry a declined charge when it retries another charge", async () => {
+it("in the guide's billing workflow, a charge that fails during a bank outage is retried, but a declined charge in the same run is not", async () => {
   const { bank, billing, books, charge } = await money()
   const declinedAt: Array<number> = []
   const world = Layer.effectDiscard(
@@ -179,7 +179,7 @@ it("the guide's billing workflow does not retry a declined charge when it retrie
   expect(Math.max(...declinedAt)).toBeLessThan(5000)
 })
 
-it("the guide's offer expires on time, even if sending the offer email had to be retried", async () => {
+it("in the guide's offer workflow, retries of the offer email do not extend the deadline, so a late acceptance finds the offer expired", async () => {
   const { makeOffer } = await exportsOf("signals.md")
   const keys: Array<string> = []
   const report = await survives(

@@ -73,7 +73,7 @@ describe("the hedged request recipe", () => {
     { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
     { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
   ])(
-    "the run reaches the exit $exit after $millis ms, given the request durations $plans (! marks a failure)",
+    "the run ends with the first successful response, or as `Unavailable` if none arrives in time (exit: $exit after $millis ms, requests: $plans)",
     ({ exit, interrupted, millis, payload, plans }) =>
       Effect.gen(function* () {
         const keys: Array<string> = []
@@ -141,7 +141,7 @@ describe("the subscription recipe", () => {
   const since = DateTime.makeUnsafe("1970-01-31")
   const plan = { customer: "Ada", since, paid: 0 }
 
-  test("the customer is charged once a month until cancelling, wherever the process crashes", function* () {
+  test("the customer is charged once a month until they cancel, no matter when the process crashes", function* () {
     class Charges extends Context.Service<Charges, Map<string, string>>()("Charges") {}
     const charge = Effect.fn(function* (_: string, key: string) {
       const charges = yield* Charges
@@ -212,7 +212,7 @@ describe("the payment webhook recipe", () => {
   const heading = "A webhook with the provider's id"
   const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
-  test("a duplicate webhook that arrives before the order starts is delivered only once", function* () {
+  test("a webhook that arrives twice before the order's run starts creates a single `Payment` run, and the order still ends as `Paid`", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       yield* receive("p-1", true)
@@ -364,7 +364,7 @@ test("the concurrency limit recipe counts only executing runs, not runs that are
   })
 })
 
-describe("the recipe for adding a state after a charge", () => {
+describe("the recipe for changing an order workflow so that a new state follows its charge", () => {
   const withBank = (ledger: Map<string, number>) =>
     recipe("A new state after a charge", {
       charge: (cents: number, key: string) => Effect.sync(() => ledger.set(key, cents)),
@@ -400,7 +400,7 @@ describe("the recipe for adding a state after a charge", () => {
     expect([...ledger.values()]).toEqual([4000, -4000])
   })
 
-  test("an order started under the new definition is refunded exactly once, wherever its process crashes", function* () {
+  test("an order started under the new definition is refunded exactly once, no matter when the worker process crashes", function* () {
     const ledger = new Map<string, number>()
     const { order } = yield* withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {

@@ -32,7 +32,7 @@ const startsSomething = (file: string): boolean => {
   return false
 }
 
-it("no quick test starts a server, process, browser or compiler, which would require the suffix `.slow` or `.system`", () => {
+it("no test file that `npm run test:quick` runs imports a module for starting a server, process, browser or compiler", () => {
   const files = globSync(quick, { cwd: root })
   expect(files.length).toBeGreaterThan(100)
   expect(files.filter((file) => startsSomething(join(root, file)))).toEqual([])

@@ -41,7 +41,7 @@ const inLastStep = async (last: () => Promise<string>) => {
 }
 
 it.each([true, false])(
-  "a running step can call another workflow while both workflows are closing (called workflow closes first: %s)",
+  "a running step can still start another workflow's run after `close` is called on both workflows' handles (other handle closed first: %s)",
   async (isFirst) => {
     const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
     const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
@@ -115,7 +115,7 @@ it("`close` cleanly ends a streaming response that has not yet read from the jou
   expect(text).not.toContain("data:")
 })
 
-it("an EventSource that reconnects after `close` gets an empty stream, and other requests are still rejected", async () => {
+it("after a workflow's client is closed, its HTTP handler answers an EventSource request with an empty stream, but rejects an ordinary request", async () => {
   const mails = await open.client(Mail, { journal })
   const handler = mails.handler({ api: "/mails", endpoints: ["get"] })
   await mails.close()

@@ -71,7 +71,7 @@ it.each([
   [undefined, 5],
   ["10 seconds", 10]
 ] as const)(
-  "a hung child workflow with a `shutdownTimeout` of %s delays the parent's `close` by %i seconds",
+  "if a child's step hangs, closing the parent's handle waits for the longer of their two shutdown timeouts (child's `shutdownTimeout`: %s, wait: %i seconds)",
   async (shutdownTimeout, seconds) => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())

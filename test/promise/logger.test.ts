@@ -20,7 +20,7 @@ afterEach(() => {
   expect(printed).toEqual([])
 })
 
-it("`open` logs a failed run, with its id and cause, to the `logger` option", async () => {
+it("the logger passed to `open` receives the id and cause of a failed run", async () => {
   const logger = makeLogger()
   const orders = await open(order, { journal, logger })
   await expect(orders.wait(await orders.start("gold", { id: "o-1" }))).rejects.toBeInstanceOf(Declined)
@@ -28,7 +28,7 @@ it("`open` logs a failed run, with its id and cause, to the `logger` option", as
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("`work` logs a failed run, with its id and cause, to the `logger` option", async () => {
+it("the logger passed to `work()` receives the id and cause of a failed run", async () => {
   const logger = makeLogger()
   await using orders = await open.client(Order, { journal })
   await orders.start("gold", { id: "o-1" })
@@ -36,7 +36,7 @@ it("`work` logs a failed run, with its id and cause, to the `logger` option", as
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("the journal, other Layers and the fetch handler all write to the `logger` option, even during `close`", async () => {
+it("the logger passed to `open.client` receives the HTTP handler's warnings, and what the journal and other Layers log at startup and shutdown", async () => {
   const logger = makeLogger()
   const talking = (name: string) =>
     Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))

@@ -10,7 +10,7 @@ import { makePayout, Payout } from "../testing/bank.ts"
 
 const journal = MemoryJournal.layer
 
-describe("an async `undo` function in a migration", () => {
+describe("a migration with an async `undo` function that refunds the charge of a removed state", () => {
   class V1 extends Workflow.define("Order")
     .state("Charge", z.int(), ["Ship"])
     .state("Ship", z.int(), ["Done"])
@@ -54,7 +54,7 @@ describe("an async `undo` function in a migration", () => {
     expect(refunds).toEqual([5])
   })
 
-  it("if the `undo` function rejects, the run fails with one step still left to undo", async () => {
+  it("if the `undo` function rejects while a cancelled run rolls back, the run fails and `toUndo` still lists one step", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })

@@ -60,7 +60,7 @@ describe("the `provide` and `alongside` options", () => {
     expect(() => Guard.layer({ failures: 0 })).toThrow("failures")
   })
 
-  it("`toPromise` can trigger a job of a scheduler that was passed in the `alongside` option", async () => {
+  it("if `open` gets a scheduler in `alongside`, calling `toPromise(Jobs.trigger(...))` starts a run of the job's workflow with the given input", async () => {
     class Jobs extends Scheduler.define("Jobs", { restock: Scheduler.job(Order, { every: "1 day", input: "lamp" }) }) {}
     await using orders = await open(order, { journal, alongside: [Jobs.layer({ shutdownTimeout: 0 })] })
     const { id } = await toPromise(Jobs.trigger("restock", { input: "desk" }), { provide: [orders.layer] })

@@ -71,23 +71,26 @@ class WithoutSymbol {
 }
 
 it.each([
-  ["is still empty if Node renames the internal symbol of `AsyncResource`", WithOtherSymbol, undefined, []],
+  ["an internal symbol is renamed: values stay hidden", WithOtherSymbol, undefined, []],
   [
-    "cannot be emptied if Node hides the stores of `AsyncResource`, which causes one warning",
+    "its stores become inaccessible: one warning",
     WithoutSymbol,
     "first",
     [expect.stringContaining("outside of any request")]
   ]
-])("if Node's internals change, the async context used by `work` %s", async (_, AsyncResource, store, warnings) => {
-  const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
-  onTestFinished(() => hooks.mockRestore())
-  const load = (): Promise<typeof import("../../src/durable/worker/asyncContext.ts")> =>
-    import(`../../src/durable/worker/asyncContext.ts?${AsyncResource.name}`)
-  const tenant = new AsyncLocalStorage<string>()
-  const { inEmptyContext } = await tenant.run("first", load)
-  const lines: Array<string> = []
-  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-  const read = Effect.provide(inEmptyContext(Effect.sync(() => tenant.getStore())), logger)
-  expect(await tenant.run("acme", () => Effect.runPromise(Effect.all([read, read])))).toEqual([store, store])
-  expect(lines).toEqual(warnings)
-})
+])(
+  "if Node changes `AsyncResource`, `work()` still hides AsyncLocalStorage values from handlers, or warns that it cannot (%s)",
+  async (_, AsyncResource, store, warnings) => {
+    const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
+    onTestFinished(() => hooks.mockRestore())
+    const load = (): Promise<typeof import("../../src/durable/worker/asyncContext.ts")> =>
+      import(`../../src/durable/worker/asyncContext.ts?${AsyncResource.name}`)
+    const tenant = new AsyncLocalStorage<string>()
+    const { inEmptyContext } = await tenant.run("first", load)
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    const read = Effect.provide(inEmptyContext(Effect.sync(() => tenant.getStore())), logger)
+    expect(await tenant.run("acme", () => Effect.runPromise(Effect.all([read, read])))).toEqual([store, store])
+    expect(lines).toEqual(warnings)
+  }
+)

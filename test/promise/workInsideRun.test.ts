@@ -29,8 +29,8 @@ const journal = MemoryJournal.layer
 const working = () => work(other, { journal }).then(() => "worked", String)
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
 
-describe("calling `work` while a durable run is executing", () => {
-  it("`work` is rejected inside an async handler or compensation, even after an `await`", async () => {
+describe("calling the `work()` function from inside or outside a durable run", () => {
+  it("`work()` rejects inside an async handler or compensation, even after an `await`", async () => {
     const results: Array<string> = []
     const calling = async () => {
       results.push(await working())
@@ -44,7 +44,7 @@ describe("calling `work` while a durable run is executing", () => {
     expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
   })
 
-  it("`work` is allowed in an unrelated fiber, even if a handler woke that fiber", async () => {
+  it("`work()` succeeds in a fiber that was started outside any run, even if a running handler calls the callback that resumes the fiber", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {
@@ -66,7 +66,7 @@ describe("calling `work` while a durable run is executing", () => {
     expect([...results, await working()]).toEqual(Array(4).fill("worked"))
   })
 
-  it("`work` is allowed in a callback that a handler scheduled, once the run has ended", async () => {
+  it("`work()` succeeds in a callback that a run's handler scheduled, if that run has already ended", async () => {
     const ended = Latch.makeUnsafe()
     let later: Promise<string> | undefined
     const task = taskOf(async () => {

@@ -363,21 +363,23 @@ describe("stopping a scheduler", () => {
     )
   )
 
-  it.effect("a second `stop` with a shorter timeout also ends the first one early", () =>
-    Effect.gen(function* () {
-      yield* Jobs.trigger("queue")
-      const patient = yield* stopping(3_600_000)
-      yield* TestClock.adjust("1 minute")
-      const hasty = yield* stopping(0)
-      yield* TestClock.adjust("1 second")
-      expect(ended(hasty)).toEqual(Exit.succeed("00:01:00"))
-      expect(ended(patient)).toEqual(Exit.succeed("00:01:00"))
-    }).pipe(
-      running(
-        Jobs.layer(),
-        working(() => Effect.never)
+  it.effect(
+    "if `stop` is called again with a shorter timeout, both calls return when that shorter timeout expires",
+    () =>
+      Effect.gen(function* () {
+        yield* Jobs.trigger("queue")
+        const patient = yield* stopping(3_600_000)
+        yield* TestClock.adjust("1 minute")
+        const hasty = yield* stopping(0)
+        yield* TestClock.adjust("1 second")
+        expect(ended(hasty)).toEqual(Exit.succeed("00:01:00"))
+        expect(ended(patient)).toEqual(Exit.succeed("00:01:00"))
+      }).pipe(
+        running(
+          Jobs.layer(),
+          working(() => Effect.never)
+        )
       )
-    )
   )
 
   it.effect("`stop` drops a tick that is waiting for a backoff to end", () => {
@@ -429,7 +431,7 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect("the current run can finish when the program that uses the Layer is interrupted", () => {
+  it.effect("interrupting the program that uses the Layer waits until a job's run in progress has completed", () => {
     const time = new Timeline()
     const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
     return Effect.gen(function* () {

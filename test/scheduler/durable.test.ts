@@ -235,16 +235,18 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("one process accepts new triggers as soon as the other process's run has ended", () =>
-    Effect.gen(function* () {
-      const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
-      const { await: ended } = yield* inFirst(Queue.trigger("queue"))
-      yield* inSecond(Queue.status("queue"))
-      yield* Effect.all([ended, TestClock.adjust("1 minute")], { concurrency: 2 })
-      const trigger = Effect.result(Queue.trigger("queue"))
-      const told = yield* inSecond(Effect.all([trigger, trigger, trigger], { concurrency: 3 }))
-      expect(told.map(({ _tag }) => _tag)).toEqual(["Success", "Success", "Failure"])
-    })
+  it.effect(
+    "as soon as a job's run ends in one process, it no longer counts toward the job's queue limit for triggers in the other process",
+    () =>
+      Effect.gen(function* () {
+        const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
+        const { await: ended } = yield* inFirst(Queue.trigger("queue"))
+        yield* inSecond(Queue.status("queue"))
+        yield* Effect.all([ended, TestClock.adjust("1 minute")], { concurrency: 2 })
+        const trigger = Effect.result(Queue.trigger("queue"))
+        const told = yield* inSecond(Effect.all([trigger, trigger, trigger], { concurrency: 3 }))
+        expect(told.map(({ _tag }) => _tag)).toEqual(["Success", "Success", "Failure"])
+      })
   )
 
   it.effect("pausing or resuming a job in one process takes effect in both", () =>
@@ -351,12 +353,14 @@ describe("the input passed to `trigger`", () => {
       }).pipe(provided)
     )
 
-    it.effect("the job's default input replaces `undefined` if the workflow does not accept `undefined`", () =>
-      Effect.gen(function* () {
-        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-      }).pipe(provided)
+    it.effect(
+      "if the input is `undefined` and the workflow's schema does not allow that, the run gets the job's default input",
+      () =>
+        Effect.gen(function* () {
+          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+        }).pipe(provided)
     )
 
     it.effect("if the job's `input` function throws, `trigger` succeeds and the run fails", () =>

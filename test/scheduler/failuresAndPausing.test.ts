@@ -41,7 +41,7 @@ describe("a scheduled run that fails", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, fail))))
   )
 
-  it.effect("a failed run still counts as a failure if it is also interrupted", () => {
+  it.effect("a run that fails and is then interrupted still increases the job's failure count", () => {
     // A failed run ends with this cause if it is interrupted during its rollback.
     const both = Cause.combine(Cause.fail(new Broken({ why: "test" })), Cause.interrupt())
     class Tripping extends Scheduler.define("Tripping", {
@@ -242,16 +242,18 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("a manual trigger ignores the backoff, and replaces the tick that was waiting", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("21 minutes")
-      const run = yield* Jobs.trigger("skipping", { input: "now" })
-      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: "now" }))
-      expect(starts(yield* Jobs.history("skipping"))).toEqual(["00:10:00", "00:21:00"])
-      const { backoffUntil, missed } = yield* Jobs.status("skipping")
-      expect(missed).toBe(1)
-      expect(backoffUntil).toEqual(Option.none())
-    }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
+  it.effect(
+    "a manually triggered run starts during the backoff, and the scheduled run that was waiting for the backoff to end is skipped",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("21 minutes")
+        const run = yield* Jobs.trigger("skipping", { input: "now" })
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: "now" }))
+        expect(starts(yield* Jobs.history("skipping"))).toEqual(["00:10:00", "00:21:00"])
+        const { backoffUntil, missed } = yield* Jobs.status("skipping")
+        expect(missed).toBe(1)
+        expect(backoffUntil).toEqual(Option.none())
+      }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
   )
 
   it.effect("a queued manual run does not wait for the backoff, unlike a queued tick", () =>
@@ -294,7 +296,7 @@ describe("a job's `backoff`", () => {
   )
 })
 
-describe("a job's `trip` limit", () => {
+describe("a job's `trip` option, which stops the job after too many consecutive failures", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 3 }),
     queue: Scheduler.job(Work, { input: "x", overlap: "queue", trip: 1 })
@@ -326,7 +328,7 @@ describe("a job's `trip` limit", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, Effect.void, fail, fail, fail))))
   )
 
-  it.effect("triggering a tripped job fails with `EntryTripped`", () =>
+  it.effect("triggering a job that has reached its failure limit fails with `EntryTripped`", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("30 minutes")
       const refused = yield* Effect.flip(Jobs.trigger("job"))
@@ -354,17 +356,19 @@ describe("a job's `trip` limit", () => {
     )
   )
 
-  it.effect("after `reset`, a tripped job runs at its next tick and counts failures from zero", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("45 minutes")
-      yield* Jobs.reset("job")
-      expect((yield* Jobs.status("job")).failures).toBe(0)
-      yield* TestClock.adjust("10 minutes")
-      expect(starts(yield* Jobs.history("job")).at(-1)).toBe("00:50:00")
-      expect((yield* Jobs.status("job")).tripped).toBe(false)
-      yield* TestClock.adjust("20 minutes")
-      expect((yield* Jobs.status("job")).tripped).toBe(true)
-    }).pipe(running(Jobs.layer(), fails))
+  it.effect(
+    "after `reset`, a job that had reached its failure limit runs at its next tick and counts failures from zero",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("45 minutes")
+        yield* Jobs.reset("job")
+        expect((yield* Jobs.status("job")).failures).toBe(0)
+        yield* TestClock.adjust("10 minutes")
+        expect(starts(yield* Jobs.history("job")).at(-1)).toBe("00:50:00")
+        expect((yield* Jobs.status("job")).tripped).toBe(false)
+        yield* TestClock.adjust("20 minutes")
+        expect((yield* Jobs.status("job")).tripped).toBe(true)
+      }).pipe(running(Jobs.layer(), fails))
   )
 })
 
@@ -423,19 +427,21 @@ describe("a job's `timeout`", () => {
     job: Scheduler.job(Work, { ...every10, input: dueAt, timeout: "2 minutes", trip: 2 })
   }) {}
 
-  it.effect("a run that exceeds the timeout fails with `RunTimeout`, which counts toward `trip`", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("1 hour")
-      const runs = yield* Jobs.history("job")
-      expect(briefly(runs)).toEqual([
-        "00:10:00: 00:10:00 to 00:12:00, failed",
-        "00:20:00: 00:20:00 to 00:22:00, failed"
-      ])
-      expect(Exit.findErrorOption(runs[0]!.exit)).toEqual(
-        Option.some(new RunTimeout({ workflow: "Work", duration: Duration.minutes(2) }))
-      )
-      expect((yield* Jobs.status("job")).tripped).toBe(true)
-    }).pipe(running(Jobs.layer(), working(workFor("1 day"))))
+  it.effect(
+    "a run that exceeds the timeout fails with `RunTimeout`, and counts toward the consecutive failures that stop the job",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("1 hour")
+        const runs = yield* Jobs.history("job")
+        expect(briefly(runs)).toEqual([
+          "00:10:00: 00:10:00 to 00:12:00, failed",
+          "00:20:00: 00:20:00 to 00:22:00, failed"
+        ])
+        expect(Exit.findErrorOption(runs[0]!.exit)).toEqual(
+          Option.some(new RunTimeout({ workflow: "Work", duration: Duration.minutes(2) }))
+        )
+        expect((yield* Jobs.status("job")).tripped).toBe(true)
+      }).pipe(running(Jobs.layer(), working(workFor("1 day"))))
   )
 
   it.effect("a run that ends within the timeout completes normally", () =>

@@ -76,7 +76,7 @@ const ticksUpTo = (last: number) => Array.makeBy(Math.floor(last / 10) + 1, (n) 
 const overlaps = ["skip", "cancel", "queue", { queue: 1 }] as const
 
 it.effect.each(["a process", "calls of `work`"])(
-  "a tick whose run has been deleted does not run again (scheduler driven by %s)",
+  "deleting a scheduled run from the journal does not make the scheduler start that run again (scheduler runs in %s)",
   (where) =>
     Effect.gen(function* () {
       const { billed, deploy, memory } = setUp("2 minutes")
@@ -123,7 +123,7 @@ describe('`missed: "all"`', () => {
   )
 
   it.effect.each(["a process", "calls of `work`"])(
-    'a job with `overlap: "cancel"` catches up even if its runs never finish (scheduler driven by %s)',
+    'after downtime, a job with `overlap: "cancel"` returns to its schedule even if every run outlasts the interval (scheduler runs in %s)',
     (where) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 day")
@@ -142,29 +142,33 @@ describe('`missed: "all"`', () => {
       })
   )
 
-  it.effect("a backoff and a manual trigger do not prevent missed ticks from running", () =>
-    Effect.gen(function* () {
-      const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
-      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-      yield* upUntil(5)
-      yield* downUntil(35)
-      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-    })
+  it.effect(
+    "ticks missed during downtime still run if one of them fails and the job is triggered manually during the resulting backoff",
+    () =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+        yield* upUntil(5)
+        yield* downUntil(35)
+        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+      })
   )
 })
 
 describe("ticks across a deploy", () => {
-  it.effect("a durable job's queued ticks survive a restart, even if `Durable.work` takes over", () =>
-    Effect.gen(function* () {
-      const { billed, deploy } = setUp("25 minutes")
-      const { upUntil, work } = deploy({ overlap: "queue" })
-      expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
-      yield* Effect.andThen(downUntil(61), work)
-      expect(yield* upUntil(111)).toMatchObject({ missed: 1 })
-      expect(billed()).toEqual([10, 20, 30, 40, 60])
-    })
+  it.effect(
+    "a durable job's queued ticks still run in order after its process stops, even if a `Durable.work` call runs the scheduler before the restart",
+    () =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("25 minutes")
+        const { upUntil, work } = deploy({ overlap: "queue" })
+        expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
+        yield* Effect.andThen(downUntil(61), work)
+        expect(yield* upUntil(111)).toMatchObject({ missed: 1 })
+        expect(billed()).toEqual([10, 20, 30, 40, 60])
+      })
   )
 
   it.effect.each([
@@ -229,7 +233,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "`%s` counts and logs the ticks that it drops while a job is catching up",
+    "pausing or cancelling a job while it catches up on missed ticks logs the remaining ticks and counts them as missed (operation: `%s`)",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -260,7 +264,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "a run triggered by a short-lived script does not block later runs (after finishing, it is %s)",
+    "a run triggered by a short-lived script does not block the job's later runs (finished runs are %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -276,7 +280,7 @@ describe("manually triggered runs", () => {
   )
 
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a warning is logged whenever a queued manual run is dropped (event while queued: %s)",
+    "a queued manual run either starts, or is dropped with exactly one warning (disruption before it can start: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")

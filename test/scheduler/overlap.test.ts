@@ -128,31 +128,37 @@ describe('the overlap policy "cancel"', () => {
     job: Scheduler.job(Work, { ...every10, input: dueAt, overlap: "cancel" })
   }) {}
 
-  it.effect("a new tick interrupts the current run, and starts once that run's finalizers have finished", () => {
-    const time = new Timeline()
-    const work = working((input) => time.track(input, Effect.sleep("15 minutes"), 60_000))
-    return Effect.gen(function* () {
-      yield* TestClock.adjust("25 minutes")
-      expect(time.entries).toEqual([
-        "600000 00:10:00 starts",
-        "1260000 00:10:00 interrupted",
-        "1260000 00:20:00 starts"
-      ])
-      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:21:00, interrupted"])
-      expect((yield* Jobs.status("job")).missed).toBe(0)
-    }).pipe(running(Jobs.layer(), work))
-  })
+  it.effect(
+    "a new tick interrupts the current run, and the next run starts once the interrupted run's finalizers have finished",
+    () => {
+      const time = new Timeline()
+      const work = working((input) => time.track(input, Effect.sleep("15 minutes"), 60_000))
+      return Effect.gen(function* () {
+        yield* TestClock.adjust("25 minutes")
+        expect(time.entries).toEqual([
+          "600000 00:10:00 starts",
+          "1260000 00:10:00 interrupted",
+          "1260000 00:20:00 starts"
+        ])
+        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:21:00, interrupted"])
+        expect((yield* Jobs.status("job")).missed).toBe(0)
+      }).pipe(running(Jobs.layer(), work))
+    }
+  )
 
-  it.effect("only the newest tick runs after an interrupted run is slow to clean up", () => {
-    const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
-    return Effect.gen(function* () {
-      yield* TestClock.adjust("46 minutes")
-      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
-      const { missed, running: run } = yield* Jobs.status("job")
-      expect(missed).toBe(2)
-      expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
-    }).pipe(running(Jobs.layer(), work))
-  })
+  it.effect(
+    "if several ticks occur while an interrupted run is cleaning up, only the newest one starts a run and the others count as missed",
+    () => {
+      const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
+      return Effect.gen(function* () {
+        yield* TestClock.adjust("46 minutes")
+        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
+        const { missed, running: run } = yield* Jobs.status("job")
+        expect(missed).toBe(2)
+        expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
+      }).pipe(running(Jobs.layer(), work))
+    }
+  )
 
   it.effect("a run that ends before the next tick is not interrupted", () =>
     Effect.gen(function* () {
@@ -190,16 +196,18 @@ describe("simultaneous triggers", () => {
       concurrency: "unbounded"
     })
 
-  it.effect("with a queue of one, the first trigger starts, the second is queued and the third is rejected", () =>
-    Effect.gen(function* () {
-      const trigger = Jobs.trigger("queue")
-      expect(yield* answers(trigger, trigger, trigger)).toEqual(["accepted", "accepted", "EntryBusy"])
-      // When the first run ends, the second starts and frees its place in the queue.
-      yield* TestClock.adjust("1 minute")
-      expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
-      yield* TestClock.adjust("2 minutes")
-      expect(yield* answers(trigger, trigger, trigger)).toEqual(["accepted", "accepted", "EntryBusy"])
-    }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
+  it.effect(
+    "with a queue capacity of 1, the first trigger starts a run, the second is queued and the third is rejected",
+    () =>
+      Effect.gen(function* () {
+        const trigger = Jobs.trigger("queue")
+        expect(yield* answers(trigger, trigger, trigger)).toEqual(["accepted", "accepted", "EntryBusy"])
+        // When the first run ends, the second starts and frees its place in the queue.
+        yield* TestClock.adjust("1 minute")
+        expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
+        yield* TestClock.adjust("2 minutes")
+        expect(yield* answers(trigger, trigger, trigger)).toEqual(["accepted", "accepted", "EntryBusy"])
+      }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
   it.effect('with `overlap: "skip"`, the second of two triggers is rejected', () =>
@@ -209,30 +217,34 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("a queue of one is not overfilled when two triggers coincide with a tick", () =>
-    Effect.gen(function* () {
-      const trigger = Jobs.trigger("queue")
-      const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
-      yield* TestClock.adjust("10 minutes")
-      const { missed, running: run, waiting } = yield* Jobs.status("queue")
-      expect([Option.isSome(run), waiting]).toEqual([true, 1])
-      // One of the three found no room.
-      const refused = Option.getOrThrow(Exit.getSuccess(ended(meeting))).filter((told) => told === "EntryBusy")
-      expect(refused.length + missed).toBe(1)
-    }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
+  it.effect(
+    "if two triggers coincide with a tick and the queue's capacity is 1, one run starts, one is queued and one is turned away",
+    () =>
+      Effect.gen(function* () {
+        const trigger = Jobs.trigger("queue")
+        const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
+        yield* TestClock.adjust("10 minutes")
+        const { missed, running: run, waiting } = yield* Jobs.status("queue")
+        expect([Option.isSome(run), waiting]).toEqual([true, 1])
+        // One of the three found no room.
+        const refused = Option.getOrThrow(Exit.getSuccess(ended(meeting))).filter((told) => told === "EntryBusy")
+        expect(refused.length + missed).toBe(1)
+      }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("during a backoff with a full queue, only the first of two triggers is accepted", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("25 minutes")
-      expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
-      const trigger = Jobs.trigger("held")
-      expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
-    }).pipe(
-      running(
-        Jobs.layer(),
-        working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
+  it.effect(
+    "while a failed job is backing off and a tick fills its queue, the first manual trigger is still accepted but the second is rejected",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("25 minutes")
+        expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
+        const trigger = Jobs.trigger("held")
+        expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
+      }).pipe(
+        running(
+          Jobs.layer(),
+          working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
+        )
       )
-    )
   )
 })

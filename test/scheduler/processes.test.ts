@@ -104,7 +104,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
     return begun
   }).pipe(Effect.provide([patientClock, Logger.layer([])]))
 
-it("a job keeps running without overlaps while several processes control it at random", async () => {
+it("a job's runs never overlap while several processes randomly start, stop, and trigger, cancel, pause, resume or reset the job", async () => {
   let begun = 0
   await fc.assert(
     fc.asyncProperty(scenario, async (scenario) => {

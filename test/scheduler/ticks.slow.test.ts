@@ -247,7 +247,7 @@ describe("a manual job", () => {
   )
 })
 
-describe("a scheduler on a machine that is suspended", () => {
+describe("a scheduler on a computer that is suspended or whose clock jumps", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { cron: "*/10 * * * *", input: dueAt, overlap: "queue" })
   }) {}
@@ -395,23 +395,25 @@ describe("setting the system clock back", () => {
     })
   )
 
-  it.effect("a backoff does not last longer if the clock goes back a day", () =>
-    Effect.gen(function* () {
-      const { clock, sleep } = yield* sleepyClock
-      class Jobs extends Scheduler.define("Jobs", {
-        job: Scheduler.job(Work, { ...tenMinutes, input: dueAt, backoff: Schedule.spaced("15 minutes") })
-      }) {}
-      const context = yield* Layer.build(
-        Layer.provide(
-          Jobs.layer(),
-          working(() => fail)
-        )
-      ).pipe(Effect.provideService(Clock.Clock, clock))
-      yield* TestClock.adjust("11 minutes")
-      yield* sleep(-24 * 60)
-      yield* TestClock.adjust("17 minutes")
-      expect(yield* Effect.map(Effect.provide(Jobs.history("job"), context), (runs) => runs.length)).toBe(2)
-    })
+  it.effect(
+    "a failed job still runs again after its 15-minute backoff if the clock goes back a day during that backoff",
+    () =>
+      Effect.gen(function* () {
+        const { clock, sleep } = yield* sleepyClock
+        class Jobs extends Scheduler.define("Jobs", {
+          job: Scheduler.job(Work, { ...tenMinutes, input: dueAt, backoff: Schedule.spaced("15 minutes") })
+        }) {}
+        const context = yield* Layer.build(
+          Layer.provide(
+            Jobs.layer(),
+            working(() => fail)
+          )
+        ).pipe(Effect.provideService(Clock.Clock, clock))
+        yield* TestClock.adjust("11 minutes")
+        yield* sleep(-24 * 60)
+        yield* TestClock.adjust("17 minutes")
+        expect(yield* Effect.map(Effect.provide(Jobs.history("job"), context), (runs) => runs.length)).toBe(2)
+      })
   )
 })
 

@@ -30,7 +30,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "a blocked `split` makes each payment exactly once across a deploy (change: '%s', payments: %j)",
+  "a run that is blocked in a `split` and retried after a deploy completes with each payment made exactly once (change: '%s', payments: %j)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",
@@ -47,7 +47,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   }
 )
 
-it("a run blocked by two deploys that changed its timers can still be cancelled", async () => {
+it("if one deploy adds a timer to a run's state and another delays a timer, the run is blocked but can still be cancelled", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -62,7 +62,7 @@ it("a run blocked by two deploys that changed its timers can still be cancelled"
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
 })
 
-it("when failures block runs, the simulator reports a violation even if a warning was logged", () => {
+it("with `onFailure: 'block'`, the simulator treats a double payment as an invariant violation even if the engine warned about it", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")
   expect(world.violation?.law).toBe("paid twice")

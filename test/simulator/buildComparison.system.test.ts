@@ -19,7 +19,7 @@ const withNeedlessBlock = replacing(
   "export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })"
 )
 
-it("comparing two builds fails if the new build blocks runs needlessly", () =>
+it("the simulator's comparison of two builds fails if only the new build blocks a run on its first recovery", () =>
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(

@@ -114,33 +114,37 @@ const lives: Record<string, Life> = {
     faults: [{ step: "S0a", how: "after" }, { step: "S1" }],
     acts: [{ act: "retry" }]
   },
-  "waking a parked run does not cancel the child started by a hedge's second attempt": {
-    steps: [
-      {
-        id: "S2",
-        child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "poll", undo: true }] }, guard: "hedge" }] }
-      }
-    ],
-    work: 10000,
-    faults: [{ step: "S2" }]
-  },
-  "an in-memory child's timer does not fire again after the parent parks between retries of the call": {
-    steps: [
-      {
-        id: "S0",
-        retry: "long",
-        child: {
-          steps: [
-            { id: "S0a", undo: true, receipt: true },
-            { id: "S0b", kind: "poll", undo: true, remind: true },
-            { id: "S0c" }
-          ],
-          inMemory: true
+  "resuming a run that was removed from memory while it waited does not cancel the child started by a hedge's second attempt":
+    {
+      steps: [
+        {
+          id: "S2",
+          child: {
+            steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "poll", undo: true }] }, guard: "hedge" }]
+          }
         }
-      }
-    ],
-    faults: [{ step: "S0c" }]
-  },
+      ],
+      work: 10000,
+      faults: [{ step: "S2" }]
+    },
+  "an in-memory child's timer does not fire again after the parent is removed from memory between retries of the call":
+    {
+      steps: [
+        {
+          id: "S0",
+          retry: "long",
+          child: {
+            steps: [
+              { id: "S0a", undo: true, receipt: true },
+              { id: "S0b", kind: "poll", undo: true, remind: true },
+              { id: "S0c" }
+            ],
+            inMemory: true
+          }
+        }
+      ],
+      faults: [{ step: "S0c" }]
+    },
   "the losing branches of a join in an in-memory child are not paid again when the payload changes": {
     steps: [
       {
@@ -207,16 +211,18 @@ it.each([
   { guard: "again", kind: "split" },
   { guard: "hedge", kind: "forEach", join: "any" },
   { guard: "again", retry: "long" }
-] as const)("unloading a waiting parent does not cause extra starts of a failing child: %j", (features) =>
-  withStorages(async (storages) => {
-    const child = {
-      steps: [
-        { id: "S0a", undo: true },
-        { id: "S0b", retry: "long" }
-      ]
-    } as const
-    const life: Life = { steps: [{ id: "S0", child, ...features }], faults: [{ step: "S0b", times: 99 }] }
-    const { payments } = await play(life, storages)
-    expect(await play({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
-  })
+] as const)(
+  "a parent whose child keeps failing causes the same number of payments whether or not it is removed from memory while it waits (step: %j)",
+  (features) =>
+    withStorages(async (storages) => {
+      const child = {
+        steps: [
+          { id: "S0a", undo: true },
+          { id: "S0b", retry: "long" }
+        ]
+      } as const
+      const life: Life = { steps: [{ id: "S0", child, ...features }], faults: [{ step: "S0b", times: 99 }] }
+      const { payments } = await play(life, storages)
+      expect(await play({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
+    })
 )

@@ -38,16 +38,19 @@ it.each(
   forms.flatMap((form) =>
     disturbances.map((disturbance) => [form[0], disturbance[0], form[1], disturbance[1]] as const)
   )
-)("a charge that takes effect late is still refunded (made by %s, after %s)", async (_, __, form, disturbance) => {
-  const { ledger, violation } = await played({
-    forward: "cancel",
-    durable: true,
-    steps: [{ id: "S0", undo: true, byKey: true, ...form }],
-    faults: [{ step: "S0", how: "late" }],
-    ...disturbance
-  })
-  expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
-})
+)(
+  "a charge that takes effect after its step was interrupted is still refunded (handler: %s, interrupted by: %s)",
+  async (_, __, form, disturbance) => {
+    const { ledger, violation } = await played({
+      forward: "cancel",
+      durable: true,
+      steps: [{ id: "S0", undo: true, byKey: true, ...form }],
+      faults: [{ step: "S0", how: "late" }],
+      ...disturbance
+    })
+    expect([violation, ledger[0]]).toEqual([undefined, "o-1/S0:/x to first is refunded"])
+  }
+)
 
 it("a `Durable.once` step is not repeated if it commits just after its process loses ownership of the run", async () => {
   const { ledger, violation } = await played({

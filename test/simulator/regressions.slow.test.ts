@@ -566,23 +566,24 @@ const lives: Record<string, Life> = {
     events: [{ act: "retryVisit", step: "S1", after: 2000 }],
     acts: [{ act: "deploy", change: "rowField", of: "S1" }, { act: "retry" }]
   },
-  "a retry repeats a guard's last child call, even if the run was parked after the first call failed": {
-    steps: [
-      { id: "S0", child: { steps: [{ id: "S0a" }] } },
-      {
-        id: "S1",
-        kind: "forEach",
-        child: { steps: [{ id: "S1a", kind: "split", undo: true, unfinished: true, retry: "short", each: "short" }] },
-        date: true,
-        guard: "hedge"
-      }
-    ],
-    twoWorkers: true,
-    grace: 100,
-    faults: [{ step: "S1", how: "after", times: 99 }],
-    events: [{ act: "deploy", of: "S2", down: 100000, step: "S0a" }],
-    acts: [{ act: "retry" }]
-  },
+  "a retry repeats a guard's last child call, even if the waiting parent was removed from memory after the first call failed":
+    {
+      steps: [
+        { id: "S0", child: { steps: [{ id: "S0a" }] } },
+        {
+          id: "S1",
+          kind: "forEach",
+          child: { steps: [{ id: "S1a", kind: "split", undo: true, unfinished: true, retry: "short", each: "short" }] },
+          date: true,
+          guard: "hedge"
+        }
+      ],
+      twoWorkers: true,
+      grace: 100,
+      faults: [{ step: "S1", how: "after", times: 99 }],
+      events: [{ act: "deploy", of: "S2", down: 100000, step: "S0a" }],
+      acts: [{ act: "retry" }]
+    },
   "a migration does not silently end a run whose `Durable.once` step has already committed": {
     steps: [{ id: "S0" }, { id: "S1", kind: "once", undo: true }],
     events: [{ act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "pay" }]
@@ -605,7 +606,7 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
 })
 
-it("a timed-out step does not restart if the run is unloaded while compensating child runs", async () => {
+it("a parent's timed-out step does not start its child runs again if the parent is removed from memory while those children roll back", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -639,7 +640,7 @@ it("a process drops a pending journal write once it no longer owns the run", asy
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
 
-it("a migration that removes a state does not lose track of its interrupted step", async () => {
+it("no invariant is violated if a deploy interrupts a run's paying step and the migration removes that step's state", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -673,7 +674,7 @@ it.each([
   }
 )
 
-it("a retried run stays blocked if a deploy could make its child repeat work", async () => {
+it("if a deploy adds names to `forEach` items in progress, the run ends up blocked despite a retry, because their children might repeat payments", async () => {
   const life: Life = {
     steps: [
       {
@@ -700,11 +701,14 @@ it.each<Life>([
     faults: [{ step: "S0", part: 2, how: "after" }]
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
-])("each retry emits the events of already stored branches again: %j", async (life) => {
-  const acts = [{ act: "retry" }, { act: "retry" }] as const
-  const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
-  expect(violation).toBeUndefined()
-})
+])(
+  "when an operator retries a run, `forEach` items whose results were already saved emit their events to the run's stream again (scenario: %j)",
+  async (life) => {
+    const acts = [{ act: "retry" }, { act: "retry" }] as const
+    const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
+    expect(violation).toBeUndefined()
+  }
+)
 
 it.each<[string, Life]>([
   [

@@ -40,7 +40,7 @@ it("ten simulated scenarios in which an operator skips signals violate no invari
   expect(skips).toBeGreaterThan(2)
 })
 
-it("the simulator detects a broken build that ignores `skipSignal` and only retries the run", async () => {
+it("the simulator reports a violation if a deliberately broken `Durable.retry` handles a signal that the operator asked it to skip", async () => {
   const life: Life = {
     forward: "retry",
     steps: [{ id: "S0", kind: "wait" }],

@@ -30,38 +30,40 @@ const edges = / > /
 const branches = / (succeeded|failed|interrupted)$/
 
 describe("recording coverage from a run's report", () => {
-  it.effect("the states, edges, branches and exit that the run went through count as covered", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      coverage.add(yield* sending)
-      expect(coverage.toJSON()).toEqual({
-        workflow: "Checkout",
-        exercised: [
-          "Check",
-          "Price",
-          "Limit",
-          "Charge",
-          "Approve",
-          "Deliver",
-          "Sent",
-          "Check > Price",
-          "Price > Limit",
-          "Limit > Charge",
-          "Charge > Approve",
-          "Approve > Deliver",
-          "Deliver > Sent",
-          "Check.score succeeded",
-          "Check.shelf succeeded",
-          "Price succeeded"
-        ]
-      })
-      expect(coverage.figures()).toMatchObject({
-        states: { total: 6, exercised: 6, missing: [] },
-        exits: { total: 3, exercised: 1, missing: ["Declined", "GivenUp"] },
-        edges: { total: 13, exercised: 6 },
-        branches: { total: 9, exercised: 3 }
-      })
-    }).pipe(Effect.provide(openShop().layer))
+  it.effect(
+    "adding a report from `Testing.run` marks the run's visited states, transitions, successful branches and final exit as covered",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        coverage.add(yield* sending)
+        expect(coverage.toJSON()).toEqual({
+          workflow: "Checkout",
+          exercised: [
+            "Check",
+            "Price",
+            "Limit",
+            "Charge",
+            "Approve",
+            "Deliver",
+            "Sent",
+            "Check > Price",
+            "Price > Limit",
+            "Limit > Charge",
+            "Charge > Approve",
+            "Approve > Deliver",
+            "Deliver > Sent",
+            "Check.score succeeded",
+            "Check.shelf succeeded",
+            "Price succeeded"
+          ]
+        })
+        expect(coverage.figures()).toMatchObject({
+          states: { total: 6, exercised: 6, missing: [] },
+          exits: { total: 3, exercised: 1, missing: ["Declined", "GivenUp"] },
+          edges: { total: 13, exercised: 6 },
+          branches: { total: 9, exercised: 3 }
+        })
+      }).pipe(Effect.provide(openShop().layer))
   )
 
   it.effect("coverage records whether each branch or item succeeded, failed or was interrupted", () =>
@@ -134,28 +136,32 @@ describe("collecting coverage with a Layer", () => {
 })
 
 describe("coverage of edges to a fallback target", () => {
-  it.effect("the shared fallback edge is counted separately from a declared edge to the same exit", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      const approved = {
-        Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
-      }
-      coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
-      const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
-      coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
-    }).pipe(Effect.provide(openShop().layer))
+  it.effect(
+    "coverage lists a state's declared edge (`Deliver > GivenUp`) separately from the fallback edge from any state to the same exit (`* > GivenUp`)",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        const approved = {
+          Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
+        }
+        coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
+        const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
+        coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
+      }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("an exit whose rollback fails is not covered, but the edge to it is", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
-      expect(report.path).toContain("Deliver")
-      coverage.add(report)
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
-    }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
+  it.effect(
+    "if a run goes to an exit that triggers a rollback and a compensation fails, the edge is covered but the exit is not",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
+        expect(report.path).toContain("Deliver")
+        coverage.add(report)
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
+      }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
   )
 
   class Either extends Workflow.define("Either")
@@ -174,31 +180,35 @@ describe("coverage of edges to a fallback target", () => {
     { policy: (step) => step.catch(({ to }) => to.Broken()) }
   )
 
-  it.effect("a transition made by the shared `catch` policy always counts as the fallback edge", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(either)
-      coverage.add(yield* Testing.run(either, false))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-      coverage.add(yield* Testing.run(either, true))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
-    })
+  it.effect(
+    "a transition made by the workflow-wide `catch` policy covers the fallback edge, even if the failed state declares an edge to the same target",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(either)
+        coverage.add(yield* Testing.run(either, false))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+        coverage.add(yield* Testing.run(either, true))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
+      })
   )
 
-  it.effect("a transition from a successful retry covers the state's own edge, not the fallback edge", () =>
-    Effect.gen(function* () {
-      const retrying = Either.implement(
-        {
-          Try: Either.task("Try", ({ attempt, to }) => {
-            if (attempt === 1) return Effect.fail("no")
-            return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
-          }).retry({ times: 1 })
-        },
-        { policy: (step) => step.catch(({ to }) => to.Broken()) }
-      )
-      const coverage = Testing.coverage(retrying)
-      coverage.add(yield* Testing.run(retrying, true))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-    })
+  it.effect(
+    "if a step succeeds on retry and goes to a fallback target, the run covers the edge declared on that state, not the fallback edge",
+    () =>
+      Effect.gen(function* () {
+        const retrying = Either.implement(
+          {
+            Try: Either.task("Try", ({ attempt, to }) => {
+              if (attempt === 1) return Effect.fail("no")
+              return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
+            }).retry({ times: 1 })
+          },
+          { policy: (step) => step.catch(({ to }) => to.Broken()) }
+        )
+        const coverage = Testing.coverage(retrying)
+        coverage.add(yield* Testing.run(retrying, true))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+      })
   )
 })
 
@@ -262,17 +272,19 @@ describe("`Testing.assertCovered`", () => {
     }
   }
 
-  it.effect("a branch that fails and recovers through `catch` counts as both failed and succeeded", () =>
-    Effect.gen(function* () {
-      const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
-        .policy({ one: (branch) => branch.catch(() => 1) })
-        .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
-      const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
-      coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
-      expect(coverage.toJSON().exercised).toEqual(
-        expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
-      )
-    })
+  it.effect(
+    "a `split` branch that fails and recovers through `catch` covers both the branch's `failed` and `succeeded` outcomes",
+    () =>
+      Effect.gen(function* () {
+        const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
+          .policy({ one: (branch) => branch.catch(() => 1) })
+          .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
+        const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
+        coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
+        expect(coverage.toJSON().exercised).toEqual(
+          expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
+        )
+      })
   )
 
   it.effect("the error lists the missing states, exits, edges and branches", () =>
@@ -329,12 +341,14 @@ describe("`Testing.assertCovered`", () => {
     })
   )
 
-  it.effect("branch coverage is not required when coverage is created from a workflow definition alone", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(Fork)
-      coverage.add(yield* Testing.run(fork, "ab"))
-      coverage.add(yield* Testing.run(fork, ""))
-      expect(failure(coverage, { branches: ["succeeded", "failed", "interrupted"] })).toBeUndefined()
-    })
+  it.effect(
+    "`split` branches and `forEach` items need not be covered if `Testing.coverage` was given a definition instead of an implemented workflow",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(Fork)
+        coverage.add(yield* Testing.run(fork, "ab"))
+        coverage.add(yield* Testing.run(fork, ""))
+        expect(failure(coverage, { branches: ["succeeded", "failed", "interrupted"] })).toBeUndefined()
+      })
   )
 })

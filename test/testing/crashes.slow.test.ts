@@ -93,29 +93,36 @@ describe("`Testing.crashes`", () => {
     })
   )
 
-  it.effect("without the `effects` option, crashed runs are compared by their outcome", () =>
-    Effect.gen(function* () {
-      let charged = 0
-      const report = yield* Testing.crashes(safe, 1200, {
-        stubs: { Charge: ({ payload, to }) => Effect.sync(() => to.Ship(++charged % 2 === 0 ? 0 : payload)) }
-      })
-      expect(report.crashes.some(({ isSame }) => !isSame)).toBe(true)
-    }).pipe(Effect.provide(bank))
+  it.effect(
+    "without the `effects` option, the report still flags a crashed run whose outcome differs from that of the run without a crash",
+    () =>
+      Effect.gen(function* () {
+        let charged = 0
+        const report = yield* Testing.crashes(safe, 1200, {
+          stubs: { Charge: ({ payload, to }) => Effect.sync(() => to.Ship(++charged % 2 === 0 ? 0 : payload)) }
+        })
+        expect(report.crashes.some(({ isSame }) => !isSame)).toBe(true)
+      }).pipe(Effect.provide(bank))
   )
 
-  it.effect("a child workflow passed in the `process` option crashes together with its parent", () =>
-    Effect.gen(function* () {
-      class Sale extends Workflow.define("Sale")
-        .state("Buy", Schema.Int, ["Sold"])
-        .exit("Sold", Schema.Int)
-        .start("Buy") {}
-      const sale = Sale.implement({
-        Buy: Workflow.call(Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
+  it.effect(
+    "if a child workflow runs in the same crashing process as its parent (the `process` option), the customer is still charged only once",
+    () =>
+      Effect.gen(function* () {
+        class Sale extends Workflow.define("Sale")
+          .state("Buy", Schema.Int, ["Sold"])
+          .exit("Sold", Schema.Int)
+          .start("Buy") {}
+        const sale = Sale.implement({
+          Buy: Workflow.call(Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
+        })
+        const report = yield* Testing.crashes(sale, 1200, { world: bank, process: Durable.layer(safe), effects })
+        expect(report).toMatchObject({
+          run: { status: "done", outcome: { _tag: "Sold", payload: 1200 } },
+          effects: 1200
+        })
+        Testing.assertSurvives(report)
       })
-      const report = yield* Testing.crashes(sale, 1200, { world: bank, process: Durable.layer(safe), effects })
-      expect(report).toMatchObject({ run: { status: "done", outcome: { _tag: "Sold", payload: 1200 } }, effects: 1200 })
-      Testing.assertSurvives(report)
-    })
   )
 })
 
@@ -161,7 +168,7 @@ describe("crash tests of the examples", () => {
   const lamp = { item: "a lamp", price: "40 euros" }
   const open = Books.use((books) => Effect.sync(() => [...books]))
 
-  it.effect("an approved order is reserved, charged and shipped exactly once, wherever the process crashes", () =>
+  it.effect("an approved order is reserved, charged and shipped exactly once, no matter when the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(order, lamp, {
         signals: [{ at: "1 day", signal: "Approval", payload: { by: "Ada" } }],
@@ -173,7 +180,7 @@ describe("crash tests of the examples", () => {
     })
   )
 
-  it.effect("an order that nobody approves is fully compensated, wherever the process crashes", () =>
+  it.effect("an order that nobody approves is fully compensated, no matter when the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(order, lamp, { world: suppliers, effects: open })
       expect(report).toMatchObject({ run: { status: "undone", state: "Cancelled" }, effects: [] })
@@ -183,37 +190,39 @@ describe("crash tests of the examples", () => {
 
   it.effect.each([
     {
-      what: "an onboarding creates each account exactly once",
+      what: "every service accepts, so each account is created once",
       forum: true,
       state: "Opened",
       made: ["mails test/1", "billing test", "forum test"]
     },
     {
-      what: "an onboarding that one service refuses removes the billing account again",
+      what: "the forum refuses, so the billing account is removed",
       forum: false,
       state: "Refused",
       made: ["mails test/1"]
     }
-  ])("$what, wherever the process crashes", ({ forum, made, state }) =>
-    Effect.gen(function* () {
-      const report = yield* Testing.crashes(
-        onboarding,
-        { name: "Ada", email: "ada@example.org" },
-        {
-          // Stub this state, because it would otherwise generate a random token.
-          stubs: { Register: ({ to }) => to.Write({ token: Redacted.make("t"), mails: 0 }) },
-          signals: [{ at: "5 hours", signal: "Confirm", payload: { token: "t" } }],
-          world: neighbours(forum),
-          effects: open
-        }
-      )
-      expect(report).toMatchObject({ run: { status: "done", state }, effects: made })
-      Testing.assertSurvives(report)
-    })
+  ])(
+    "no matter when the process crashes, the onboarding example leaves only the expected accounts ($what)",
+    ({ forum, made, state }) =>
+      Effect.gen(function* () {
+        const report = yield* Testing.crashes(
+          onboarding,
+          { name: "Ada", email: "ada@example.org" },
+          {
+            // Stub this state, because it would otherwise generate a random token.
+            stubs: { Register: ({ to }) => to.Write({ token: Redacted.make("t"), mails: 0 }) },
+            signals: [{ at: "5 hours", signal: "Confirm", payload: { token: "t" } }],
+            world: neighbours(forum),
+            effects: open
+          }
+        )
+        expect(report).toMatchObject({ run: { status: "done", state }, effects: made })
+        Testing.assertSurvives(report)
+      })
   )
 
   it.effect(
-    "the parcel tracking example, which polls for over a day, ends as delivered wherever the process crashes",
+    "the parcel tracking example, which polls for over a day, ends as delivered no matter when the process crashes",
     () =>
       Effect.gen(function* () {
         const carriers = Layer.succeed(Carriers)({
@@ -254,13 +263,15 @@ describe("logging in `Testing.crashes`", () => {
     })
   })
 
-  it.effect("the console shows the crash-free run's log, plus each new warning from crashed runs once", () =>
-    Effect.gen(function* () {
-      const lines: Array<unknown> = []
-      const log = (_prefix: string, message: unknown) => void lines.push(message)
-      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
-      expect(lines).toEqual(["writing", "little ink", "written twice"])
-    })
+  it.effect(
+    "the console shows the log of the run without a crash, and one copy of each warning that only the crashed runs logged",
+    () =>
+      Effect.gen(function* () {
+        const lines: Array<unknown> = []
+        const log = (_prefix: string, message: unknown) => void lines.push(message)
+        yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+        expect(lines).toEqual(["writing", "little ink", "written twice"])
+      })
   )
 
   it.effect("a logger that the test provides receives the log lines of every run", () =>

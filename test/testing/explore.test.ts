@@ -117,7 +117,7 @@ const violationOf = async (mistakes: Mistakes) => {
 }
 
 describe("`Testing.explore`", () => {
-  it("a search that finds no violation reports how many run endings it checked", async () => {
+  it("if the invariant always holds, the result says on how many finished runs it was checked", async () => {
     const { ends, processes } = await Effect.runPromise(explore({}, 1))
     expect(ends).toBeGreaterThan(5)
     expect(processes).toBeLessThan(5000)
@@ -131,7 +131,7 @@ describe("`Testing.explore`", () => {
     `)
   })
 
-  it("the search finds a violation when a charge ignores its idempotency key", async () => {
+  it("if a charge ignores its idempotency key, `explore` finds a sequence of events in which the order is charged but never shipped", async () => {
     expect(await violationOf({ forgetsKey: true })).toMatchInlineSnapshot(`
       "GivenUp: charged, and not shipped:
         charge: paid, without an answer · refund: done"

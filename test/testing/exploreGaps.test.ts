@@ -39,7 +39,7 @@ const outcomeOf = async <A>(test: Effect.Effect<A>) => {
 
 describe("the scope and limits of the search in `Testing.explore`", () => {
   it.each(["10 seconds", "30 seconds", "400 days"] as const)(
-    "the search tries letting a timeout of %s expire in the middle of a step",
+    "the search includes the case in which a step times out after charging but before finishing (timeout: %s)",
     async (limit) => {
       const Pay = paying(Effect.andThen(charge, confirm))
         .timeout(limit)
@@ -54,7 +54,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     }
   )
 
-  it("the search distinguishes two values of `world` that differ only inside a Map", async () => {
+  it("the search finds a broken invariant even if the good and bad states of the fake services differ only inside a Map", async () => {
     const { answer } = await outcomeOf(
       Testing.explore(Order.implement({ Pay: paying(charge) }), undefined, {
         world,
@@ -78,17 +78,20 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
         )
       )
     }
-  ])("the search finds a violation in a run that $what", async ({ wait, what }) => {
-    const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
-    const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
-      outcomeOf(Testing.explore(order, undefined, { world, invariant }))
-    expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
-      answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
-    })
-    expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
-  })
+  ])(
+    "the search finds a charge that breaks the invariant, even if the step waits before and after charging (the step $what)",
+    async ({ wait, what }) => {
+      const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
+      const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
+        outcomeOf(Testing.explore(order, undefined, { world, invariant }))
+      expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
+        answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
+      })
+      expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
+    }
+  )
 
-  it("a timeout does not expire while the search is waiting for a slow Promise", async () => {
+  it("a step's timeout does not fire during the search while the step's handler awaits a slow Promise", async () => {
     const Pay = paying(Effect.andThen(later(150), charge))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -100,7 +103,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("the `leftOut` list notes when none of the explored runs succeeded", async () => {
+  it("if every explored run fails, the result lists successful runs among the cases that were not checked (`leftOut`)", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -117,7 +120,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("the search reports what it skipped when it reaches the `processes` limit", async () => {
+  it("a search that reaches its maximum number of simulated processes returns and logs the cases that it did not check", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -134,7 +137,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
   })
 })
 
-describe("exploring a workflow without exits", () => {
+describe("`Testing.explore` with a looping workflow that has no exits", () => {
   class Plan extends Workflow.define("Plan").state("Bill", Schema.Void, ["Bill"]).start("Bill") {}
   const explore = (plan: Parameters<typeof Testing.explore<typeof Plan, never, never, typeof world.initial>>[0]) =>
     outcomeOf(Testing.explore(plan, undefined, { world, surprises: 1, invariant: () => "never holds" }))
@@ -144,7 +147,7 @@ describe("exploring a workflow without exits", () => {
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  it('the search fails with "checked nothing" if the run never waits', async () => {
+  it('`explore` fails with "checked nothing" if the run never waits, because it checks the invariant only when a run waits or ends', async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
@@ -153,7 +156,7 @@ describe("exploring a workflow without exits", () => {
 })
 
 describe("the scope and limits of `Testing.crashes`", () => {
-  it("a timeout in virtual time never expires ahead of a pending Promise", async () => {
+  it("a step's timeout does not fire while its handler awaits a short real-time Promise, with or without a crash", async () => {
     const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())

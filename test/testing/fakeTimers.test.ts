@@ -37,7 +37,7 @@ it("`Testing.crashes` still detects a double payment under fake timers", async (
   expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
 })
 
-it("with the Promise API, only a delayed run needs the fake timers to advance", async () => {
+it("with the Promise API, a run with a one-hour delay finishes only after the fake timers advance, but a run with no delay finishes immediately", async () => {
   await using runs = await open(payout, { journal })
   const late = await runs.start(hour)
   expect((await runs.wait(await runs.start(0)))._tag).toBe("Paid")
@@ -46,7 +46,7 @@ it("with the Promise API, only a delayed run needs the fake timers to advance", 
   expect((await runs.wait(late))._tag).toBe("Paid")
 })
 
-it.live("with a SQLite journal, an undelayed run finishes without advancing the fake timers", () =>
+it.live("with a SQLite journal, a run that has no delay finishes even if the fake timers are never advanced", () =>
   Effect.flatMap(newFolder, (folder) =>
     Effect.promise(async () => {
       await using runs = await open(payout, { journal: SqliteJournal.layer({ filename: `${folder}/runs.db` }) })
@@ -55,7 +55,7 @@ it.live("with a SQLite journal, an undelayed run finishes without advancing the 
   )
 )
 
-it("`work` executes the runs that are due without advancing the fake timers", async () => {
+it("under fake timers that are never advanced, calling `work()` still completes a run that has no delay", async () => {
   await using runs = await open.client(Payout, { journal })
   const id = await runs.start(0)
   await work(payout, { journal })

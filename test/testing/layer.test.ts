@@ -99,17 +99,19 @@ describe("stubbing a whole workflow with `Testing.layer`", () => {
     })
   )
 
-  it.effect("the stub overrides the real workflow if its Layer is provided closer to the run", () =>
-    Effect.gen(function* () {
-      const { layer } = openShop()
-      const report = yield* Testing.run(checkout, order, {
-        signals: [{ at: 1, signal: "Approval", payload: { by: "Ada" } }]
-      }).pipe(
-        Effect.provide(Testing.layer(Delivery, ({ input, to }) => to.Handed({ tracking: input.order }))),
-        Effect.provide(layer)
-      )
-      expect(report.outcome?.payload).toEqual({ tracking: "o-1" })
-    })
+  it.effect(
+    "if both are provided, an inner `Effect.provide` of the stub overrides an outer `Effect.provide` of the real workflow",
+    () =>
+      Effect.gen(function* () {
+        const { layer } = openShop()
+        const report = yield* Testing.run(checkout, order, {
+          signals: [{ at: 1, signal: "Approval", payload: { by: "Ada" } }]
+        }).pipe(
+          Effect.provide(Testing.layer(Delivery, ({ input, to }) => to.Handed({ tracking: input.order }))),
+          Effect.provide(layer)
+        )
+        expect(report.outcome?.payload).toEqual({ tracking: "o-1" })
+      })
   )
 
   it.effect("calling `run` on the workflow's definition returns the stub's outcome", () =>

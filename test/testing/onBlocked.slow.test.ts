@@ -22,7 +22,7 @@ const survived = async (options: Options) => {
   return [report.run.status, ...report.effects]
 }
 
-it("`Testing.assertSurvives` accepts a run that stays blocked", async () =>
+it("`Testing.assertSurvives` passes if a run ends up blocked in the same way with and without a crash", async () =>
   expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
 
 it("in a crash test, a run that stays blocked is rolled back when it times out", async () =>

@@ -86,7 +86,7 @@ it("virtual time does not advance while a child workflow's async handlers are ru
   Testing.assertReport(report, { outcome: { _tag: "Sold", payload: true }, duration: 0 })
 })
 
-it("a step's timeout aborts hanging async functions after the real-time `patience` limit", async () => {
+it("if a step's async functions hang, `Testing.run` resumes virtual time after its real-time `patience`, so the step times out and aborts them", async () => {
   const signals: Array<AbortSignal> = []
   const { order } = make((what, _, signal) => {
     if (what === "charge" || what === "refund") return Promise.resolve()

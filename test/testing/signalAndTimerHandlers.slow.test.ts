@@ -69,20 +69,22 @@ describe("`Testing.run` with signal and timer handlers", () => {
     })
   )
 
-  it.effect("timelines and diagrams show whether a signal ended the step", () =>
-    Effect.gen(function* () {
-      const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
-      expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
+  it.effect(
+    "a run's timeline and diagram distinguish a signal that ended the current step from one that let the step continue",
+    () =>
+      Effect.gen(function* () {
+        const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
+        expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
         "            0 ms               1 d                 2 d                 3 d
         Order test  ███████████████████████████████████████████████████████████░░░░░░░░░░░░░░░░░░░/  4 d  Cancelled
           Pack      !███████████████████████████████████████████████████████████                     3 d  → Approve, signal Move
           Approve                                                              ░░░░░░░░░░░░░░░░░░░!  1 d  → Cancelled on Cancel
         █ ran  ░ waited  / interrupted  ! signal"
       `)
-      const svg = Timeline.svg(events, { width: 1600 })
-      for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
-        expect(svg).toContain(text)
-      expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
+        const svg = Timeline.svg(events, { width: 1600 })
+        for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
+          expect(svg).toContain(text)
+        expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
         "---
         title: "Order, 4 d"
         ---
@@ -111,7 +113,7 @@ describe("`Testing.run` with signal and timer handlers", () => {
           linkStyle 2,3,4 opacity:0.5
         "
       `)
-    })
+      })
   )
 })
 
@@ -204,8 +206,8 @@ const sale = Sale.implement(
 const world = Layer.sync(Bank, () => new Map<string, number>())
 const effects = Bank.useSync((bank) => [...bank.values()])
 
-describe("`Testing.crashes` with requests to a running step", () => {
-  it.effect("each request gets the same reply wherever the process crashes", () =>
+describe("`Testing.crashes` with signals that arrive during a step and expect a reply", () => {
+  it.effect("each signal gets the same reply as without a crash, no matter when the process crashes", () =>
     Effect.gen(function* () {
       const signals = ["10 minutes", "10 minutes", "50 minutes", "90 minutes"].map(
         (at, n) => ({ at: at as "1 hour", signal: "Add", payload: 10 ** n }) as const
@@ -220,7 +222,7 @@ describe("`Testing.crashes` with requests to a running step", () => {
     })
   )
 
-  it.effect("an order that is cancelled by a request ends up with no charge, wherever the process crashes", () =>
+  it.effect("an order that is cancelled by a signal ends up with no charge, no matter when the process crashes", () =>
     Effect.gen(function* () {
       const signals = [
         { at: "10 minutes", signal: "Add", payload: 7 },

@@ -125,12 +125,14 @@ describe("the report of a run that hangs", () => {
     })
   )
 
-  it.effect("`stuck` reports a hanging timer handler as work that has not ended", () =>
-    Effect.gen(function* () {
-      const late = Wait.after("1 hour", () => Effect.never)
-      const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
-      expect(stuck?.detail).toBe("in state 'Wait', its work has not ended")
-    }).pipe(Effect.provide(delivered))
+  it.effect(
+    "if a state's timer handler hangs, the report's `stuck` field names that state and says 'its work has not ended'",
+    () =>
+      Effect.gen(function* () {
+        const late = Wait.after("1 hour", () => Effect.never)
+        const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
+        expect(stuck?.detail).toBe("in state 'Wait', its work has not ended")
+      }).pipe(Effect.provide(delivered))
   )
 
   const leaving = Patient.task("Split", ({ to }) => (Math.random() > 2 ? to.Split() : to.Each()))
@@ -144,7 +146,7 @@ describe("the report of a run that hangs", () => {
     ],
     ["`stuck` reports a task that never ends", Patient.task("Split", () => Effect.never), "its work has not ended"],
     [
-      "`stuck` reports a task that is waiting for its guard as unfinished work",
+      "if a task waits forever for its guard, the report's `stuck` field says 'its work has not ended'",
       leaving.guard(Semaphore.makeUnsafe(0).withPermits(1)),
       "its work has not ended"
     ],
@@ -204,24 +206,26 @@ describe("how long `Testing.run` waits in real time", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run that is waiting only for stubs or signals is reported as stuck almost immediately", () =>
-    Effect.gen(function* () {
-      const { now, real } = inRealTime()
-      const hangs = [
-        Testing.run(patient, undefined),
-        Testing.run(patient, undefined, { stubs: { Split: Effect.never } }),
-        Testing.run(patient, undefined, { stubs: { Split: Testing.branches(Split, { one: Effect.never }) } }),
-        Testing.run(patient, undefined, { stubs: { Each: Testing.items(Each, Effect.never) } }),
-        Testing.run(patient, undefined, { from: { Call: undefined } }).pipe(
-          Effect.provide(Testing.layer(Delivery, Effect.never))
-        )
-      ]
-      for (const hang of hangs) {
-        const begin = now()
-        expect((yield* real(hang)).stuck?.reason).toBe("hangs")
-        expect(now() - begin).toBeLessThan(20)
-      }
-    }).pipe(Effect.provide(delivered))
+  it.effect(
+    "a run that is waiting only for a stub that never returns, or a signal that is never sent, is reported as stuck almost immediately",
+    () =>
+      Effect.gen(function* () {
+        const { now, real } = inRealTime()
+        const hangs = [
+          Testing.run(patient, undefined),
+          Testing.run(patient, undefined, { stubs: { Split: Effect.never } }),
+          Testing.run(patient, undefined, { stubs: { Split: Testing.branches(Split, { one: Effect.never }) } }),
+          Testing.run(patient, undefined, { stubs: { Each: Testing.items(Each, Effect.never) } }),
+          Testing.run(patient, undefined, { from: { Call: undefined } }).pipe(
+            Effect.provide(Testing.layer(Delivery, Effect.never))
+          )
+        ]
+        for (const hang of hangs) {
+          const begin = now()
+          expect((yield* real(hang)).stuck?.reason).toBe("hangs")
+          expect(now() - begin).toBeLessThan(20)
+        }
+      }).pipe(Effect.provide(delivered))
   )
 
   it.effect("a stub that awaits a Promise is not reported as stuck", () =>
@@ -233,7 +237,7 @@ describe("how long `Testing.run` waits in real time", () => {
   )
 })
 
-describe("a run that never ends", () => {
+describe("how `Testing.run` stops a run that takes too long or loops", () => {
   const asking = patientWith({
     Split: Patient.poll(
       "Split",
@@ -257,15 +261,17 @@ describe("a run that never ends", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run is stopped only if it exceeds the given time `limit`", () =>
-    Effect.gen(function* () {
-      const signals = [{ at: "2 hours", signal: "Stop" }] as const
-      const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
-      expect(stopped.stuck).toMatchObject({ reason: "limit", state: "Wait" })
-      expect(stopped.duration).toEqual(Duration.minutes(119))
-      const ended = yield* Testing.run(patient, undefined, { signals, limit: "2 hours" })
-      expect(ended.outcome).toEqual({ _tag: "Done", payload: undefined })
-    }).pipe(Effect.provide(delivered))
+  it.effect(
+    "a two-hour run is stopped if the `limit` option is 119 minutes, but completes if it is exactly two hours",
+    () =>
+      Effect.gen(function* () {
+        const signals = [{ at: "2 hours", signal: "Stop" }] as const
+        const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
+        expect(stopped.stuck).toMatchObject({ reason: "limit", state: "Wait" })
+        expect(stopped.duration).toEqual(Duration.minutes(119))
+        const ended = yield* Testing.run(patient, undefined, { signals, limit: "2 hours" })
+        expect(ended.outcome).toEqual({ _tag: "Done", payload: undefined })
+      }).pipe(Effect.provide(delivered))
   )
 
   it.effect("a run is reported as looping after 10,000 consecutive transitions with no wait", () =>
@@ -283,7 +289,7 @@ describe("a run that never ends", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a single wait resets the transition count that is used to detect loops", () =>
+  it.effect("a run with 12,000 transitions is not reported as looping if it waits once halfway through", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {
@@ -297,20 +303,22 @@ describe("a run that never ends", () => {
 })
 
 describe("cleaning up a stuck run", () => {
-  it.effect("a stuck run is interrupted and rolled back after its report is taken", () =>
-    Effect.gen(function* () {
-      const { done, layer, note } = openShop({
-        refund: (receipt) => Effect.delay(note(`late refund ${receipt}`), "1 day")
+  it.effect(
+    "`Testing.run` rolls back a stuck run before returning, but the report does not include that rollback",
+    () =>
+      Effect.gen(function* () {
+        const { done, layer, note } = openShop({
+          refund: (receipt) => Effect.delay(note(`late refund ${receipt}`), "1 day")
+        })
+        const { compensations, duration, stuck } = yield* Testing.run(checkout, order, { limit: "1 hour" }).pipe(
+          Effect.provide(layer)
+        )
+        expect(stuck?.reason).toBe("limit")
+        // The report ends where the run was stopped.
+        expect(compensations).toEqual([])
+        expect(duration).toEqual(Duration.hours(1))
+        expect(done).toContain("late refund r-1")
       })
-      const { compensations, duration, stuck } = yield* Testing.run(checkout, order, { limit: "1 hour" }).pipe(
-        Effect.provide(layer)
-      )
-      expect(stuck?.reason).toBe("limit")
-      // The report ends where the run was stopped.
-      expect(compensations).toEqual([])
-      expect(duration).toEqual(Duration.hours(1))
-      expect(done).toContain("late refund r-1")
-    })
   )
 
   it.effect("`Testing.run` still returns a report if the stuck run cannot be interrupted", () =>

@@ -18,22 +18,28 @@ describe("a crash test whose options are plain functions instead of Effects", ()
     ["the ledger itself", () => ledger],
     ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
-  ])("`assertSurvives` detects a double payment if the `effects` function returns %s", async (_, effects) => {
-    const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
-    expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
-    expect(report.crashes.some(({ isSame }) => isSame)).toBe(true)
-  })
+  ])(
+    "`assertSurvives` detects a double payment in any form in which the `effects` callback reports the payments (form: %s)",
+    async (_, effects) => {
+      const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
+      expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
+      expect(report.crashes.some(({ isSame }) => isSame)).toBe(true)
+    }
+  )
 
   it.each<[string, () => unknown]>([
     ["nothing", () => {}],
     ["a function", () => ledger.values],
     ["a Promise", () => ({ paid: Promise.resolve(ledger) })],
     ["a `Bank` without public fields", () => new (class Bank {})()]
-  ])("`Testing.crashes` fails if the `effects` function returns %s", async (what, effects) => {
-    await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
-  })
+  ])(
+    "`Testing.crashes` fails if the `effects` callback returns a value that cannot be compared between runs (value: %s)",
+    async (what, effects) => {
+      await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
+    }
+  )
 
-  it("`assertSurvives` suggests checking the `reset` option if every run has different side effects", async () => {
+  it("if the test's ledger is not emptied between simulated crashes, the error from `assertSurvives` suggests checking the `reset` option", async () => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
     expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
   })
@@ -48,7 +54,7 @@ describe("a crash test whose options are plain functions instead of Effects", ()
     }
   )
 
-  it("a grandchild workflow passed in the `process` option pays only once", async () => {
+  it("a grandchild workflow that runs in the same crashing process as its ancestors (the `process` option) makes its bank payment only once", async () => {
     class Wage extends Workflow.define("Wage")
       .state("Call", z.int(), ["Done"])
       .exit("Done")

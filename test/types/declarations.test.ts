@@ -27,7 +27,7 @@ const membersOf = (type: string | undefined): ReadonlyArray<ReadonlyArray<string
         .sort()
     )
 
-describe("with the packed library", () => {
+describe("in a project that installs Sluice from its npm tarball", () => {
   let project: string
   beforeAll(() => {
     project = makeProject()
@@ -80,7 +80,7 @@ describe("with the packed library", () => {
       )
     })
 
-    it("an exported workflow is declared with only its definition, errors and services", () => {
+    it("in the emitted `.d.ts` file, an exported workflow's type has just three type arguments: its definition, errors and services", () => {
       const declarations = declarationsOf("workflow")
       assert.deepStrictEqual(membersOf(typeOf(declarations, "shop")), [
         ["JoinTimeout", "OutOfStock"],
@@ -89,15 +89,18 @@ describe("with the packed library", () => {
       assert.deepStrictEqual(membersOf(typeOf(declarations, "plain")), [["OutOfStock"], ["Stock"]])
     })
 
-    it("a definition's states are spelled out only in the module that defines it", () => {
+    it("a definition's state types are inlined only in its own `.d.ts` file, not in those of the modules that import it", () => {
       const texts = filesIn("right").map((name) => declarationsOf(name.replace(".ts", "")))
       assert.strictEqual(texts.join("\n").match(/State<"Gather"/g)?.length, 1)
       assert.include(declarationsOf("shop"), 'State<"Gather"')
     })
 
-    it.each(cases)("the case file %s gets the same errors when compiled against emitted declarations", (file) => {
-      assert.deepStrictEqual(problemsOf(file, consuming), [])
-    })
+    it.each(cases)(
+      "a deliberately wrong program still gets its expected compiler errors when it imports emitted `.d.ts` files instead of sources (file: %s)",
+      (file) => {
+        assert.deepStrictEqual(problemsOf(file, consuming), [])
+      }
+    )
 
     it("the emitted declarations match the snapshot", async () => {
       const texts = filesIn("right").map((name) => `// ${name}\n${declarationsOf(name.replace(".ts", ""))}`)

@@ -63,7 +63,7 @@ class LanguageServer {
   }
 }
 
-describe("with the packed library", () => {
+describe("in a project that installs Sluice from its npm tarball", () => {
   let project: string
   let server: LanguageServer
   beforeAll(() => {
@@ -155,7 +155,7 @@ describe("with the packed library", () => {
       ["a join", 'Shop.split("Check", { one: () => Effect.succeed(1) }).join(Join.all, ({ to }) => to.|)'],
       ["a catch", 'Shop.task("Check", () => Effect.fail("no")).catch(({ to }) => to.|)']
     ])
-  )("completing `to.` in %s offers exactly the state's targets", async (_, source) => {
+  )("editor autocompletion after `to.` offers exactly the state's targets (inside %s)", async (_, source) => {
     assert.deepStrictEqual(await completions(source), ["Gather", "Rejected"])
   })
 
@@ -171,14 +171,14 @@ describe("with the packed library", () => {
         ["Cancelled", "Done", "Rest"]
       ]
     ])
-  )("completing `to.` in %s offers exactly the state's targets", async (_, source, targets) => {
+  )("editor autocompletion after `to.` offers exactly the state's targets (inside %s)", async (_, source, targets) => {
     assert.deepStrictEqual(await completions(source), targets)
   })
 
   const members = { definition: "Shop.|", workflow: "shop.|" }
   inFiles(Object.entries(members))
 
-  it("completing a member of a definition offers only its current public API", async () => {
+  it("editor autocompletion on a workflow definition offers exactly its public members, not counting deprecated ones", async () => {
     // A definition is a class, and every class is a function, so ignore what it inherits. It overrides `call`.
     const inherited = [...Object.getOwnPropertyNames(Function.prototype), "prototype"].filter((name) => name !== "call")
     assert.deepStrictEqual(
@@ -204,7 +204,7 @@ describe("with the packed library", () => {
     )
   })
 
-  it("completing a member of a workflow offers only its current public API", async () => {
+  it("editor autocompletion on an implemented workflow offers exactly its public members, not counting deprecated ones", async () => {
     assert.deepStrictEqual(await completions(members.workflow), ["fork", "graph", "run", "signal", "step"])
   })
 
@@ -266,7 +266,7 @@ describe("with the packed library", () => {
       ],
       ["a tag", 'Shop.task("Check", () => Effect.fail("no")).timeout(1).catchTag("|")', ["StateTimeout"]]
     ])
-  )("completion for %s offers exactly the valid names", async (_, source, names) => {
+  )("editor autocompletion offers exactly the valid names (for %s)", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
@@ -287,7 +287,7 @@ describe("with the packed library", () => {
         ["concurrency", "name"]
       ]
     ])
-  )("completion for %s offers exactly the valid names", async (_, source, names) => {
+  )("editor autocompletion offers exactly the valid names (for %s)", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 
@@ -307,7 +307,7 @@ describe("with the packed library", () => {
       ],
       ["the branches of a split", `${kit}Testing.branches(Gather, { | })`, ["charge", "stock", "weight"]]
     ])
-  )("completion for %s offers exactly the valid names", async (_, source, names) => {
+  )("editor autocompletion offers exactly the valid names (for %s)", async (_, source, names) => {
     assert.deepStrictEqual(await completions(source), names)
   })
 

@@ -29,7 +29,7 @@ it("every mistake that compiler-errors.md lists has a case file", () => {
   )
 })
 
-describe("with the packed library", () => {
+describe("in a project that installs Sluice from its npm tarball", () => {
   let project: string
   beforeAll(() => {
     project = makeProject()
@@ -52,7 +52,7 @@ describe("with the packed library", () => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 
-    it("the messages for all cases match the snapshot", async () => {
+    it("the compiler's error messages for the deliberately wrong programs in `cases/` match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
     })
   })

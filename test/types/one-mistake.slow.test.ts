@@ -229,7 +229,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   }
 }
 
-describe("with the packed library", () => {
+describe("in a project that installs Sluice from its npm tarball", () => {
   const names = Object.keys(mistakes)
   let project: string
   beforeAll(() => {
@@ -258,7 +258,7 @@ describe("with the packed library", () => {
     const diagnosticsOf = (program: string | number) =>
       diagnostics.filter(({ file }) => file.startsWith(`programs/${program}/`))
 
-    it("the program compiles when no mistake is inserted", () => {
+    it("the sample program compiles without errors before the test edits a mistake into it", () => {
       assert.deepStrictEqual(diagnosticsOf("right"), [])
     })
 
