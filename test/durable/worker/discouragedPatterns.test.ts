@@ -74,7 +74,7 @@ const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray
   )
 }
 
-describe("item names in a durable `forEach`", () => {
+describe("the warning that a `forEach` has object items without a unique `name` option", () => {
   type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
   const over = <Item>(
     items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
@@ -106,14 +106,16 @@ describe("item names in a durable `forEach`", () => {
       "with the same `name`",
       0
     ]
-  ] as const)("a `forEach` over %s logs a warning only in a durable run", ([_, pay, what, remarks]) =>
-    Effect.gen(function* () {
-      expect(yield* warningsOf(pay, reading, [])).toEqual([])
-      expect(yield* warningsOf(pay)).toEqual([
-        expect.stringContaining(`The forEach of state 'Work' in durable workflow 'Pay' has objects ${what}`)
-      ])
-      expect(remarksOn(pay)).toHaveLength(remarks)
-    })
+  ] as const)(
+    "a durable run logs the warning once, and an in-memory run does not log it (items: %s)",
+    ([_, pay, what, remarks]) =>
+      Effect.gen(function* () {
+        expect(yield* warningsOf(pay, reading, [])).toEqual([])
+        expect(yield* warningsOf(pay)).toEqual([
+          expect.stringContaining(`The forEach of state 'Work' in durable workflow 'Pay' has objects ${what}`)
+        ])
+        expect(remarksOn(pay)).toHaveLength(remarks)
+      })
   )
 
   it.effect.each([
@@ -127,11 +129,12 @@ describe("item names in a durable `forEach`", () => {
         ({ id }) => id
       )
     ]
-  ] as const)("a `forEach` over %s causes no warning", ([_, pay]) =>
-    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
+  ] as const)(
+    "neither a durable run nor `sluice check` warns if the items are primitives or have unique names (items: %s)",
+    ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` reports unnamed object items without triggering side effects", () => {
+  it("`sluice check` warns about a list of objects taken from the payload, and does not execute a query that supplies the list", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -159,7 +162,7 @@ const compensated = Child.implement({
   Act: Child.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
 })
 
-describe("an in-memory child of a durable parent", () => {
+describe("the warning that a durable parent calls a non-durable child with side effects", () => {
   it.effect.each([
     ["has steps to undo", compensated],
     [
@@ -176,7 +179,7 @@ describe("an in-memory child of a durable parent", () => {
       })
     ]
   ] as const)(
-    "a warning is logged only when a durable parent calls a non-durable child (the child %s)",
+    "the warning is logged once, and not at all if both workflows are durable or both are non-durable (case: the child %s)",
     ([effect, child]) =>
       Effect.gen(function* () {
         const pay = Pay.implement({ Work: calling() })
@@ -192,7 +195,7 @@ describe("an in-memory child of a durable parent", () => {
     Effect.map(warningsOf(Pay.implement({ Work: calling() })), (warnings) => expect(warnings).toEqual([]))
   )
 
-  it("`sluice check` reports a child that has compensations and whose payload cannot be stored", () => {
+  it("`sluice check` advises making the child durable if it has compensations and its payload type has no schema", () => {
     const Local = Workflow.define("Local").state("Act", Workflow.type<number>(), ["Done"]).exit("Done").start("Act")
     const local = Local.implement({
       Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
@@ -202,7 +205,7 @@ describe("an in-memory child of a durable parent", () => {
   })
 })
 
-describe("guards that repeat work which has a compensation", () => {
+describe("the warning that a `.guard` wrapper may run work more than once although that work has a compensation", () => {
   const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
   const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
   const slow = () => Effect.sleep("5 seconds")
@@ -226,7 +229,7 @@ describe("guards that repeat work which has a compensation", () => {
         Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
       })
     ]
-  ] as const)("both the run and `sluice check` warn about a `.guard` wrapper that %s", ([_, pay]) =>
+  ] as const)("both the run and `sluice check` give the warning (case: the wrapper %s)", ([_, pay]) =>
     Effect.gen(function* () {
       expect(yield* warningsOf(pay, compensated, [])).toEqual([
         expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
@@ -266,7 +269,8 @@ describe("guards that repeat work which has a compensation", () => {
           .guard((work) => Effect.orDie(Effect.provide(work, Guard.layer())))
       })
     ]
-  ] as const)("no warning is logged for a `.guard` wrapper that %s", ([_, pay]) =>
-    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
+  ] as const)(
+    "neither the run nor `sluice check` warns if the wrapper itself repeats no such work (case: the wrapper %s)",
+    ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

@@ -71,16 +71,19 @@ describe("observer events of a durable run", () => {
     })
   })
 
-  it.effect("cancelling an unloaded run emits its compensation events and then `RunFinished`", () => {
-    const { live, outside, told: takeEvents } = setUp()
-    return Effect.gen(function* () {
-      yield* Effect.provide(Effect.andThen(start, hour), live)
-      takeEvents()
-      yield* Effect.provide(Durable.cancel(Order, "o"), outside)
-      yield* Effect.provide(hour, live)
-      assert.deepStrictEqual(takeEvents(), ["RunResumed message", ...undone])
-    })
-  })
+  it.effect(
+    "cancelling a run that was removed from memory while it waits emits its compensation events and then `RunFinished`",
+    () => {
+      const { live, outside, told: takeEvents } = setUp()
+      return Effect.gen(function* () {
+        yield* Effect.provide(Effect.andThen(start, hour), live)
+        takeEvents()
+        yield* Effect.provide(Durable.cancel(Order, "o"), outside)
+        yield* Effect.provide(hour, live)
+        assert.deepStrictEqual(takeEvents(), ["RunResumed message", ...undone])
+      })
+    }
+  )
 
   it.effect("a run scheduled for later emits `RunStarted` only when its start time arrives", () => {
     const { live, told: takeEvents } = setUp()

@@ -123,7 +123,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
   ]
 ]
 
-describe.each(durableHosts)("a child that an operator cancels (host: %s)", (host) => {
+describe.each(durableHosts)("an operator cancels a child workflow (workflows run in: %s)", (host) => {
   it.effect.each(cases)("%s", ([, pay, result, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -133,7 +133,7 @@ describe.each(durableHosts)("a child that an operator cancels (host: %s)", (host
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "the other children are not refunded when the cancelled child skips or fails its refund (%o)",
+    "the other children keep their payments if the cancelled child's own compensation is skipped or fails (%o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

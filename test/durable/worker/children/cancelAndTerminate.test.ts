@@ -59,24 +59,30 @@ const terminatedAfter = (
     bank.check()
   }).pipe(passing)
 
-describe("retrying a parent that was terminated during a child's rollback", () => {
-  it.effect("the retry runs the child's pending compensation", () =>
+describe("an operator terminates a parent before its cancelled child has been rolled back", () => {
+  it.effect("retrying the parent runs the child's pending compensation", () =>
     terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  it.effect("`undoAgain` repeats a child's compensation that failed during the retry", () =>
-    terminatedAfter(2, (id, _, partner) =>
-      Effect.gen(function* () {
-        partner.isRefusing = true
-        yield* Durable.retry(Batch, id)
-        yield* minute
-        partner.isRefusing = false
-        yield* Durable.undoAgain(Batch, id)
-      })
-    )
+  it.effect(
+    "if retrying the parent makes the child's compensation run and fail, `undoAgain` on the parent completes that compensation",
+    () =>
+      terminatedAfter(2, (id, _, partner) =>
+        Effect.gen(function* () {
+          partner.isRefusing = true
+          yield* Durable.retry(Batch, id)
+          yield* minute
+          partner.isRefusing = false
+          yield* Durable.undoAgain(Batch, id)
+        })
+      )
   )
 
-  it.effect("the parent fails with `RunCancelled` if an operator has already undone the child", () =>
-    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
+  it.effect(
+    "if the operator finishes the child's rollback and then retries the parent, the parent fails with `RunCancelled`",
+    () =>
+      terminatedAfter(12, (id, child) =>
+        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
+      )
   )
 })

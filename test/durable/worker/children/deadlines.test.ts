@@ -37,7 +37,7 @@ it.effect.each([
   ["23 hours", "Shipped"],
   ["25 hours", "Expired"]
 ] as const)(
-  "a child's one-day deadline applies even while no worker is running (signal sent after %s, parent's exit: %s)",
+  "a child that waits one day for a signal accepts it only if sent in time, even while no worker runs (sent after: %s, parent ends as: %s)",
   ([after, exit]) =>
     Effect.gen(function* () {
       yield* Durable.start(Order, undefined, { id: "o" })

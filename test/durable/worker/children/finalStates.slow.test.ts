@@ -128,9 +128,9 @@ describe.each([
   ["join", "exits", 1, /down/],
   ["branch", "fails", 1, rejection]
 ] as const)(
-  "retrying a child that has a final state (parent's step: %s, child's behaviour: %s)",
+  "a parent retries its call to a child that takes a payment before a state or exit marked `final` (parent's step: %s, child: %s)",
   (place, way, charges, end) => {
-    it.effect("a non-durable parent never charges the customer twice", () =>
+    it.effect("under a non-durable parent, the child's payment uses only one idempotency key", () =>
       Effect.gen(function* () {
         const { inMemory, keys } = setUp()
         const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
@@ -140,7 +140,7 @@ describe.each([
     )
 
     it.effect.each([false, true])(
-      "a durable parent never charges the customer twice (with crashes: %s)",
+      "under a durable parent, the child's payment uses only one idempotency key (with crashes: %s)",
       (hasCrashes) =>
         Effect.gen(function* () {
           const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
@@ -165,7 +165,7 @@ it.effect.each([
   ["nested", "hangs", true],
   ["join", "succeeds", true]
 ] as const)(
-  "`Durable.retry` is rejected if it would repeat a child's final steps (parent's step: %s, child's behaviour: %s)",
+  "`Durable.retry` on a parent is rejected if it would rerun a child that has passed its point of no return (parent's step: %s, child: %s)",
   ([place, way, cancels]) =>
     Effect.gen(function* () {
       const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
@@ -185,19 +185,21 @@ it.effect.each([
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("a child's final steps are repeated only if the parent is retried with `visit` (journal: %s)", ([, kind]) =>
-  Effect.gen(function* () {
-    const { durable, keys } = setUp()
-    const journal = yield* yield* kind
-    const ended = Effect.exit(Durable.wait(Order, "o"))
-    yield* Effect.gen(function* () {
-      yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
-      assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
-      yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
-      yield* Effect.andThen(Durable.retry(Order, "o"), ended)
-      assert.strictEqual(keys.size, 1)
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
-      assert.strictEqual(keys.size, 2)
-    }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
-  })
+] as const)(
+  "a child that has passed its point of no return runs again only if an operator rewinds its parent with `retry`'s `visit` option (journal: %s)",
+  ([, kind]) =>
+    Effect.gen(function* () {
+      const { durable, keys } = setUp()
+      const journal = yield* yield* kind
+      const ended = Effect.exit(Durable.wait(Order, "o"))
+      yield* Effect.gen(function* () {
+        yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
+        assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
+        yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
+        yield* Effect.andThen(Durable.retry(Order, "o"), ended)
+        assert.strictEqual(keys.size, 1)
+        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
+        assert.strictEqual(keys.size, 2)
+      }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
+    })
 )

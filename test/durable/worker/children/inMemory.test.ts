@@ -81,7 +81,7 @@ const killed = <E>(
   )
 }
 
-describe("a crash while a durable parent is calling a non-durable child", () => {
+describe("a durable parent's process stops while its non-durable child is running", () => {
   const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
     Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
@@ -91,23 +91,25 @@ describe("a crash while a durable parent is calling a non-durable child", () => 
       ...slowly
     })
 
-  it.effect("cancelling the parent compensates the child with the data from before the crash", () =>
-    Effect.gen(function* () {
-      const seen: Array<unknown> = []
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", ({ run, store, to }) =>
-          Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
-        ).compensate({
-          Confirm: function* ({ input, payload, run, store }) {
-            seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
-          }
-        }),
-        ...slowly
+  it.effect(
+    "cancelling the parent after a crash passes the child's original input, payload and store to the child's compensation",
+    () =>
+      Effect.gen(function* () {
+        const seen: Array<unknown> = []
+        const payment = Payment.implement({
+          Charge: Payment.task("Charge", ({ run, store, to }) =>
+            Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
+          ).compensate({
+            Confirm: function* ({ input, payload, run, store }) {
+              seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
+            }
+          }),
+          ...slowly
+        })
+        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+        expect(ended).toMatchObject({ status: "cancelled", left: 0 })
+        expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
       })
-      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-      expect(ended).toMatchObject({ status: "cancelled", left: 0 })
-      expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
-    })
   )
 
   it.effect("resuming the parent neither repeats nor refunds the child's payment", () =>
@@ -122,21 +124,25 @@ describe("a crash while a durable parent is calling a non-durable child", () => 
     })
   )
 
-  it.effect("a child that restarts as a durable run and fails refunds its earlier payment", () =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
-        status: "failed",
-        left: 0
+  it.effect(
+    "if the next process reruns the child as a durable workflow and it fails, the payment from before the crash is refunded",
+    () =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+        expect(
+          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
+        ).toMatchObject({
+          status: "failed",
+          left: 0
+        })
+        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
       })
-      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
-    })
   )
 
   it.effect.each(["shutdown", "termination"])(
-    "interrupting the parent does not refund the child's payment (interrupted by: %s)",
+    "the child's payment is not refunded after a graceful shutdown, whether the parent then completes or is terminated (case: %s)",
     (end) =>
       Effect.gen(function* () {
         const bank = partner()
@@ -155,47 +161,51 @@ describe("a crash while a durable parent is calling a non-durable child", () => 
       })
   )
 
-  it.effect("cancelling the parent does not refund a child that has reached a final state", () =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
-      expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
-      expect([bank.charges.size, bank.refunds]).toEqual([1, []])
-    })
+  it.effect(
+    "cancelling the parent after a crash does not refund the child's payment if the child had reached a state marked `final`",
+    () =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
+        expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
+        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      })
   )
 
-  it.effect("a restarted grandchild undoes `forEach` items that were dropped from the list", () =>
-    Effect.gen(function* () {
-      const { charge, charges, refund } = partner()
-      const lists = [
-        ["lamp", "desk"],
-        ["desk", "chair"]
-      ]
-      const undone: Array<unknown> = []
-      const payment = Payment.implement({
-        Charge: Payment.forEach(
-          "Charge",
-          () => lists.shift()!,
-          (context) => Effect.as(charge(context), { price: 5 })
+  it.effect(
+    "if the child's own child reruns a `forEach` with a different list after a crash, items missing from the new list are compensated",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges, refund } = partner()
+        const lists = [
+          ["lamp", "desk"],
+          ["desk", "chair"]
+        ]
+        const undone: Array<unknown> = []
+        const payment = Payment.implement({
+          Charge: Payment.forEach(
+            "Charge",
+            () => lists.shift()!,
+            (context) => Effect.as(charge(context), { price: 5 })
+          )
+            .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const checkout = Checkout.implement({
+          Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+        })
+        const outer = Order.implement({
+          Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+        })
+        const layer = Layer.provide(
+          Durable.layer(outer),
+          Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
         )
-          .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+        expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
+        expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
+        expect(undone).toEqual(["lamp", { price: 5 }])
       })
-      const checkout = Checkout.implement({
-        Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
-      })
-      const outer = Order.implement({
-        Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
-      })
-      const layer = Layer.provide(
-        Durable.layer(outer),
-        Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
-      )
-      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
-      expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
-      expect(undone).toEqual(["lamp", { price: 5 }])
-    })
   )
 
   it.effect("cancelling the parent also undoes a durable grandchild", () =>
@@ -215,19 +225,21 @@ describe("a crash while a durable parent is calling a non-durable child", () => 
     })
   )
 
-  it.effect("the rollback asks for a manual undo if a branch result could not be stored", () =>
-    Effect.gen(function* () {
-      const { charge, charges } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-          .compensate({ card: ({ value }) => value.cancel() })
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+  it.effect(
+    "cancelling the parent after a crash fails with an 'undo by hand' error if the child's `split` branch returned a result that cannot be stored",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges } = partner()
+        const payment = Payment.implement({
+          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+            .compensate({ card: ({ value }) => value.cancel() })
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+        expect(ended).toMatchObject({ status: "failed", left: 1 })
+        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
       })
-      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-      expect(ended).toMatchObject({ status: "failed", left: 1 })
-      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
-    })
   )
 
   it.effect("compensations never reuse an idempotency key from before the crash", () =>
@@ -248,30 +260,33 @@ describe("a crash while a durable parent is calling a non-durable child", () => 
     })
   )
 
-  it.effect("repeated crashes block the parent even if the child completes a step each time", () => {
-    const { charge, refund } = partner()
-    const payment = Payment.implement({
-      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
-        { Confirm: refund },
-        { unfinished: refund }
-      ),
-      ...slowly
-    })
-    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
-    return beside(Durable.client(Order), layer, (up) =>
-      Effect.gen(function* () {
-        const id = yield* Durable.start(Order, undefined)
-        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
-        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+  it.effect(
+    "the parent is blocked once its crashes exceed `maxRecoveries`, even if the child makes progress before each crash",
+    () => {
+      const { charge, refund } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+          { Confirm: refund },
+          { unfinished: refund }
+        ),
+        ...slowly
       })
-    )
-  })
+      const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+      return beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+          expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+        })
+      )
+    }
+  )
 })
 
 describe.each([
   ["an in-memory", Workflow.layer as unknown as typeof Durable.layer],
   ["a durable", Durable.layer]
-])("%s child whose compensation fails the first time", (_, provide) => {
+])("a parent fails because the compensation of %s child has failed", (_, provide) => {
   const call = Order.task(
     "Pay",
     Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
@@ -284,31 +299,33 @@ describe.each([
       call.guard((work) => Effect.race(work, Effect.delay(work, 10))),
       Effect.never
     ]
-  ] as const)("calling `undoAgain` on the parent refunds the child's payment (after %s)", ([, Pay, confirm]) =>
-    Effect.gen(function* () {
-      const { charge, charges, refund } = partner()
-      let refunds = 0
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
-          Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
-        }),
-        Confirm: (context) => Effect.andThen(confirm, pay(context)),
-        Settle: pay
-      })
-      const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
-      const seen = yield* beside(Durable.client(Order), layer, (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-          yield* Effect.ignore(Durable.cancel(Order, id))
-          yield* Effect.exit(Durable.wait(Order, id))
-          const before = [(yield* Durable.get(Order, id)).status, charges.size]
-          yield* Durable.undoAgain(Order, id)
-          yield* Effect.exit(Durable.wait(Order, id))
-          return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+  ] as const)(
+    "`undoAgain` on the parent runs the compensation again and refunds the child's payment (parent failed after: %s)",
+    ([, Pay, confirm]) =>
+      Effect.gen(function* () {
+        const { charge, charges, refund } = partner()
+        let refunds = 0
+        const payment = Payment.implement({
+          Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate({
+            Confirm: (context) => (refunds++ === 0 ? Effect.die("down") : refund(context))
+          }),
+          Confirm: (context) => Effect.andThen(confirm, pay(context)),
+          Settle: pay
         })
-      )
-      expect(seen).toEqual(["failed", 1, 0, 0])
-    })
+        const layer = Layer.provide(Durable.layer(Order.implement({ Pay })), provide(payment))
+        const seen = yield* beside(Durable.client(Order), layer, (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+            yield* Effect.ignore(Durable.cancel(Order, id))
+            yield* Effect.exit(Durable.wait(Order, id))
+            const before = [(yield* Durable.get(Order, id)).status, charges.size]
+            yield* Durable.undoAgain(Order, id)
+            yield* Effect.exit(Durable.wait(Order, id))
+            return [...before, charges.size, (yield* Durable.toUndo(Order, id)).length]
+          })
+        )
+        expect(seen).toEqual(["failed", 1, 0, 0])
+      })
   )
 })

@@ -78,21 +78,23 @@ class Bill extends Workflow.define("Bill")
   .exit("Paid")
   .start("Charge") {}
 
-it.live("a parent's delayed transition to a final state does not undo a non-durable child", () =>
-  Effect.gen(function* () {
-    let refunds = 0
-    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
-    const plan = Plan.implement({
-      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
-      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+it.live(
+  "a non-durable child's compensation does not run when its parent makes a delayed transition to a state marked `final` and then completes",
+  () =>
+    Effect.gen(function* () {
+      let refunds = 0
+      const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+      const plan = Plan.implement({
+        Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+        Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+      })
+      const layer = Durable.layer(plan).pipe(
+        Layer.provide([
+          Workflow.layer(Bill.implement({ Charge })),
+          Layer.succeed(Durable.Journal, make()),
+          Logger.layer([])
+        ])
+      )
+      assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
     })
-    const layer = Durable.layer(plan).pipe(
-      Layer.provide([
-        Workflow.layer(Bill.implement({ Charge })),
-        Layer.succeed(Durable.Journal, make()),
-        Logger.layer([])
-      ])
-    )
-    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
-  })
 )

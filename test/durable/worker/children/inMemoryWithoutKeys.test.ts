@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a non-durable child can restart with a different payload if it used no idempotency key (step: %s)",
+  "a durable parent completes if a restart reruns its non-durable child with a different payload and no idempotency key was used (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0
@@ -73,7 +73,7 @@ it.effect.each(Object.entries(calls))(
 )
 
 it.effect.each(Object.entries(calls))(
-  "a non-durable child cannot restart with a different payload after using an idempotency key (step: %s)",
+  "a durable parent is blocked if a restart reruns its non-durable child with a different payload after an idempotency key was used (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -83,26 +83,28 @@ it.effect.each(Object.entries(calls))(
     })
 )
 
-it.effect("`forEach` items are not inspected when the handler cannot use an idempotency key", () =>
-  Effect.gen(function* () {
-    let reads = 0
-    const item = {
-      get content() {
-        return ++reads
+it.effect(
+  "the engine does not call the getters of a non-durable child's `forEach` items if the item handler has no access to an idempotency key",
+  () =>
+    Effect.gen(function* () {
+      let reads = 0
+      const item = {
+        get content() {
+          return ++reads
+        }
       }
-    }
-    const quote = Quote.implement({
-      Rate: ({ to }) => to.AddTax(1),
-      AddTax: Quote.forEach(
-        "AddTax",
-        () => [item],
-        ({ index }) => index
-      ).join(Join.all, ({ to }) => to.Ok())
+      const quote = Quote.implement({
+        Rate: ({ to }) => to.AddTax(1),
+        AddTax: Quote.forEach(
+          "AddTax",
+          () => [item],
+          ({ index }) => index
+        ).join(Join.all, ({ to }) => to.Ok())
+      })
+      const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+      const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
+      const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
+      yield* new Office().process(layer, run)
+      assert.strictEqual(reads, 0)
     })
-    const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
-    const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
-    const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
-    yield* new Office().process(layer, run)
-    assert.strictEqual(reads, 0)
-  })
 )

@@ -26,7 +26,7 @@ class Plan extends Workflow.define("Plan")
   .start("Reserve") {}
 
 it.live.each([0, 1, 2])(
-  "a loop retried with a changed payload is blocked instead of charging twice (month %i)",
+  "a child is blocked instead of charging twice if its retried parent calls it from a loop with a changed payload (charging iteration: %i)",
   (paidMonth) => {
     const keys: Array<string> = []
     let holds = 0

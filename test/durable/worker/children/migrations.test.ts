@@ -53,11 +53,16 @@ it.effect("a parent that is migrated to an exit ends only after its running chil
   })
 )
 
-it.effect("a parent migrated to an exit is blocked if its child does not end in time", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    yield* office.process(first("5 minutes"), start)
-    assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
-    assert.strictEqual((yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status, "done")
-  })
+it.effect(
+  "a parent that a migration moves to an exit state is blocked if its child is still running when the calling state's timeout expires",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* office.process(first("5 minutes"), start)
+      assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
+      assert.strictEqual(
+        (yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status,
+        "done"
+      )
+    })
 )

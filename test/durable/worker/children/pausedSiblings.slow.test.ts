@@ -49,16 +49,18 @@ it.live.each([
     last: "wins",
     outcome: "done: kept wins, shipped wins"
   }
-])("despite crashes, a parent's remaining children start no new step when $when", ({ All, last, outcome }) =>
-  Effect.gen(function* () {
-    const shop = makeShop()
-    const batch = Batch.implement({ All: All as typeof allOrders })
-    const report = yield* Testing.crashes(batch, ["a", "b", last], {
-      ...ledgerOf(shop),
-      process: Durable.layer(shop.order)
-    })
-    expect(outcomesOf(report)).toEqual([outcome])
-  }).pipe(quietly)
+])(
+  "children that their parent is about to undo start no new step, even if the process crashes at any write (undone because $when)",
+  ({ All, last, outcome }) =>
+    Effect.gen(function* () {
+      const shop = makeShop()
+      const batch = Batch.implement({ All: All as typeof allOrders })
+      const report = yield* Testing.crashes(batch, ["a", "b", last], {
+        ...ledgerOf(shop),
+        process: Durable.layer(shop.order)
+      })
+      expect(outcomesOf(report)).toEqual([outcome])
+    }).pipe(quietly)
 )
 
 it.live("despite crashes, no grandchild starts a new step after the top-level run times out", () =>

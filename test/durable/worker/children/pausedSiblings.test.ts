@@ -55,7 +55,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("pausing children during their parent's rollback (executed by %s)", (_, host) => {
+describe.each(Object.entries(hosts))("a parent with several running children (runs executed by %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -65,28 +65,32 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
     { when: "the parent's state times out", All: allOrders.timeout(2000), end: "failed" },
     { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
-  ])("the remaining children are stopped and undone when $when", ({ All, cancels, end, extra, timeout }) =>
-    play(function* () {
-      const shop = new Shop()
-      shop.rejectsConcurrentRefunds = All !== retryEach
-      yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
-      yield* host(shop.layerOf(Batch.implement({ All: All as typeof allOrders })))
-      if (cancels) yield* cancelAfter(2)
-      const winners = extra === "wins" ? ["wins"] : []
-      expect([yield* endOfBatch, shop.kept, [...shop.shipped]]).toEqual([end, winners, winners])
-      if (shop.rejectsConcurrentRefunds) expect(shop.refunded).toEqual(rows.toReversed())
-    })
+  ])(
+    "the children that are still running start no new step, and their payments are refunded (trigger: $when)",
+    ({ All, cancels, end, extra, timeout }) =>
+      play(function* () {
+        const shop = new Shop()
+        shop.rejectsConcurrentRefunds = All !== retryEach
+        yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
+        yield* host(shop.layerOf(Batch.implement({ All: All as typeof allOrders })))
+        if (cancels) yield* cancelAfter(2)
+        const winners = extra === "wins" ? ["wins"] : []
+        expect([yield* endOfBatch, shop.kept, [...shop.shipped]]).toEqual([end, winners, winners])
+        if (shop.rejectsConcurrentRefunds) expect(shop.refunded).toEqual(rows.toReversed())
+      })
   )
 
-  it.live("waiting children are undone one at a time, in reverse order", () =>
-    play(function* () {
-      const shop = new Shop()
-      shop.refundTime = "10 minutes"
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-      yield* cancelAfter(20)
-      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
-    })
+  it.live(
+    "cancelling the parent while the children wait for a signal runs their compensations one at a time, in reverse order",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        shop.refundTime = "10 minutes"
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+        yield* cancelAfter(20)
+        expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+      })
   )
 
   /** Each child of the batch only calls an order, so the orders are its grandchildren. */
@@ -111,65 +115,75 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
   it.live.each([
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
-  ])("grandchildren that $when are undone one at a time", ({ seconds, shipped }) =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* host(withAgents(shop))
-      yield* cancelAfter(seconds)
-      expect([yield* endOfBatch, shop.refunded, [...shop.shipped]]).toEqual(["cancelled", rows.toReversed(), shipped])
-    })
+  ])(
+    "cancelling the parent runs the compensations of its children's children one at a time, in reverse order (when cancelled, they $when)",
+    ({ seconds, shipped }) =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* host(withAgents(shop))
+        yield* cancelAfter(seconds)
+        expect([yield* endOfBatch, shop.refunded, [...shop.shipped]]).toEqual(["cancelled", rows.toReversed(), shipped])
+      })
   )
 
-  it.live("no grandchild stays paused after `compensationTimeout` has ended the rollback", () =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-      yield* host(withAgents(shop))
-      yield* cancelAfter(20)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-      yield* Durable.undoAgain(Batch, "batch")
-      yield* endOfBatch
-      expect(shop.refunded).toEqual(rows.toReversed())
-    })
+  it.live(
+    "if the parent's rollback exceeds `compensationTimeout`, all of its children's children end up cancelled rather than paused",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+        yield* host(withAgents(shop))
+        yield* cancelAfter(20)
+        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+        yield* Durable.undoAgain(Batch, "batch")
+        yield* endOfBatch
+        expect(shop.refunded).toEqual(rows.toReversed())
+      })
   )
 
-  it.live("`undoAgain` undoes the remaining children after `compensationTimeout` has ended the rollback", () =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-      yield* cancelAfter(2)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-      yield* Durable.undoAgain(Batch, "batch")
-      yield* endOfBatch
-      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-    })
+  it.live(
+    "if the parent's rollback exceeds `compensationTimeout`, `undoAgain` runs the children's compensations that were left over",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+        yield* cancelAfter(2)
+        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+        yield* Durable.undoAgain(Batch, "batch")
+        yield* endOfBatch
+        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+      })
   )
 
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])("no child stays paused after a compensation fails (the parent is then $end)", ({ batch, end }) =>
-    play(function* () {
-      const shop = new Shop()
-      shop.unrefundable.add("d")
-      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-      yield* host(shop.layerOf(batch))
-      expect(yield* endOfBatch).toBe(end)
-      expect(yield* statusesOfOrders).not.toContain("paused")
-      expect([...shop.shipped]).toEqual(["wins"])
-    })
+  ])(
+    "children that the parent paused in order to undo them do not stay paused if one child's compensation fails (parent's status: $end)",
+    ({ batch, end }) =>
+      play(function* () {
+        const shop = new Shop()
+        shop.unrefundable.add("d")
+        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+        yield* host(shop.layerOf(batch))
+        expect(yield* endOfBatch).toBe(end)
+        expect(yield* statusesOfOrders).not.toContain("paused")
+        expect([...shop.shipped]).toEqual(["wins"])
+      })
   )
 
-  it.live("a parent that fails without rolling back lets its other children continue", () =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
-      yield* Effect.andThen(endOfBatch, statusesOfOrders)
-      expect([...shop.shipped]).toEqual(["a", "b"])
-    })
+  it.live(
+    "if one child fails and the parent's `rollback` option returns false, the other children continue with their next step",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
+        yield* Effect.andThen(endOfBatch, statusesOfOrders)
+        expect([...shop.shipped]).toEqual(["a", "b"])
+      })
   )
 
   /** Each order takes a shared lock in `Charge`, and releases it in `Ship` or in the compensation. */
@@ -212,15 +226,17 @@ describe.each(Object.entries(hosts))("pausing children during their parent's rol
   it.live.each([
     ["its compensation", true],
     ["its current step", false]
-  ] as const)("a paused child's lock does not stall a sibling that needs the lock for %s", ([, refundNeedsLock]) =>
-    play(function* () {
-      const { refunded, workers } = withLock(refundNeedsLock)
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* host(workers)
-      yield* cancelAfter(2)
-      expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
-      expect(refunded.toSorted()).toEqual(rows)
-    })
+  ] as const)(
+    "cancelling the parent undoes every child even if one child holds a lock that a sibling needs for %s",
+    ([, refundNeedsLock]) =>
+      play(function* () {
+        const { refunded, workers } = withLock(refundNeedsLock)
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* host(workers)
+        yield* cancelAfter(2)
+        expect(yield* Effect.timeout(endOfBatch, "5 minutes")).toBe("cancelled")
+        expect(refunded.toSorted()).toEqual(rows)
+      })
   )
 })
 

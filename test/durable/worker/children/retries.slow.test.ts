@@ -158,62 +158,69 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
       )
     })
 
-  it.effect("the child gets new idempotency keys after the parent compensates the interrupted step", () =>
-    Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
-      const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
-      bank.check(...once(1), ...earlier, ...earlier, "receipt")
-    })
+  it.effect(
+    "the child gets new idempotency keys if the parent ran its `unfinished` compensation for the failed call before retrying",
+    () =>
+      Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
+        const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
+        bank.check(...once(1), ...earlier, ...earlier, "receipt")
+      })
   )
 })
 
-it.effect("the compensation for an interrupted step can refund a payment made after a child returned", () => {
-  const bank = new Bank()
-  let calls = 0
-  const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
-  const flaky = Flaky.implement({
-    Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
-  })
-  const order = Order.implement({
-    Reserve: ({ to }) => to.Pay(),
-    Pay: Order.task(
-      "Pay",
-      Workflow.call(Flaky, () => undefined, {
-        Tried: (context) =>
-          Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
-      })
-    )
-      .retry({ times: 2 })
-      .compensate({}, { unfinished: bank.refund })
-  })
-  return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
-})
-
-it.effect("a non-durable child that is called repeatedly gets a new idempotency key for each signal", () =>
-  Effect.gen(function* () {
+it.effect(
+  "a parent's `unfinished` compensation refunds a payment that the parent made while handling its child's outcome, before the step failed",
+  () => {
     const bank = new Bank()
-    const Card = define("Card")
-      .signal("Card", Schema.String)
-      .state("Wait", Schema.Void, ["Paid"])
-      .exit("Paid")
-      .start("Wait")
-    const card = Card.implement({
-      Wait: Card.wait("Wait", { Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Paid()) })
-    })
     let calls = 0
+    const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
+    const flaky = Flaky.implement({
+      Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
+    })
     const order = Order.implement({
       Reserve: ({ to }) => to.Pay(),
       Pay: Order.task(
         "Pay",
-        Workflow.call(Card, () => undefined, {
-          Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
+        Workflow.call(Flaky, () => undefined, {
+          Tried: (context) =>
+            Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
         })
-      ).retry({ times: 2 })
+      )
+        .retry({ times: 2 })
+        .compensate({}, { unfinished: bank.refund })
     })
-    const sending = Effect.forEach(["a", "b", "c"], (name) =>
-      Effect.delay(card.signal("o/Pay", "Card", name), "1 minute")
-    )
-    const running = Effect.provide(order.run(undefined, { id: "o" }), Workflow.layer(card))
-    yield* passing(Effect.all([running, sending], { concurrency: 2 }))
-    bank.check("a", "b", "c")
-  })
+    return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
+  }
+)
+
+it.effect(
+  "when a parent's retries call a non-durable child three times, the child's signal handler gets a new idempotency key each time",
+  () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const Card = define("Card")
+        .signal("Card", Schema.String)
+        .state("Wait", Schema.Void, ["Paid"])
+        .exit("Paid")
+        .start("Wait")
+      const card = Card.implement({
+        Wait: Card.wait("Wait", { Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Paid()) })
+      })
+      let calls = 0
+      const order = Order.implement({
+        Reserve: ({ to }) => to.Pay(),
+        Pay: Order.task(
+          "Pay",
+          Workflow.call(Card, () => undefined, {
+            Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
+          })
+        ).retry({ times: 2 })
+      })
+      const sending = Effect.forEach(["a", "b", "c"], (name) =>
+        Effect.delay(card.signal("o/Pay", "Card", name), "1 minute")
+      )
+      const running = Effect.provide(order.run(undefined, { id: "o" }), Workflow.layer(card))
+      yield* passing(Effect.all([running, sending], { concurrency: 2 }))
+      bank.check("a", "b", "c")
+    })
 )

@@ -66,28 +66,31 @@ it.effect("a crash during a completed child's rollback neither skips nor repeats
   }).pipe(Effect.provide(Layer.provide(clients, Layer.succeed(Durable.Journal, make(memory)))), passing)
 })
 
-it.effect("cancelling a parent undoes a child that completes before the cancellation arrives", () => {
-  const deeds = new Deeds()
-  const journal = make()
-  const { send } = journal
-  return Effect.gen(function* () {
-    yield* Durable.start(Trip, undefined, { id: "t" })
-    yield* Effect.sleep("1 minute")
-    yield* Durable.cancel(Trip, "t")
-    yield* Effect.sleep("30 seconds")
-    yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
-    yield* Effect.sleep("2 hours")
-    assert.strictEqual((yield* Durable.get(Trip, "t")).status, "cancelled")
-    assert.strictEqual((yield* hotel).status, "undone")
-    assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
-  }).pipe(
-    Effect.provide(Layer.provideMerge(live(deeds), clients)),
-    Effect.provideService(Durable.Journal, {
-      ...journal,
-      // The cancellation takes a minute to reach the child.
-      send: (run, message) =>
-        Effect.delay(send(run, message), run.workflow === "Hotel" && message.kind === "cancel" ? "1 minute" : 0)
-    }),
-    passing
-  )
-})
+it.effect(
+  "cancelling a parent runs its child's compensation even if the child completes before the cancellation reaches it",
+  () => {
+    const deeds = new Deeds()
+    const journal = make()
+    const { send } = journal
+    return Effect.gen(function* () {
+      yield* Durable.start(Trip, undefined, { id: "t" })
+      yield* Effect.sleep("1 minute")
+      yield* Durable.cancel(Trip, "t")
+      yield* Effect.sleep("30 seconds")
+      yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+      yield* Effect.sleep("2 hours")
+      assert.strictEqual((yield* Durable.get(Trip, "t")).status, "cancelled")
+      assert.strictEqual((yield* hotel).status, "undone")
+      assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
+    }).pipe(
+      Effect.provide(Layer.provideMerge(live(deeds), clients)),
+      Effect.provideService(Durable.Journal, {
+        ...journal,
+        // The cancellation takes a minute to reach the child.
+        send: (run, message) =>
+          Effect.delay(send(run, message), run.workflow === "Hotel" && message.kind === "cancel" ? "1 minute" : 0)
+      }),
+      passing
+    )
+  }
+)

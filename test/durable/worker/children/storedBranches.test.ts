@@ -124,7 +124,7 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
 ]
 
 describe.each(["durable", "in memory"] as const)(
-  "a child (%s) in a branch with a stored result, across restarts",
+  "the process restarts after a parent has stored the result of a branch that called a child workflow (child: %s)",
   (child) => {
     it.effect.each(cases)("%s", ([, book, exit, kept]) =>
       Effect.gen(function* () {
@@ -134,25 +134,29 @@ describe.each(["durable", "in memory"] as const)(
       })
     )
 
-    it.effect("a rollback undoes only the children that have not reached a final exit", () =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const book = Trip.split("Book", {
-          a: Workflow.call(Booking, () => "a"),
-          final: Workflow.call(Booking, () => "final"),
-          other: () => until(100)
-        }).journal({ a: Schema.Any, final: Schema.Any })
-        assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
-        bank.check("final")
-      })
+    it.effect(
+      "the parent's rollback refunds a completed child's payment, unless that child ended in an exit marked `final`",
+      () =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const book = Trip.split("Book", {
+            a: Workflow.call(Booking, () => "a"),
+            final: Workflow.call(Booking, () => "final"),
+            other: () => until(100)
+          }).journal({ a: Schema.Any, final: Schema.Any })
+          assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
+          bank.check("final")
+        })
     )
   }
 )
 
-it.effect("a step is undone if a non-durable child skips it after a restart", () =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
-    bank.check()
-  })
+it.effect(
+  "a payment that a non-durable child made before a restart is refunded if the rerun child takes a path without that payment",
+  () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
+      bank.check()
+    })
 )

@@ -64,23 +64,26 @@ const cases = [
   ["a cancelling signal after the delay undoes only what the final state itself did", after(15, cancel()), ["charge"]]
 ] as const
 
-describe.each(["memory", ...durableHosts] as const)("a delayed transition to a final state (host: %s)", (host) => {
-  it.effect.each(cases)("%s", ([, act, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const scenario = Effect.gen(function* () {
-        const order = orderOf(bank)
-        const live =
-          host === "memory"
-            ? Workflow.layer(order)
-            : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
-        return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+describe.each(["memory", ...durableHosts] as const)(
+  "a run waits out a delay before it enters a state marked `final` (workflow runs in: %s)",
+  (host) => {
+    it.effect.each(cases)("%s", ([, act, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const scenario = Effect.gen(function* () {
+          const order = orderOf(bank)
+          const live =
+            host === "memory"
+              ? Workflow.layer(order)
+              : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
+          return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+        })
+        assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
+        bank.check(...kept)
       })
-      assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
-      bank.check(...kept)
-    })
-  )
-})
+    )
+  }
+)
 
 it.effect.each([
   ["a signal during", after(1, cancel()), []],
@@ -88,7 +91,7 @@ it.effect.each([
   ["a signal after", after(15, cancel()), ["charge"]],
   ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "while no worker is running, a message's send time decides whether steps are undone (%s the delay)",
+  "a request to cancel, sent while no worker runs, undoes earlier steps only if sent before the delay ahead of a `final` state ends (case: %s the delay)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -125,34 +128,39 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("an unloaded run that waits 14 days to enter a final state (the state %s)", (_, implement) => {
-  it.effect.each([
-    ["cancellation", 13, []],
-    ["cancellation", 15, ["charge"]],
-    ["deadline", 13, []],
-    ["deadline", 15, ["charge"]]
-  ] as const)("stopping the run undoes earlier steps only during the wait (%s on day %d)", ([end, day, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const journal = Layer.succeed(Durable.Journal, make())
-      const process = Layer.provide(Durable.layer(implement(bank)), journal)
-      const left = Effect.gen(function* () {
-        yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
-        yield* Effect.sleep("1 day")
-        if (end === "cancellation") yield* Durable.pause(Order, id)
-        yield* Effect.sleep("1 minute")
-      })
-      const ended = Effect.gen(function* () {
-        if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
-        if (end === "cancellation") yield* Durable.cancel(Order, id)
-        return yield* Effect.exit(Durable.wait(Order, id))
-      })
-      const scenario = Effect.andThen(
-        Effect.provide(left, process),
-        Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
-      )
-      assert.isDefined(yield* passing(scenario))
-      bank.check(...kept)
-    })
-  )
-})
+] as const)(
+  "a run waits 14 days in the journal before it enters a state marked `final` (that state %s)",
+  (_, implement) => {
+    it.effect.each([
+      ["cancellation", 13, []],
+      ["cancellation", 15, ["charge"]],
+      ["deadline", 13, []],
+      ["deadline", 15, ["charge"]]
+    ] as const)(
+      "earlier steps are undone if the run is stopped before day 14, and kept if it is stopped later (stopped by: %s, day: %d)",
+      ([end, day, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const journal = Layer.succeed(Durable.Journal, make())
+          const process = Layer.provide(Durable.layer(implement(bank)), journal)
+          const left = Effect.gen(function* () {
+            yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
+            yield* Effect.sleep("1 day")
+            if (end === "cancellation") yield* Durable.pause(Order, id)
+            yield* Effect.sleep("1 minute")
+          })
+          const ended = Effect.gen(function* () {
+            if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+            if (end === "cancellation") yield* Durable.cancel(Order, id)
+            return yield* Effect.exit(Durable.wait(Order, id))
+          })
+          const scenario = Effect.andThen(
+            Effect.provide(left, process),
+            Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
+          )
+          assert.isDefined(yield* passing(scenario))
+          bank.check(...kept)
+        })
+    )
+  }
+)

@@ -54,7 +54,7 @@ describe.each([
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("final states of a durable run (journal: %s)", (_, kind) => {
+] as const)("a state marked `final` as a durable run's point of no return (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -65,39 +65,41 @@ describe.each([
     return { journal, undone, note, over, deployed }
   })
 
-  it.live("steps before a final state are not undone by a failure, a retry, a cancellation or a rollback exit", () =>
-    Effect.gen(function* () {
-      const { deployed, journal, undone } = yield* setUp
-      yield* Effect.gen(function* () {
-        yield* settle(1, "bug")
-        yield* Billing.signal("bug", "Break")
-        yield* reaches("failed", 4, "bug")
-        assert.deepStrictEqual(undone.splice(0), refundsOf(2))
+  it.live(
+    "steps before the `final` state are not undone by a later failure, retry, cancellation or rollback exit",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, journal, undone } = yield* setUp
+        yield* Effect.gen(function* () {
+          yield* settle(1, "bug")
+          yield* Billing.signal("bug", "Break")
+          yield* reaches("failed", 4, "bug")
+          assert.deepStrictEqual(undone.splice(0), refundsOf(2))
 
-        yield* settle(2)
-        assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
-        yield* cancel()
-        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+          yield* settle(2)
+          assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
+          yield* cancel()
+          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
 
-        yield* Durable.retry(Billing, "b")
-        assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
-        yield* cancel()
-        assert.deepStrictEqual(undone, [])
+          yield* Durable.retry(Billing, "b")
+          assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
+          yield* cancel()
+          assert.deepStrictEqual(undone, [])
 
-        // An operator may go back to before a final state. The months that were settled by then are still not undone.
-        yield* Durable.retry(Billing, "b", { visit: 3 })
-        yield* Billing.signal("b", "Refuse")
-        yield* reaches("undone")
-        assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
+          // An operator may go back to before a final state. The months that were settled by then are still not undone.
+          yield* Durable.retry(Billing, "b", { visit: 3 })
+          yield* Billing.signal("b", "Refuse")
+          yield* reaches("undone")
+          assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
 
-        const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
-        if (past !== undefined)
-          assert.deepStrictEqual(
-            past.parts.map(({ value }) => value),
-            ["1", "2"]
-          )
-      }).pipe(deployed())
-    })
+          const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
+          if (past !== undefined)
+            assert.deepStrictEqual(
+              past.parts.map(({ value }) => value),
+              ["1", "2"]
+            )
+        }).pipe(deployed())
+      })
   )
 
   it.live("a cancellation that arrives just before the run enters a final state still undoes the earlier steps", () =>
@@ -143,38 +145,42 @@ describe.each([
     })
   )
 
-  it.live("a forked run undoes only the steps after its own last final state", () =>
-    Effect.gen(function* () {
-      const { deployed, undone } = yield* setUp
-      yield* Effect.gen(function* () {
-        yield* settle(2)
-        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
-        yield* Billing.signal("fork", "Settle")
-        yield* reaches("waiting", 2, "fork")
-        yield* Billing.signal("fork", "Renew")
-        yield* reaches("waiting", 4, "fork")
-        yield* cancel("fork")
-      }).pipe(deployed())
-      assert.deepStrictEqual(undone, refundsOf(4))
-    })
+  it.live(
+    "cancelling a run created by `Durable.fork` undoes only the steps since that run last passed a `final` state",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, undone } = yield* setUp
+        yield* Effect.gen(function* () {
+          yield* settle(2)
+          yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+          yield* Billing.signal("fork", "Settle")
+          yield* reaches("waiting", 2, "fork")
+          yield* Billing.signal("fork", "Renew")
+          yield* reaches("waiting", 4, "fork")
+          yield* cancel("fork")
+        }).pipe(deployed())
+        assert.deepStrictEqual(undone, refundsOf(4))
+      })
   )
 
-  it.live("a run that loops through a final state reads only the current iteration's steps from the journal", () =>
-    Effect.gen(function* () {
-      const { deployed, journal } = yield* setUp
-      const searched: Array<readonly [visits: number, steps: number]> = []
-      const toUndo: Journal["toUndo"] = (run, before, limit, from = 0) =>
-        Effect.tap(journal.toUndo(run, before, limit, from), ({ length }) =>
-          Effect.sync(() => searched.push([before!.seq - from, length]))
-        )
-      yield* deployed(true, { ...journal, toUndo })(settle(10))
-      assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
-      assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
-    })
+  it.live(
+    "a run that passes a `final` state in every iteration of a loop reads only the current iteration's steps from the journal",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, journal } = yield* setUp
+        const searched: Array<readonly [visits: number, steps: number]> = []
+        const toUndo: Journal["toUndo"] = (run, before, limit, from = 0) =>
+          Effect.tap(journal.toUndo(run, before, limit, from), ({ length }) =>
+            Effect.sync(() => searched.push([before!.seq - from, length]))
+          )
+        yield* deployed(true, { ...journal, toUndo })(settle(10))
+        assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
+        assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
+      })
   )
 
   it.live.each(basketCases)(
-    "a parent's rollback undoes only the steps of its children that are not final (case: %s)",
+    "a parent's rollback skips the steps that a child completed before the child's point of no return (case: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const { journal, note, over, undone } = yield* setUp
@@ -192,7 +198,7 @@ describe.each([
   )
 })
 
-describe("final states with a crash at every journal write", () => {
+describe("a state marked `final` as a point of no return, when the process crashes at every journal write", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -208,7 +214,7 @@ describe("final states with a crash at every journal write", () => {
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)(
-    "cancelling after the signals %j undoes only the steps since the last final state",
+    "cancelling a run undoes only the steps since it last passed a `final` state (signals sent first: %j)",
     ([signals, hours, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -227,7 +233,7 @@ describe("final states with a crash at every journal write", () => {
   )
 
   it.effect.each(basketCases)(
-    "a parent's rollback undoes only the steps of its children that are not final (case: %s)",
+    "a parent's rollback skips the steps that a child completed before the child's point of no return (case: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -249,18 +255,20 @@ describe("final states with a crash at every journal write", () => {
 
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
-it.live("a durable parent's rollback skips an in-memory child that reached a final exit", () =>
-  Effect.gen(function* () {
-    const undone: Array<string> = []
-    const note = (what: string) => void undone.push(what)
-    const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
-    assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
-    assert.deepStrictEqual(undone, ["release"])
-  })
+it.live(
+  "a durable parent's rollback does not run the compensations of an in-memory child that ended in an exit marked `final`",
+  () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const note = (what: string) => void undone.push(what)
+      const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
+      assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
+      assert.deepStrictEqual(undone, ["release"])
+    })
 )
 
 it.live.each(basketCases)(
-  "an in-memory parent undoes only the steps of its durable children that are not final (case: %s)",
+  "an in-memory parent's rollback skips the steps that a durable child completed before reaching a state or exit marked `final` (case: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

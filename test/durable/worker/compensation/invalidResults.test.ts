@@ -107,7 +107,7 @@ describe.each(Object.entries(kinds))("%s whose result does not match its schema"
 })
 
 it.live.each([0.5, 1e9])(
-  "a task is undone if the value that it puts in the store is invalid or too large: %s",
+  "a task's compensation runs if the task writes an invalid or oversized value to the store (value: %s)",
   (total) =>
     Effect.gen(function* () {
       const shop = yield* openShop()
@@ -167,27 +167,29 @@ it.live("a step with an unserializable result can later be undone only by a comp
   })
 )
 
-it.live("a branch that returned an invalid result keeps its idempotency key when retried without a rollback", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const Pay = split(shop, invalidReceipts["a rule"])
-      .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
-      .join(Join.all, ({ to }) => to.Approve(onward))
-    const keeping = layerOf(Pay, { rollback: () => false })
-    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
-    const mended = kinds["a branch"](shop, onward)
-    yield* shop.process(
-      mended,
-      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
-    )
-    shop.bank.check("card")
-    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
-    assert.deepStrictEqual(shop.seen, [onward])
-  })
+it.live(
+  "a `split` branch does not pay twice if its invalid result fails the run without a rollback and an operator retries the run",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = split(shop, invalidReceipts["a rule"])
+        .journal({ card: Receipt })
+        .compensate({ card: (c) => shop.refund(c) })
+        .join(Join.all, ({ to }) => to.Approve(onward))
+      const keeping = layerOf(Pay, { rollback: () => false })
+      assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
+      const mended = kinds["a branch"](shop, onward)
+      yield* shop.process(
+        mended,
+        Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
+      )
+      shop.bank.check("card")
+      assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
+      assert.deepStrictEqual(shop.seen, [onward])
+    })
 )
 
-describe("compensating a `forEach` item that came from a stream", () => {
+describe("compensating a streamed `forEach` item from the copy stored in the journal", () => {
   class Row {
     readonly id = "a"
     readonly due = new Date(7)
@@ -229,7 +231,7 @@ describe("compensating a `forEach` item that came from a stream", () => {
   )
 
   it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "the compensation can read a property that the handler added to the item: %o",
+    "the compensation can read a property that the item's handler added to the item (original item: %o)",
     (row) =>
       Effect.map(
         undoing<object & { note?: string }>(
@@ -240,14 +242,16 @@ describe("compensating a `forEach` item that came from a stream", () => {
       )
   )
 
-  it.live("the compensation fails if it reads a getter or a nested class instance", () =>
-    Effect.gen(function* () {
-      const nested = () => ({ id: "a", row: new Row() })
-      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
-      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
-      const row = () => new Row()
-      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
-      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
-    })
+  it.live(
+    "the rollback fails if the compensation reads one of the item's getters, or a property of the item that held a class instance",
+    () =>
+      Effect.gen(function* () {
+        const nested = () => ({ id: "a", row: new Row() })
+        assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
+        assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
+        const row = () => new Row()
+        assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
+        assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
+      })
   )
 })

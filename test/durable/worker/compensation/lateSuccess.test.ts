@@ -14,7 +14,7 @@ class Order extends Workflow.define("Order")
   .start("Pay") {}
 
 it.effect(
-  "a cancelled task that still succeeds runs its normal and `unfinished` compensations under different keys",
+  "if an async task succeeds after its run was cancelled, both its regular and its `unfinished` compensation run, each with its own idempotency key",
   () =>
     Effect.gen(function* () {
       const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))

@@ -81,7 +81,7 @@ describe.each([
 })
 
 it.effect(
-  "forking a run with a step left to undo logs a warning, and leaves the compensation to the original run",
+  "if a run's compensation has failed, `Durable.fork` logs a warning, and the new run does not take over that compensation",
   () =>
     Effect.gen(function* () {
       const shop = yield* openShop()

@@ -73,17 +73,19 @@ describe.each(Object.entries(kinds))("retrying a run after the compensation of %
   )
 })
 
-it.live("`retry` without options completes an outstanding refund before the run charges again", () =>
-  Effect.gen(function* () {
-    for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
-      const shop = yield* openShop()
-      shop.bank.isDown = true
-      yield* shop.process(kind(shop), Effect.andThen(start, ended))
-      shop.bank.isDown = false
-      yield* shop.process(kind(shop), Effect.andThen(Durable.retry(Order, "o"), atApproval))
-      shop.bank.check("card")
-    }
-  })
+it.live(
+  "after a run's payment step and its compensation have both failed, `retry` without options continues the run and leaves exactly one payment",
+  () =>
+    Effect.gen(function* () {
+      for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
+        const shop = yield* openShop()
+        shop.bank.isDown = true
+        yield* shop.process(kind(shop), Effect.andThen(start, ended))
+        shop.bank.isDown = false
+        yield* shop.process(kind(shop), Effect.andThen(Durable.retry(Order, "o"), atApproval))
+        shop.bank.check("card")
+      }
+    })
 )
 
 it.live("a run is blocked if a migration would move it from an interrupted step to an exit", () =>
@@ -142,18 +144,20 @@ it.live("a run terminated by an older release cannot be retried until its outsta
   })
 )
 
-it.live("`resolve` on a parent also resolves its failed child, so that retention can delete both", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    shop.bank.isDown = true
-    const operating = Effect.gen(function* () {
-      const journal = yield* Durable.Journal
-      yield* Effect.andThen(start, ended)
-      yield* Durable.resolve(Order, "o", "refunded by hand")
-      const purged = (workflow: string) => journal.purge(workflow, "undone", Number.MAX_SAFE_INTEGER, 10)
-      assert.deepStrictEqual([yield* purged("Order"), yield* purged("Child")], [1, 1])
+it.live(
+  "calling `Durable.resolve` on a parent also marks its failed child as undone, so that both runs can be purged from the journal",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      const operating = Effect.gen(function* () {
+        const journal = yield* Durable.Journal
+        yield* Effect.andThen(start, ended)
+        yield* Durable.resolve(Order, "o", "refunded by hand")
+        const purged = (workflow: string) => journal.purge(workflow, "undone", Number.MAX_SAFE_INTEGER, 10)
+        assert.deepStrictEqual([yield* purged("Order"), yield* purged("Child")], [1, 1])
+      })
+      yield* shop.process(kinds["a durable child"](shop), operating)
+      shop.bank.check("card")
     })
-    yield* shop.process(kinds["a durable child"](shop), operating)
-    shop.bank.check("card")
-  })
 )

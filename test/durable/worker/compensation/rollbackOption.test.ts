@@ -141,17 +141,19 @@ const durably = <A, E>(
   )
 
 describe.each(["memory", ...durableHosts] as const)(
-  "a workflow whose `rollback` option returns false (host: %s)",
+  "`rollback: () => false` skips compensations only for a failure that ends the run (workflow runs in: %s)",
   (host) => {
-    it.effect.each(cases)("the run completes without a duplicate or stray payment when %s", ([, pay, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-        bank.check(...kept)
-      })
+    it.effect.each(cases)(
+      "a run that recovers and completes keeps only the expected payments, with no duplicates (case: %s)",
+      ([, pay, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+          bank.check(...kept)
+        })
     )
 
-    it.effect("the last attempt is not undone when its failure ends the run", () =>
+    it.effect("if a step times out on every attempt and the run fails, one attempt's payment is left unrefunded", () =>
       Effect.gen(function* () {
         const bank = new Bank()
         const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
@@ -172,12 +174,14 @@ describe.each(["memory", ...durableHosts] as const)(
             .policy({ card: (branch) => branch.retry(hourly) })
             .join(Join.all, done)
       ]
-    ])("when hourly retries of %s all fail, every attempt but the last is undone", ([, pay]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-        bank.check("card")
-      })
+    ])(
+      "if every delayed retry fails, the payments of all attempts but one are refunded (retried work: %s)",
+      ([, pay]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+          bank.check("card")
+        })
     )
   }
 )
@@ -186,7 +190,7 @@ it.effect.each([
   ["retry", "done", ["card"]],
   ["undoAgain", "failed", []]
 ] as const)(
-  "an operator can use `%s` to settle the steps that `rollback: () => false` left in place",
+  "after a run fails with `rollback: () => false`, an operator can complete it with `retry` or refund its payment with `undoAgain` (action: %s)",
   ([action, status, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()

@@ -57,7 +57,7 @@ describe("compensations that are interrupted by a shutdown", () => {
   const names = Object.keys(handlers(new Set())) as Array<keyof ReturnType<typeof handlers>>
 
   it.effect.each(names)(
-    "the next process finishes the compensations before the run leaves the state (trigger: %s)",
+    "the next process finishes the compensations, and the run completes with every charge refunded (compensations triggered by: %s)",
     (name) =>
       Effect.gen(function* () {
         const charges = new Set<string>()

@@ -95,48 +95,53 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)("terminating a run whose compensation never finishes (host: %s)", (host) => {
-  const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
-    Effect.gen(function* () {
-      const card: Layer.Layer<Card, never, Durable.Journal> =
-        child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
-      const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
-      return yield* Effect.provide(
-        test,
-        Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
-      )
-    }).pipe(passing)
-
-  it.effect.each(cases)("the compensation stops, and `undoAgain` can finish it later (case: %s)", ([, pay, child]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const test = Effect.gen(function* () {
-        const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-        yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
-        assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
-        return yield* owes(bank, id)
-      })
-      assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
-    })
-  )
-
-  it.effect.each(["fine", "declined"])(
-    "calling `undoAgain` on a parent finishes a terminated child's refund (input: %s)",
-    (input) =>
+describe.each(durableHosts)(
+  "an operator terminates a run whose compensation is stuck because a service is down (workflows run in: %s)",
+  (host) => {
+    const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
       Effect.gen(function* () {
-        const bank = new Bank()
-        const test = Effect.gen(function* () {
-          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-          const [child] = yield* Durable.list(Card, { status: "undoing" })
-          yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
-          return yield* owes(bank, id)
-        })
-        assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
-      })
-  )
-})
+        const card: Layer.Layer<Card, never, Durable.Journal> =
+          child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
+        const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
+        return yield* Effect.provide(
+          test,
+          Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
+        )
+      }).pipe(passing)
 
-describe("terminating a run while no process is executing it", () => {
+    it.effect.each(cases)(
+      "the run fails with steps left to undo, and `undoAgain` undoes them once the service is back (case: %s)",
+      ([, pay, child]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const test = Effect.gen(function* () {
+            const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+            yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
+            assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
+            return yield* owes(bank, id)
+          })
+          assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
+        })
+    )
+
+    it.effect.each(["fine", "declined"])(
+      "if the terminated run is a child, `undoAgain` on its parent completes the child's refund once the service is back (child's payment: %s)",
+      (input) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const test = Effect.gen(function* () {
+            const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+            const [child] = yield* Durable.list(Card, { status: "undoing" })
+            yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
+            return yield* owes(bank, id)
+          })
+          assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
+        })
+    )
+  }
+)
+
+describe("an operator terminates a run that has a stuck compensation, while no process is executing the run", () => {
   class Newer extends Workflow.define("Order", { version: 2 })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -162,7 +167,7 @@ describe("terminating a run while no process is executing it", () => {
     }).pipe(passing)
 
   it.effect.each(cases.filter(([, , child]) => child === undefined))(
-    "`undoAgain` can finish a compensation that the next process has stopped (case: %s)",
+    "after a restart the run fails with steps left to undo, and `undoAgain` undoes them (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -171,7 +176,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "`undoAgain` can finish the compensation of a run that `Durable.work` had unloaded (case: %s)",
+    "if the run was waiting in the journal between calls of `Durable.work`, it fails, and `undoAgain` completes the compensation (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -188,7 +193,7 @@ describe("terminating a run while no process is executing it", () => {
   )
 
   it.effect.each(cases.slice(0, 2))(
-    "an incompatible version can terminate the run without losing the steps left to undo (case: %s)",
+    "`undoAgain` still completes the compensation if a process with an incompatible workflow version handled the termination (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

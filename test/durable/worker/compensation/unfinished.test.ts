@@ -33,7 +33,7 @@ const process = <R>(
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
 
-describe("a run that is cancelled between a shutdown and the next process", () => {
+describe("a run is cancelled after its process shuts down and before the next process starts", () => {
   const cancelled = <R>(order: Workflow.Workflow<typeof Order, CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -43,13 +43,15 @@ describe("a run that is cancelled between a shutdown and the next process", () =
       return yield* Effect.provide(ending, process(memory, order))
     }).pipe(passing)
 
-  it.effect("the next process calls `unfinished` for the interrupted task instead of restarting it", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
-      assert.isTrue(exit !== undefined && Exit.hasInterrupts(exit))
-      assert.deepStrictEqual(log, ["charge card as o-1/0", "undo card of o-1/0"])
-    })
+  it.effect(
+    "the next process runs the interrupted task's `unfinished` compensation instead of restarting the task",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
+        assert.isTrue(exit !== undefined && Exit.hasInterrupts(exit))
+        assert.deepStrictEqual(log, ["charge card as o-1/0", "undo card of o-1/0"])
+      })
   )
 
   it.effect("the next process undoes both the interrupted branch and the completed branch", () =>
@@ -71,36 +73,38 @@ describe("a run that is cancelled between a shutdown and the next process", () =
 it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
   ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
-])("all interrupted items are undone if their step fails after a restart (items %s)", ([, items, options]) =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const memory = new MemoryDatabase()
-    const order = (charge: Effect.Effect<string, "sold out">) =>
-      Order.implement({
-        Charge: Order.forEach(
-          "Charge",
-          () => items,
-          () => charge,
-          options
-        )
-          .compensate(() => {}, { unfinished: ({ item }) => void log.push(`undo ${item}`) })
-          .journal(Schema.String)
-          .join(Join.all, ({ payload, to }) => to.Ship(payload)),
-        Ship: ship
-      })
-    const error = yield* passing(
-      Effect.gen(function* () {
-        yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order(Effect.never)))
-        const failure = Effect.flip(Durable.wait(Order, "o-1"))
-        return yield* Effect.provide(failure, process(memory, order(Effect.fail("sold out"))))
-      })
-    )
-    assert.strictEqual(error, "sold out")
-    assert.deepStrictEqual(log.sort(), ["undo card:a", "undo card:b"])
-  })
+])(
+  "if a shutdown interrupts a `forEach` and it fails in the next process, the `unfinished` compensation runs for every item (case: items %s)",
+  ([, items, options]) =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const memory = new MemoryDatabase()
+      const order = (charge: Effect.Effect<string, "sold out">) =>
+        Order.implement({
+          Charge: Order.forEach(
+            "Charge",
+            () => items,
+            () => charge,
+            options
+          )
+            .compensate(() => {}, { unfinished: ({ item }) => void log.push(`undo ${item}`) })
+            .journal(Schema.String)
+            .join(Join.all, ({ payload, to }) => to.Ship(payload)),
+          Ship: ship
+        })
+      const error = yield* passing(
+        Effect.gen(function* () {
+          yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order(Effect.never)))
+          const failure = Effect.flip(Durable.wait(Order, "o-1"))
+          return yield* Effect.provide(failure, process(memory, order(Effect.fail("sold out"))))
+        })
+      )
+      assert.strictEqual(error, "sold out")
+      assert.deepStrictEqual(log.sort(), ["undo card:a", "undo card:b"])
+    })
 )
 
-it.effect("`unfinished` is not called for a completed step when the run fails later", () =>
+it.effect("a step's `unfinished` compensation does not run if the step completed and a later step fails", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const order = Order.implement({
@@ -113,28 +117,30 @@ it.effect("`unfinished` is not called for a completed step when the run fails la
   })
 )
 
-it.effect("an interrupted attempt that restarts and then fails is undone only once", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const memory = new MemoryDatabase()
-    const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
-      let count = 0
-      const Charge = Order.task("Charge", ({ payload, to }) =>
-        Effect.as(
-          Effect.suspend(() => ends[count++]!),
-          to.Ship(payload)
+it.effect(
+  "a task's `unfinished` compensation runs only once if a shutdown interrupts the task and its rerun in the next process fails",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const memory = new MemoryDatabase()
+      const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
+        let count = 0
+        const Charge = Order.task("Charge", ({ payload, to }) =>
+          Effect.as(
+            Effect.suspend(() => ends[count++]!),
+            to.Ship(payload)
+          )
         )
-      )
-        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-        .retry({ times: 1 })
-      const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
-        payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
-      return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
-    }
-    yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
-    yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
-    assert.deepStrictEqual(log, ["o-1/0/undo/0"])
-  }).pipe(passing)
+          .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+          .retry({ times: 1 })
+        const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
+          payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
+        return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
+      }
+      yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
+      yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
+      assert.deepStrictEqual(log, ["o-1/0/undo/0"])
+    }).pipe(passing)
 )
 
 it.effect("a failed attempt is undone before a delayed retry, even if `rollback` returns false", () =>
@@ -159,26 +165,28 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-it.effect("each attempt of a retried wait is undone under a new idempotency key", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-      .timeout("1 hour")
-      .retry({ times: 1 })
-    const live = Layer.provide(
-      Durable.layer(Invoice.implement({ Send })),
-      Layer.sync(Durable.Journal, () => make())
-    )
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Invoice, undefined, { id: "i" })
-      yield* Effect.sleep("90 minutes")
-      assert.deepStrictEqual(log, ["i/0/undo/0"])
-      yield* Durable.cancel(Invoice, "i")
-      yield* Effect.exit(Durable.wait(Invoice, "i"))
-      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
-    }).pipe(Effect.provide(live))
-  }).pipe(passing)
+it.effect(
+  "when a state that waits for a signal times out and retries, its `unfinished` compensation runs once per attempt, with a new idempotency key",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
+        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+        .timeout("1 hour")
+        .retry({ times: 1 })
+      const live = Layer.provide(
+        Durable.layer(Invoice.implement({ Send })),
+        Layer.sync(Durable.Journal, () => make())
+      )
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Invoice, undefined, { id: "i" })
+        yield* Effect.sleep("90 minutes")
+        assert.deepStrictEqual(log, ["i/0/undo/0"])
+        yield* Durable.cancel(Invoice, "i")
+        yield* Effect.exit(Durable.wait(Invoice, "i"))
+        assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+      }).pipe(Effect.provide(live))
+    }).pipe(passing)
 )
 
 class Purchase extends Workflow.define("Purchase")
@@ -257,17 +265,19 @@ describe("`unfinished` with several unsuccessful attempts", () => {
   )
 })
 
-it.effect("the stored checkpoint keeps no record of undone attempts, even after 50 retries", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const memory = new MemoryDatabase()
-    const order = Order.implement({
-      Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
-      Ship: ship
+it.effect(
+  "a run's stored checkpoint keeps no entries for failed attempts of a task that have been compensated, even after 50 retries",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const memory = new MemoryDatabase()
+      const order = Order.implement({
+        Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
+        Ship: ship
+      })
+      yield* passing(Effect.provide(Effect.andThen(start, Effect.sleep("50 hours")), process(memory, order)))
+      const [run] = memory.runs.values()
+      assert.strictEqual(log.length, 2 * 50)
+      assert.deepStrictEqual(JSON.parse(run!.standing.notes!).over, {})
     })
-    yield* passing(Effect.provide(Effect.andThen(start, Effect.sleep("50 hours")), process(memory, order)))
-    const [run] = memory.runs.values()
-    assert.strictEqual(log.length, 2 * 50)
-    assert.deepStrictEqual(JSON.parse(run!.standing.notes!).over, {})
-  })
 )

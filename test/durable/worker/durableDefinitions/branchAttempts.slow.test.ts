@@ -191,38 +191,41 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
   }
 ]
 
-describe.each(scenarios)("a branch with `.undo`, when $name", ({ answers, calls, chain, paid }) => {
-  it.effect.each(["item", "branch", "undo first"])(
-    `an in-memory run makes these bank calls, numbered by idempotency key: "${calls}" (%s)`,
-    (form) =>
-      Effect.gen(function* () {
-        const bank = makeBank(answers)
-        yield* Testing.run(makeOrder(bank, chain, form), undefined)
-        expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
-      }).pipe(quiet)
-  )
+describe.each(scenarios)(
+  "a parallel branch charges a card and has an `.undo` that refunds the charge (scenario: $name)",
+  ({ answers, calls, chain, paid }) => {
+    it.effect.each(["item", "branch", "undo first"])(
+      `an in-memory run charges and refunds in the expected order, where equal numbers mean the same idempotency key: "${calls}" (form: %s)`,
+      (form) =>
+        Effect.gen(function* () {
+          const bank = makeBank(answers)
+          yield* Testing.run(makeOrder(bank, chain, form), undefined)
+          expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
+        }).pipe(quiet)
+    )
 
-  it.effect.each([0, 2])(
-    "a durable run makes the same bank calls as an in-memory run (refunds that fail at first: %i)",
-    (failingRefunds) =>
-      Effect.gen(function* () {
-        const bank = makeBank(answers, failingRefunds)
-        const id = yield* asClient(Durable.start(Order, undefined))
-        yield* work(makeOrder(bank, chain), 8)
-        const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
-        expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
-        expect((yield* asClient(Durable.get(Order, id))).status).toBe(
-          paid || calls.includes("catch") ? "done" : "failed"
-        )
-      }).pipe(inJournal)
-  )
-})
+    it.effect.each([0, 2])(
+      "a durable run makes the same charges and refunds as an in-memory run, and retries a refund that fails (refund failures: %i)",
+      (failingRefunds) =>
+        Effect.gen(function* () {
+          const bank = makeBank(answers, failingRefunds)
+          const id = yield* asClient(Durable.start(Order, undefined))
+          yield* work(makeOrder(bank, chain), 8)
+          const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
+          expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
+          expect((yield* asClient(Durable.get(Order, id))).status).toBe(
+            paid || calls.includes("catch") ? "done" : "failed"
+          )
+        }).pipe(inJournal)
+    )
+  }
+)
 
 it.effect.each([
   { answers: ["504", "slow", "ok"], paid: 1 },
   { answers: ["slow"], paid: 0 }
 ] as const)(
-  "under `Testing.crashes`, an item with `.undo` leaves no extra charges (charges: $paid, bank responses: $answers)",
+  "a `forEach` item that retries a charge and has `.undo` leaves no extra charge under `Testing.crashes` (charges kept: $paid, responses to the charge: $answers)",
   ({ answers, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(answers)
@@ -239,7 +242,7 @@ it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
 ] as const)(
-  "a failed item keeps its idempotency key when an operator unblocks the run (action: $action, last bank call: $last)",
+  "when a failed `forEach` item blocks a run, an operator's retry or cancellation repeats or refunds its charge by the original idempotency key (action: $action, final call: $last)",
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
@@ -253,34 +256,41 @@ it.effect.each([
     }).pipe(inJournal)
 )
 
-it.effect("cancelling an unloaded run during an item's retry delay refunds the failed attempt", () =>
-  Effect.gen(function* () {
-    const bank = makeBank(["504"])
-    const order = makeOrder(bank, retried)
-    const id = yield* asClient(Durable.start(Order, undefined))
-    yield* work(order, 1, 0)
-    yield* asClient(Durable.cancel(Order, id))
-    yield* work(order, 1)
-    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
-  }).pipe(inJournal)
+it.effect(
+  "cancelling a run that waits in the journal to retry a `forEach` item runs the item's `.undo` for the failed attempt",
+  () =>
+    Effect.gen(function* () {
+      const bank = makeBank(["504"])
+      const order = makeOrder(bank, retried)
+      const id = yield* asClient(Durable.start(Order, undefined))
+      yield* work(order, 1, 0)
+      yield* asClient(Durable.cancel(Order, id))
+      yield* work(order, 1)
+      expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
+    }).pipe(inJournal)
 )
 
-it.effect.each(["in memory", "parked"])("a branch that loses a race during its retry delay is refunded (%s)", (mode) =>
-  Effect.gen(function* () {
-    const bank = makeBank(["504"])
-    const voucher = ({ attempt }: { readonly attempt: number }) =>
-      attempt === 1 ? Effect.fail("busy") : Effect.succeed("paid")
-    const order = Order.implement({
-      Pay: Order.split("Pay", { card: bank.charge, voucher })
-        .policy({ card: (card) => card.retry({ times: 1, delay: "1 day" }), voucher: (branch) => branch.retry(retry) })
-        .undo({ card: bank.refund })
-        .journal({ card: Schema.String, voucher: Schema.String })
-        .join(Join.any, ({ to }) => to.Paid())
-    })
-    if (mode === "in memory") yield* Testing.run(order, undefined)
-    else yield* Effect.andThen(asClient(Durable.start(Order, undefined)), work(order as never, 2))
-    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
-  }).pipe(inJournal)
+it.effect.each(["in memory", "parked"])(
+  "if one branch wins a `Join.any` while another is waiting to retry, the waiting branch's `.undo` runs once (run: %s)",
+  (mode) =>
+    Effect.gen(function* () {
+      const bank = makeBank(["504"])
+      const voucher = ({ attempt }: { readonly attempt: number }) =>
+        attempt === 1 ? Effect.fail("busy") : Effect.succeed("paid")
+      const order = Order.implement({
+        Pay: Order.split("Pay", { card: bank.charge, voucher })
+          .policy({
+            card: (card) => card.retry({ times: 1, delay: "1 day" }),
+            voucher: (branch) => branch.retry(retry)
+          })
+          .undo({ card: bank.refund })
+          .journal({ card: Schema.String, voucher: Schema.String })
+          .join(Join.any, ({ to }) => to.Paid())
+      })
+      if (mode === "in memory") yield* Testing.run(order, undefined)
+      else yield* Effect.andThen(asClient(Durable.start(Order, undefined)), work(order as never, 2))
+      expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
+    }).pipe(inJournal)
 )
 
 it.effect.each([

@@ -50,12 +50,14 @@ const order = Order.implement({
 const refunded = [-1, -2, -40, 1, 2, 40]
 const quiet = Effect.provide(Logger.layer([]))
 
-it.effect("`Testing.run` rolls back a failed run and its non-durable child instead of blocking", () =>
-  Effect.gen(function* () {
-    world.reset()
-    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
-    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
-  })
+it.effect(
+  "under `Testing.run`, a failed `Workflow.durable` run and its in-memory child are rolled back instead of waiting for an operator",
+  () =>
+    Effect.gen(function* () {
+      world.reset()
+      const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
+      expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
+    })
 )
 
 it.effect("`Testing.explore` finds no order of events in which a rolled-back run keeps its payment", () => {

@@ -40,7 +40,7 @@ const live = Durable.layer(plan).pipe(Layer.provideMerge(Durable.layer(hold)), L
 const deadlineOf = (id: string, workflow = "Hold") =>
   Durable.Journal.use((journal) => Effect.map(journal.find(workflow, id), (run) => run!.deadline))
 
-describe("the default `timeout` of `Workflow.durable`", () => {
+describe("a definition's default `timeout` for its runs", () => {
   it.effect("a run without its own timeout fails with `RunTimeout` after the default timeout", () =>
     Effect.gen(function* () {
       const run = yield* Effect.forkChild(Effect.flip(Hold.run(1)), { startImmediately: true })
@@ -106,25 +106,28 @@ describe("the default `timeout` of `Workflow.durable`", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("with `Workflow.define`, a fork does not inherit the run's timeout, and a warning says so", () => {
-    class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
-    const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
-    const warnings: Array<unknown> = []
-    return Effect.gen(function* () {
-      yield* Durable.start(Loose, undefined, { id: "l", timeout: "5 days" })
-      yield* Durable.fork(Loose, "l", { from: 0, id: "f" })
-      expect(yield* deadlineOf("f", "Loose")).toBeUndefined()
-      expect(warnings).toEqual([expect.stringContaining("has a timeout, but its fork 'f' has none")])
-    }).pipe(
-      Effect.provide(Layer.provideMerge(Durable.layer(loose), MemoryJournal.layer)),
-      Effect.provide(
-        Logger.layer([Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))])
+  it.effect(
+    "`Workflow.define` has no default, so `Durable.fork` of a run with its own timeout creates a run without one and logs a warning",
+    () => {
+      class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
+      const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
+      const warnings: Array<unknown> = []
+      return Effect.gen(function* () {
+        yield* Durable.start(Loose, undefined, { id: "l", timeout: "5 days" })
+        yield* Durable.fork(Loose, "l", { from: 0, id: "f" })
+        expect(yield* deadlineOf("f", "Loose")).toBeUndefined()
+        expect(warnings).toEqual([expect.stringContaining("has a timeout, but its fork 'f' has none")])
+      }).pipe(
+        Effect.provide(Layer.provideMerge(Durable.layer(loose), MemoryJournal.layer)),
+        Effect.provide(
+          Logger.layer([Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))])
+        )
       )
-    )
-  })
+    }
+  )
 
   it.effect(
-    "`Testing.run` applies the default timeout, including to a child from `Testing.inMemory` or `Testing.layer`",
+    "`Testing.run` applies the default timeout, including to a child workflow provided by `Testing.inMemory` or `Testing.layer`",
     () =>
       Effect.gen(function* () {
         expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })

@@ -23,7 +23,7 @@ class Trip extends Workflow.define("Trip")
   .exit("Done", Schema.String)
   .start("Flights") {}
 
-it.effect("a rollback undoes the items and child runs that were started by an earlier process", () =>
+it.effect("a rollback undoes the `forEach` items and child runs that were started by an earlier process", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const say = (text: string) => Effect.sync(() => void log.push(text))
@@ -111,7 +111,7 @@ it.effect("cancelling a parent also cancels its child if the process crashed jus
 )
 
 it.effect(
-  "a completed item's compensation is called only once when its state fails, even if the compensation also fails",
+  "when one `forEach` item fails, a completed item's compensation is called only once, even if that compensation also fails",
   () =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -141,41 +141,43 @@ it.effect(
     })
 )
 
-it.effect("an item that completed in two attempts of its state is undone once for each attempt", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const isSoldOut = (reason: Cause.Reason<unknown>) => Cause.isFailReason(reason) && reason.error === "sold out"
-    const trip = Trip.implement(
-      {
-        Flights: Trip.forEach(
-          "Flights",
-          ({ payload }) => payload,
-          ({ attempt, item }) => {
-            if (item !== "") return attempt
-            return attempt === 1 ? Effect.fail("sold out") : Effect.never
-          },
-          { concurrency: 1 }
-        )
-          .journal(Schema.Number)
-          .compensate(({ item, value }) => void log.push(`unfly ${item} ${value}`))
-          .join(Join.all, ({ to }) => to.Hotel("Ritz"))
-          .retry({ times: 1 })
-          .timeout("1 hour")
-          .catchTag("JoinTimeout", ({ to }) => to.Hotel("Palace")),
-        Hotel: ({ payload, to }) => to.Pay(payload),
-        Pay: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke"))
-      },
-      { rollback: ({ reasons }) => !reasons.some(isSoldOut) }
-    )
-    const live = Layer.provide(
-      Durable.layer(trip),
-      Layer.sync(Durable.Journal, () => make())
-    )
-    const run = yield* Effect.forkChild(Effect.provide(Effect.flip(Trip.run(["a", ""])), live))
-    yield* TestClock.adjust("2 hours")
-    assert.strictEqual(yield* Fiber.join(run), "broke")
-    assert.deepStrictEqual(log, ["unfly a 1", "unfly a 2"])
-  })
+it.effect(
+  "if a `forEach` state is retried and an item completes in both attempts, the item's compensation runs once for each attempt",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const isSoldOut = (reason: Cause.Reason<unknown>) => Cause.isFailReason(reason) && reason.error === "sold out"
+      const trip = Trip.implement(
+        {
+          Flights: Trip.forEach(
+            "Flights",
+            ({ payload }) => payload,
+            ({ attempt, item }) => {
+              if (item !== "") return attempt
+              return attempt === 1 ? Effect.fail("sold out") : Effect.never
+            },
+            { concurrency: 1 }
+          )
+            .journal(Schema.Number)
+            .compensate(({ item, value }) => void log.push(`unfly ${item} ${value}`))
+            .join(Join.all, ({ to }) => to.Hotel("Ritz"))
+            .retry({ times: 1 })
+            .timeout("1 hour")
+            .catchTag("JoinTimeout", ({ to }) => to.Hotel("Palace")),
+          Hotel: ({ payload, to }) => to.Pay(payload),
+          Pay: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke"))
+        },
+        { rollback: ({ reasons }) => !reasons.some(isSoldOut) }
+      )
+      const live = Layer.provide(
+        Durable.layer(trip),
+        Layer.sync(Durable.Journal, () => make())
+      )
+      const run = yield* Effect.forkChild(Effect.provide(Effect.flip(Trip.run(["a", ""])), live))
+      yield* TestClock.adjust("2 hours")
+      assert.strictEqual(yield* Fiber.join(run), "broke")
+      assert.deepStrictEqual(log, ["unfly a 1", "unfly a 2"])
+    })
 )
 
 class Search extends Workflow.define("Search")
@@ -183,51 +185,53 @@ class Search extends Workflow.define("Search")
   .exit("Found", Schema.Array(Schema.Number))
   .start("Ask") {}
 
-it.effect("a restart resets the retries and timeouts of items that are still running", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const memory = new MemoryDatabase()
-    const live = (answers: ReadonlyArray<string>) => {
-      const search = Search.implement({
-        Ask: Search.forEach(
-          "Ask",
-          ({ payload }) => payload,
-          ({ attempt, item }) => {
-            log.push(`${item} ${attempt}`)
-            if (attempt === 1) return Effect.fail("busy")
-            return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
-          },
-          { name: ({ item }) => item }
-        )
-          .journal(Schema.Number)
-          .policy((item) =>
-            item
-              .retry({ times: 1 })
-              .timeout("1 hour")
-              .catch(() => 0)
+it.effect(
+  "after a process restart, `forEach` items that were still running start again from attempt 1, and completed items do not run again",
+  () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const memory = new MemoryDatabase()
+      const live = (answers: ReadonlyArray<string>) => {
+        const search = Search.implement({
+          Ask: Search.forEach(
+            "Ask",
+            ({ payload }) => payload,
+            ({ attempt, item }) => {
+              log.push(`${item} ${attempt}`)
+              if (attempt === 1) return Effect.fail("busy")
+              return answers.includes(item) ? Effect.succeed(item.length) : Effect.never
+            },
+            { name: ({ item }) => item }
           )
-          .join(Join.all, ({ results, to }) => to.Found(results))
-      })
-      return Layer.fresh(
-        Layer.provide(
-          Durable.layer(search, { shutdownTimeout: 0 }),
-          Layer.sync(Durable.Journal, () => make(memory))
+            .journal(Schema.Number)
+            .policy((item) =>
+              item
+                .retry({ times: 1 })
+                .timeout("1 hour")
+                .catch(() => 0)
+            )
+            .join(Join.all, ({ results, to }) => to.Found(results))
+        })
+        return Layer.fresh(
+          Layer.provide(
+            Durable.layer(search, { shutdownTimeout: 0 }),
+            Layer.sync(Durable.Journal, () => make(memory))
+          )
         )
-      )
-    }
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
-      yield* TestClock.adjust("59 minutes")
-    }).pipe(Effect.provide(live(["a"])))
-    assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
-    const outcome = yield* Effect.gen(function* () {
-      const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
-      yield* TestClock.adjust("2 hours")
-      return yield* Fiber.join(run)
-    }).pipe(Effect.provide(live(["bb"])))
-    assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
-    assert.deepStrictEqual(outcome.payload, [1, 2, 0])
-  })
+      }
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Search, ["a", "bb", "ccc"], { id: "s" })
+        yield* TestClock.adjust("59 minutes")
+      }).pipe(Effect.provide(live(["a"])))
+      assert.deepStrictEqual(log.splice(0).toSorted(), ["a 1", "a 2", "bb 1", "bb 2", "ccc 1", "ccc 2"])
+      const outcome = yield* Effect.gen(function* () {
+        const run = yield* Effect.forkChild(Durable.wait(Search, "s"))
+        yield* TestClock.adjust("2 hours")
+        return yield* Fiber.join(run)
+      }).pipe(Effect.provide(live(["bb"])))
+      assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
+      assert.deepStrictEqual(outcome.payload, [1, 2, 0])
+    })
 )
 
 it.effect("a retry of the state runs all items again, including those that an earlier process had completed", () =>

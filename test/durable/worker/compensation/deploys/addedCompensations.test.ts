@@ -130,7 +130,7 @@ describe.each([
   )
 })
 
-it.live("a newly added compensation runs for a cancellation that was sent before the deploy", () =>
+it.live("a compensation added by a deploy still runs if an operator asked to cancel the run before that deploy", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     const [before, after] = undone["a task"]![0](shop)
@@ -147,75 +147,85 @@ it.live("a newly added compensation runs for a cancellation that was sent before
   })
 )
 
-it.live("a newly added compensation skips a step that was ended by a `catch`, a timer or an operator", () =>
-  Effect.gen(function* () {
-    const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
-    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
-    const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
-    yield* shops[0].process(layerOf(failing().catch(join)), paid)
-    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
-    yield* shops[2].process(layerOf(failing()), moved)
-    for (const shop of shops) {
-      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
-      assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
-      assert.deepStrictEqual(shop.seen, [])
-    }
-  })
+it.live(
+  "a compensation added by a deploy does not run for a task that never completed because a `catch`, timer or operator moved the run on",
+  () =>
+    Effect.gen(function* () {
+      const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
+      const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+      const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
+      yield* shops[0].process(layerOf(failing().catch(join)), paid)
+      yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+      yield* shops[2].process(layerOf(failing()), moved)
+      for (const shop of shops) {
+        const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+        assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
+        assert.deepStrictEqual(shop.seen, [])
+      }
+    })
 )
 
-describe("a newly added compensation that cannot undo a step from before the deploy", () => {
+describe("cancelling a run after a deploy has added a compensation to a step that already ran", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live("the rollback needs an operator if the `forEach` items were not stored", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
-      const Pay = items(shop)
-        .journal(Schema.Void)
-        .compensate((c) => shop.refund(c))
-        .join(Join.all, join)
-      yield* shop.process(layerOf(Pay), asking)
-    })
-  )
-
-  it.live("the rollback needs an operator if a timer handler made the payment", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
-        Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
-      )
-      yield* shop.process(layerOf(Pay), paid)
-      yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
-    })
-  )
-
-  it.live("the rollback needs an operator if the step was trimmed from the history", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const [before, after] = undone["a task"]![0](shop)
-      const trim = Effect.gen(function* () {
-        const journal = yield* Durable.Journal
-        assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
+  it.live(
+    "the run fails and leaves the step for an operator to undo if the step's `forEach` items were not stored",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+        const Pay = items(shop)
+          .journal(Schema.Void)
+          .compensate((c) => shop.refund(c))
+          .join(Join.all, join)
+        yield* shop.process(layerOf(Pay), asking)
       })
-      yield* shop.process(before, Effect.andThen(paid, trim))
-      yield* shop.process(after, asking)
-    })
   )
 
-  it.live("the rollback needs an operator if a `catch` might have ended the step", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const [before, after] = undone["a task with a catch"]![0](shop)
-      const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
-        journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
-      )
-      yield* shop.process(before, Effect.andThen(paid, unmarked))
-      yield* shop.process(after, asking)
-    })
+  it.live(
+    "the run fails and leaves the step for an operator to undo if a timer handler, rather than the task, did the step's work",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
+          Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
+        )
+        yield* shop.process(layerOf(Pay), paid)
+        yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
+      })
+  )
+
+  it.live(
+    "the run fails and leaves the step for an operator to undo if the step's record has been deleted from the journal",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const [before, after] = undone["a task"]![0](shop)
+        const trim = Effect.gen(function* () {
+          const journal = yield* Durable.Journal
+          assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
+        })
+        yield* shop.process(before, Effect.andThen(paid, trim))
+        yield* shop.process(after, asking)
+      })
+  )
+
+  it.live(
+    "the run fails and leaves the step for an operator to undo if the journal does not show whether the task succeeded or its error was caught",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const [before, after] = undone["a task with a catch"]![0](shop)
+        const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
+          journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+        )
+        yield* shop.process(before, Effect.andThen(paid, unmarked))
+        yield* shop.process(after, asking)
+      })
   )
 })
 

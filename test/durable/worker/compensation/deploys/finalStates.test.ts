@@ -61,7 +61,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "a newly added compensation skips the steps before a final state (already marked final: %s, payment kind: %s, final state kind: %s)",
+  "after a deploy adds a compensation, cancelling refunds only payments made since the run was last in a `final` state (`final` before the deploy: %s, paid by: %s, `final` state's handler: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -76,7 +76,7 @@ it.effect.each([
 )
 
 it.effect.each(["signal", "cancellation"])(
-  "a compensation added by a deploy runs if a %s arrives during the delay before a final state",
+  "a compensation added by a deploy runs if the run is rolled back during a delayed transition to a state marked `final` (trigger: %s)",
   (how) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -93,7 +93,7 @@ it.effect.each(["signal", "cancellation"])(
 )
 
 it.effect(
-  "a rollback fails if a deploy removed a step's compensation, even if the state has another compensation",
+  "a rollback fails if a deploy removed the compensation for the transition that a step took, even if the state's other transition still has one",
   () =>
     Effect.gen(function* () {
       const office = new Office()

@@ -38,7 +38,7 @@ describe("rolling back after a migration has moved the run to another state", ()
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a rollback prefers the compensation for a step's original target state (targets with compensations: %s)",
+    "a step is undone by the compensation for the state it originally went to, or otherwise by the one for the new state (compensations exist for: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

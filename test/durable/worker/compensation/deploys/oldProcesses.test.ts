@@ -29,7 +29,7 @@ it.effect.each([
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
 ] as const)(
-  "a compensation added during a deploy undoes only items that the new code ran (code: %s, items: %j, status: %s)",
+  "when a rolling deploy adds a `forEach` compensation, a later rollback succeeds only if the new code ran the items (code: %s, items: %j, status: %s)",
   ([code, items, status]) =>
     Effect.gen(function* () {
       const office = new Office()

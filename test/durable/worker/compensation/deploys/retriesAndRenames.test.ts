@@ -58,26 +58,28 @@ const retried = Effect.andThen(Durable.retry(Sale, "s"), owed)
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("retrying a run after a deploy adds a compensation (journal: %s)", (_, journal) => {
-  describe.each(kinds)("compensation for %s", (kind) => {
+] as const)("an operator retries a failed run after a deploy adds a compensation (journal: %s)", (_, journal) => {
+  describe.each(kinds)("added for %s", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
-    it.live("an operator must undo an old payment if the retry fails before repeating it", () =>
-      Effect.gen(function* () {
-        for (const failing of kind === "unfinished work"
-          ? ["Reserve" as const]
-          : (["Reserve", "before Pay"] as const)) {
-          const shop = yield* openShop(journal)
-          yield* shop.process(sale(shop, kind, false, first), started)
-          const asking = Effect.gen(function* () {
-            assert.deepStrictEqual(yield* retried, ["Pay"])
-            assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
-            assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
-            yield* Durable.resolve(Sale, "s", "refunded by hand")
-          })
-          yield* shop.process(sale(shop, kind, true, failing), asking)
-        }
-      })
+    it.live(
+      "if the run fails again before repeating a payment from before the deploy, `toUndo` lists that payment and further retries are rejected",
+      () =>
+        Effect.gen(function* () {
+          for (const failing of kind === "unfinished work"
+            ? ["Reserve" as const]
+            : (["Reserve", "before Pay"] as const)) {
+            const shop = yield* openShop(journal)
+            yield* shop.process(sale(shop, kind, false, first), started)
+            const asking = Effect.gen(function* () {
+              assert.deepStrictEqual(yield* retried, ["Pay"])
+              assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
+              assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
+              yield* Durable.resolve(Sale, "s", "refunded by hand")
+            })
+            yield* shop.process(sale(shop, kind, true, failing), asking)
+          }
+        })
     )
 
     it.live("a payment is refunded only once, however often the run is retried", () =>
@@ -94,7 +96,7 @@ describe.each([
   })
 })
 
-describe("`forEach` items that ran without `.journal` before a compensation was added", () => {
+describe("a `forEach` ran without storing its items, and later deploys add a compensation for them", () => {
   class Renamed extends Workflow.define("Order", { version: 2 })
     .signal("Approval")
     .store({ total: Schema.Int })
@@ -134,15 +136,17 @@ describe("`forEach` items that ran without `.journal` before a compensation was 
     ["unstored", "renamed"],
     ["added", "renamed"],
     ["stored", "added"]
-  ] as const)("the rollback still cannot undo the items after two more deploys ('%s', then '%s')", ([between, last]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const deploys = deploysOf(shop)
-      yield* shop.process(deploys.unstored, paid)
-      yield* shop.process(deploys[between], Durable.get(Order, "o"))
-      const ending =
-        last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
-      assert.deepStrictEqual(yield* ending, ["failed", 1])
-    })
+  ] as const)(
+    "cancelling the run fails with one step left to undo (first deploy: %s, second deploy: %s)",
+    ([between, last]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        const deploys = deploysOf(shop)
+        yield* shop.process(deploys.unstored, paid)
+        yield* shop.process(deploys[between], Durable.get(Order, "o"))
+        const ending =
+          last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)
+        assert.deepStrictEqual(yield* ending, ["failed", 1])
+      })
   )
 })
