@@ -55,52 +55,57 @@ describe.each([
   )
 })
 
-it.live("`wait` with `until` sees the states of a run that a separate operating system process executes", () =>
-  Effect.gen(function* () {
-    const filename = yield* newFile
-    const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
-      execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
-      stdio: ["ignore", "ignore", "inherit", "ipc"]
+it.live(
+  "a client's `wait` with `until` returns the requested state even if the worker runs in a separate operating system process",
+  () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
+        execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
+        stdio: ["ignore", "ignore", "inherit", "ipc"]
+      })
+      const exited = once(child, "exit")
+      yield* Effect.addFinalizer(() => {
+        child.kill("SIGKILL")
+        return Effect.promise(() => exited)
+      })
+      const looking = Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename }))
+      yield* Effect.provide(waitingFor("o-1"), looking)
     })
-    const exited = once(child, "exit")
-    yield* Effect.addFinalizer(() => {
-      child.kill("SIGKILL")
-      return Effect.promise(() => exited)
-    })
-    const looking = Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename }))
-    yield* Effect.provide(waitingFor("o-1"), looking)
-  })
 )
 
-it.effect("`wait` with `until` writes nothing to the journal, and searches the run's earlier steps only once", () => {
-  const memory = new MemoryDatabase()
-  const called: Array<string> = []
-  const journal = new Proxy(make(memory), {
-    get: (journal, method: keyof Durable.Journal) => {
-      called.push(method)
-      return journal[method]
-    }
-  })
-  const looking = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, journal))
-  return Effect.gen(function* () {
-    yield* Durable.start(Order, 300, { id: "o-1" })
-    yield* TestClock.adjust("1 minute")
-    const delivered = yield* Effect.forkChild(Effect.provide(until("o-1", "Deliver"), looking))
-    yield* TestClock.adjust("1 minute")
-    yield* Order.signal("o-1", "Go")
-    yield* TestClock.adjust("1 minute")
-    assert.deepStrictEqual(yield* Fiber.join(delivered), { _tag: "Deliver", payload: 1 })
-    assert.deepStrictEqual([...new Set(called)].sort(), ["find", "firstVisit", "stamps", "visits"])
-    assert.lengthOf(
-      called.filter((method) => method === "firstVisit"),
-      1
-    )
-  }).pipe(
-    Effect.provide(
-      Layer.provide(
-        Durable.layer(order),
-        Layer.sync(Durable.Journal, () => make(memory))
+it.effect(
+  "`wait` with `until` writes nothing to the journal, and searches the run's history for the requested state only once",
+  () => {
+    const memory = new MemoryDatabase()
+    const called: Array<string> = []
+    const journal = new Proxy(make(memory), {
+      get: (journal, method: keyof Durable.Journal) => {
+        called.push(method)
+        return journal[method]
+      }
+    })
+    const looking = Layer.provide(Durable.client(Order), Layer.succeed(Durable.Journal, journal))
+    return Effect.gen(function* () {
+      yield* Durable.start(Order, 300, { id: "o-1" })
+      yield* TestClock.adjust("1 minute")
+      const delivered = yield* Effect.forkChild(Effect.provide(until("o-1", "Deliver"), looking))
+      yield* TestClock.adjust("1 minute")
+      yield* Order.signal("o-1", "Go")
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(yield* Fiber.join(delivered), { _tag: "Deliver", payload: 1 })
+      assert.deepStrictEqual([...new Set(called)].sort(), ["find", "firstVisit", "stamps", "visits"])
+      assert.lengthOf(
+        called.filter((method) => method === "firstVisit"),
+        1
+      )
+    }).pipe(
+      Effect.provide(
+        Layer.provide(
+          Durable.layer(order),
+          Layer.sync(Durable.Journal, () => make(memory))
+        )
       )
     )
-  )
-})
+  }
+)

@@ -15,16 +15,19 @@ it.each(
     "a small table": table(3),
     "a large table": table(200)
   })
-)("a template produces deep copies that can be mapped back to the original value (%s)", (_, value) => {
-  const [template, paired] = [prepared(value)!, new Map<object, object>()]
-  const pairs = template()!
-  const [one, other] = [pairs.value, template()!.value]
-  expect(one).toStrictEqual(value)
-  const parts = nestedObjects(value, 9)
-  expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
-  pairs.forEach((copy, part) => void paired.set(copy, part))
-  for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
-})
+)(
+  "the copy function from `templateOf` returns independent deep copies, and reports which original object each copied object came from (value: %s)",
+  (_, value) => {
+    const [template, paired] = [prepared(value)!, new Map<object, object>()]
+    const pairs = template()!
+    const [one, other] = [pairs.value, template()!.value]
+    expect(one).toStrictEqual(value)
+    const parts = nestedObjects(value, 9)
+    expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
+    pairs.forEach((copy, part) => void paired.set(copy, part))
+    for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+  }
+)
 
 it.each(
   Object.entries({
@@ -33,9 +36,12 @@ it.each(
     "a method": [{ f: () => 1 }],
     "an object as a Map key": new Map([[row, 1]])
   })
-)("no copy template is created for a value that contains %s", (_, value) => {
-  expect(prepared(value)).toBeUndefined()
-})
+)(
+  "`templateOf` returns no copy function for a value that is not a tree of plain data (the value contains %s)",
+  (_, value) => {
+    expect(prepared(value)).toBeUndefined()
+  }
+)
 
 it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]>([
   ["a field", (row) => row.n++],
@@ -43,15 +49,18 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])("a template reuses objects from an earlier copy only if they are unchanged (changed: %s)", (_, change) => {
-  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-  const template = prepared(value)!
-  const first = template()!
-  const second = template(first)!
-  // The casts are sound because a copy has the same shape as its original.
-  const [one, other] = [first.value as typeof value, second.value as typeof value]
-  expect(one.pop()).toBe(other[0])
-  expect(template(() => undefined)).toBeUndefined()
-  change(other[0]!)
-  expect(template(second)).toBeUndefined()
-})
+])(
+  "the copy function from `templateOf` reuses the objects of its previous copy, but returns `undefined` if one was mutated (mutated: %s)",
+  (_, change) => {
+    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+    const template = prepared(value)!
+    const first = template()!
+    const second = template(first)!
+    // The casts are sound because a copy has the same shape as its original.
+    const [one, other] = [first.value as typeof value, second.value as typeof value]
+    expect(one.pop()).toBe(other[0])
+    expect(template(() => undefined)).toBeUndefined()
+    change(other[0]!)
+    expect(template(second)).toBeUndefined()
+  }
+)

@@ -104,7 +104,7 @@ it("an undeclared error is read back as an `Error`, and storing it again produce
   expect(JSON.parse(stored(read))).toEqual(JSON.parse(stored(original)))
 })
 
-it("an undeclared error keeps its Duration and date fields, even when it is read and stored a second time", () => {
+it("an error that is not in the workflow's failure schema keeps its Duration and date fields after being stored and read back twice", () => {
   const late = Object.assign(new Error("late"), {
     after: Duration.millis(5),
     at: DateTime.makeUnsafe(0),
@@ -205,7 +205,7 @@ it.each([
   expect(readBack(error)).toBeInstanceOf(type)
 })
 
-it("`failureDetails` omits the HTTP request from an error that an earlier release stored", () => {
+it("`failureDetails` shows only the stack trace of an HTTP error, even if an earlier Sluice release stored the error with its request", () => {
   const cause = {
     name: "AxiosError",
     message: "401",
@@ -255,7 +255,7 @@ describe("printing Sluice's errors with `console.error`", () => {
 })
 
 it.each([Schema.Any, Schema.Unknown])(
-  "an `Error` nested in a declared field is stored with its message but without secrets (case %#)",
+  "an `Error` nested in an `Any` or `Unknown` field of a failure schema is stored with its message but without secrets (case %#)",
   (details) => {
     class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
     const own = causeCodec(Refused)
@@ -271,19 +271,22 @@ it.each([
   [{ status: 402, config: request, data: secret }, { status: 402 }],
   [new Response(secret, { status: 402 }), { status: 402 }],
   [{ statusCode: 402, status: secret }, { statusCode: 402 }]
-])("only the status code of an undeclared error's `response` is stored (case %#)", (response, kept) => {
-  const error = new Rejected({ cause: Object.assign(new Error("Request failed"), { response }) })
-  expect(readBack(readBack(error))).toHaveProperty("cause.response", kept)
-})
+])(
+  "when an HTTP client's error is stored as the cause of a failure, its `response` is reduced to the status code (case %#)",
+  (response, kept) => {
+    const error = new Rejected({ cause: Object.assign(new Error("Request failed"), { response }) })
+    expect(readBack(readBack(error))).toHaveProperty("cause.response", kept)
+  }
+)
 
-describe("a declared error with plain JSON in a `Schema.Defect` field", () => {
-  it("an error that contains no secrets is stored unchanged", () => {
+describe("storing an error whose `cause` is plain JSON and has the schema `Schema.Defect`", () => {
+  it("the message and cause are stored unchanged if they contain no secrets", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })
 
   it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
-    "the secret is removed from %j before the error is stored",
+    "secrets in the message and cause are not stored (cause: %j)",
     (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
   )
 })

@@ -181,7 +181,7 @@ const { Chat, chat, next, say, start, stored } = define()
 const expectLines = (expected: ReadonlyArray<number>, id = "c") =>
   Effect.map(Effect.all([say("read", 0, id), stored(id)]), (both) => expect(both).toEqual([expected, expected]))
 
-test("edits and removals made between appends within one step are preserved", () =>
+test("a list in the store keeps every change when one step mixes appends with edits and removals", () =>
   Effect.gen(function* () {
     yield* start
     yield* Effect.all([say("append", 1), say("edit", 2), say("append", 3)])
@@ -190,7 +190,7 @@ test("edits and removals made between appends within one step are preserved", ()
     yield* expectLines([0, 4, 5])
   }).pipe(over(Durable.layer(chat))))
 
-test("a fork or retry from an earlier step continues with the list as it was at that step", () =>
+test("after a fork or retry from an earlier step, a list in the run's store has only the items it had at that step", () =>
   Effect.gen(function* () {
     yield* start
     yield* next(1, 2, 3, 0.5)
@@ -238,7 +238,7 @@ test("a list stays readable when the journal codec's key is rotated between appe
     yield* later(Effect.andThen(next(3, 4), expectLines([0, 1, 2, 3, 4])))
   }))
 
-test("a migrated list is rewritten only once, and later items are appended to it", () => {
+test("after a migration converts a list in the store, the whole list is written to the journal once, and later items are only appended", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(Line.extend({ by: z.string() })) }, { lines: [] })
     .signal("Next", z.number())
@@ -302,7 +302,7 @@ describe("`payloadLimit` for lists in the store", () => {
   const bytes = (count: number) => Buffer.byteLength(JSON.stringify(Array.makeBy(count, line)))
   const failure = failureOf(Durable.wait(Chat, "c"))
 
-  test("a list may grow to 16 times `payloadLimit` before the run fails", () =>
+  test("a run fails once a list's total size exceeds `payloadLimit` multiplied by 16", () =>
     Effect.gen(function* () {
       yield* start
       yield* next(...Array.range(1, 21))
@@ -318,7 +318,7 @@ describe("`payloadLimit` for lists in the store", () => {
     }).pipe(over(Durable.layer(chat, { payloadLimit: 2000 }))))
 })
 
-describe("journaled `forEach` items that append to a list in the store", () => {
+describe("a `forEach` with `.journal`, in which each item appends a line to a list in the store", () => {
   class Gather extends Workflow.define("Gather")
     .store({ lines: Lines }, { lines: [line(0)] })
     .state("Ask", z.void(), ["Done"])
@@ -341,12 +341,12 @@ describe("journaled `forEach` items that append to a list in the store", () => {
     expect(numbers(store.lines).sort((one, other) => one - other)).toEqual(Array.range(0, 12))
   })
 
-  test("the whole list is not rewritten for each appended entry", () => {
+  test("the journal receives the new lines, rather than a copy of the whole list for each append", () => {
     const { items, journal } = counting()
     return Effect.map(over(Durable.layer(gather), journal)(gathered), () => expect(items.written).toBeLessThan(2 * 13))
   })
 
-  test("each entry is appended exactly once, even if the process crashes at every write", () =>
+  test("each line ends up in the list exactly once, even if the process crashes and restarts at every journal write", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* keepUp(memory, Durable.layer(gather), undefined, everywhere())
@@ -359,8 +359,8 @@ describe.each([
   ["is large", () => 100_000, 0],
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
-])("a payload that %s", (_, lengthAt, expected) => {
-  test(`two runs log a total of ${expected} warning(s) about payload growth`, () => {
+])("the warning about growing payloads (the test's payload %s)", (_, lengthAt, expected) => {
+  test(`a worker warns once across two runs, and only if the payload keeps growing (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -383,8 +383,8 @@ describe.each<
   ["is trimmed on every other step", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
-])("a long list that %s", (_, next, expected) => {
-  test(`a run logs ${expected} warning(s) about dropping old list items`, () => {
+])("the warning about dropping old items from a long list in the store (the test's list %s)", (_, next, expected) => {
+  test(`a run warns only if its handler drops old items while adding new ones on every step (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

@@ -44,7 +44,7 @@ it.each<readonly [Schema.Top, unknown]>([
   }
 )
 
-it("storing `None` throws if the schema gives `null` and `undefined` different meanings", () => {
+it("storing `Option.none()` throws if its schema encodes it as `undefined` and also allows `Option.some(null)`, because JSON cannot tell them apart", () => {
   const schema = Schema.OptionFromUndefinedOr(Schema.NullOr(Schema.String))
   expect(() => readBack(schema, Option.none())).toThrow("an earlier member")
 })
@@ -56,9 +56,12 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Struct({ coupon: Coupon }), { coupon: undefined }, { coupon: null }],
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
-])("`null` and `undefined` are both read back as whichever the schema lists first (case %#)", (schema, value, read) => {
-  expect(readBack(schema, value)).toStrictEqual(read)
-})
+])(
+  "if a union allows both `null` and `undefined`, a stored value of either is read back as the one listed first (case %#)",
+  (schema, value, read) => {
+    expect(readBack(schema, value)).toStrictEqual(read)
+  }
+)
 
 it("a Date in a plain `Schema.Any` value is stored as an ISO string", () => {
   const at = new Date(0)

@@ -33,13 +33,16 @@ const retrying = Import.implement({
 it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
-])("an invalid store value is logged before a run waits for its next $work", ({ layer, line, status }) => {
-  const lines: Array<string> = []
-  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-  return Effect.gen(function* () {
-    yield* Durable.start(Import, undefined, { id: "i" })
-    yield* TestClock.adjust("1 second")
-    expect((yield* Durable.get(Import, "i")).status).toBe(status)
-    expect(lines.join()).toContain(line)
-  }).pipe(Effect.provide(Layer.provide(layer, [MemoryJournal.layer, logger])))
-})
+])(
+  "a handler that writes an invalid store value causes a log message immediately, not after the delay before its next call (next call: $work)",
+  ({ layer, line, status }) => {
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    return Effect.gen(function* () {
+      yield* Durable.start(Import, undefined, { id: "i" })
+      yield* TestClock.adjust("1 second")
+      expect((yield* Durable.get(Import, "i")).status).toBe(status)
+      expect(lines.join()).toContain(line)
+    }).pipe(Effect.provide(Layer.provide(layer, [MemoryJournal.layer, logger])))
+  }
+)

@@ -155,14 +155,16 @@ const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies:
   }).pipe(passing, Effect.scoped, Effect.provide([patientClock, Logger.layer([])]), Effect.runPromise)
 }
 
-it.each(seeds)("unloading or crashing a run does not change its values or idempotency keys (seed %s)", (seed) =>
-  fc.assert(
-    fc.asyncProperty(cases, async (given) => {
-      const undisturbed = await play(given, "1 second", false)
-      expect(undisturbed?.filter((line) => line.startsWith("item"))).toHaveLength(given.values.length)
-      expect(await play(given, "1 minute", false)).toEqual(undisturbed)
-      expect(await play(given, "1 second", true)).toEqual(undisturbed)
-    }),
-    { seed, numRuns: Math.min(numberOf("SLUICE_CASES") ?? 15, 300) }
-  )
+it.each(seeds)(
+  "a run's handlers see the same data and idempotency keys even if the run crashes or is removed from memory while it waits (seed %s)",
+  (seed) =>
+    fc.assert(
+      fc.asyncProperty(cases, async (given) => {
+        const undisturbed = await play(given, "1 second", false)
+        expect(undisturbed?.filter((line) => line.startsWith("item"))).toHaveLength(given.values.length)
+        expect(await play(given, "1 minute", false)).toEqual(undisturbed)
+        expect(await play(given, "1 second", true)).toEqual(undisturbed)
+      }),
+      { seed, numRuns: Math.min(numberOf("SLUICE_CASES") ?? 15, 300) }
+    )
 )

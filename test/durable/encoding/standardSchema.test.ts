@@ -75,7 +75,7 @@ describe("storing a value with a Standard Schema", () => {
     ["Valibot", v.pipe(v.object({ first_name: v.optional(v.string()) }), v.transform(renamed)), { firstName: "Ada" }],
     ["ArkType", type({ "+": "delete", "first_name?": "string" }).pipe(renamed), { firstName: "Ada" }]
   ])(
-    "encoding throws, naming the property, if a transform would drop that property on reading (%s)",
+    "encoding throws an error that names the property if the schema's transform would lose that property when the value is decoded (%s)",
     (_, schema, value) => {
       expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
     }
@@ -100,9 +100,12 @@ describe("storing a value with a Standard Schema", () => {
       z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
       paid
     ]
-  ])("encoding throws rather than lose a property of the Zod output type (%s)", (_, schema, value) => {
-    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
-  })
+  ])(
+    "encoding throws if a Zod schema declares a property but would drop it when the stored value is decoded (schema: %s)",
+    (_, schema, value) => {
+      expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
+    }
+  )
 
   const tagged = z.discriminatedUnion("is", [
     short.extend({ is: z.literal("free") }),
@@ -148,7 +151,7 @@ describe("storing a value with a Standard Schema", () => {
     expect(admit('{"a":"ok"}')).toEqual({ a: "ok" })
   })
 
-  it("a recursive Zod 3 schema without refinements or transforms is used directly rather than copied", () => {
+  it("Sluice validates with the original recursive Zod 3 schema, not a modified copy, if the schema has no refinements or transforms", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -189,7 +192,7 @@ describe("storing a value with a Standard Schema", () => {
 })
 
 describe("Standard Schemas in an in-memory workflow", () => {
-  it.effect("`decodeInput` applies a one-way transform to the input", () =>
+  it.effect("`decodeInput` applies the input schema's transform, even if the transform cannot be reversed", () =>
     Effect.gen(function* () {
       expect(yield* definitionOf(z.string().transform((text) => text.length)).decodeInput("abc")).toBe(3)
     })

@@ -65,19 +65,21 @@ describe("checking that a workflow can be stored", () => {
     ])
   })
 
-  it.effect("a workflow that uses `.journal` also runs in memory", () =>
-    Effect.gen(function* () {
-      const trip = Trip.implement({
-        Book: rooms
-          .journal({ hotel: Schema.String })
-          .journal({ flight: Schema.Number })
-          .join(Join.all, ({ results, to }) => to.Pack([results.hotel, `${results.flight}`])),
-        Pack: bags
-          .journal(Schema.Number)
-          .join(Join.all, ({ results, to }) => to.Done(results.reduce((sum, length) => sum + length)))
+  it.effect(
+    "a workflow that gives all its branch results a schema with `.journal` has no storage problems, and also runs without a journal",
+    () =>
+      Effect.gen(function* () {
+        const trip = Trip.implement({
+          Book: rooms
+            .journal({ hotel: Schema.String })
+            .journal({ flight: Schema.Number })
+            .join(Join.all, ({ results, to }) => to.Pack([results.hotel, `${results.flight}`])),
+          Pack: bags
+            .journal(Schema.Number)
+            .join(Join.all, ({ results, to }) => to.Done(results.reduce((sum, length) => sum + length)))
+        })
+        expect(storageProblems(trip.graph)).toEqual([])
+        expect(yield* trip.run("Rome")).toEqual({ _tag: "Done", payload: 4 })
       })
-      expect(storageProblems(trip.graph)).toEqual([])
-      expect(yield* trip.run("Rome")).toEqual({ _tag: "Done", payload: 4 })
-    })
   )
 })

@@ -18,14 +18,16 @@ const outcomes = Effect.map(Durable.history(Tour, "t", { joins: true }), (visits
 it.live.each([
   ["SQLite", inFile(stored, "1 day")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "1 day", server().url))]
-] as const)("branch outcomes stored in a fixture stay readable after the run resumes (%s)", ([, copy]) =>
-  Effect.gen(function* () {
-    const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]
-    const continued = Effect.gen(function* () {
-      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote running x1"]])
-      yield* Effect.andThen(Tour.signal("t", "Vote"), Durable.wait(Tour, "t"))
-      expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote succeeded x1"], undefined])
-    })
-    yield* Effect.provide(continued, Layer.provide(tours, yield* copy))
-  }).pipe(Effect.scoped)
+] as const)(
+  "`Durable.history` reports the branch outcomes that an earlier Sluice release stored, both before and after the run resumes (database: %s)",
+  ([, copy]) =>
+    Effect.gen(function* () {
+      const asked = ["air succeeded x1", "rail failed x2 strike", "road interrupted x1"]
+      const continued = Effect.gen(function* () {
+        expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote running x1"]])
+        yield* Effect.andThen(Tour.signal("t", "Vote"), Durable.wait(Tour, "t"))
+        expect(yield* outcomes).toEqual([asked, ["check succeeded x1", "vote succeeded x1"], undefined])
+      })
+      yield* Effect.provide(continued, Layer.provide(tours, yield* copy))
+    }).pipe(Effect.scoped)
 )

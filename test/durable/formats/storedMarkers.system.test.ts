@@ -25,24 +25,24 @@ const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), 
 describe.each([
   { stored, asTexts },
   { stored: storedBy030, asTexts: storedBy030 }
-])("runs stored in the fixture $stored.name", ({ asTexts, stored }) => {
+])("unfinished payment runs that an earlier Sluice release stored (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("the runs resume in %s without repeating a payment", ([, copy]) =>
+  ] as const)("the current release resumes the runs from %s without repeating a payment", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)
   )
 
-  it.live("the runs resume in browser storage without repeating a payment", () =>
+  it.live("the current release resumes the runs from browser storage without repeating a payment", () =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
     })
   )
 
-  it("the runs resume in a Durable Object without repeating a payment", async () => {
+  it("the current release resumes the runs from a Durable Object without repeating a payment", async () => {
     await using object = await startObject()
     await object.call("query", textOf(asTexts, age, "object.sql"))
     expect(await object.call("continueMarks")).toEqual(expected)
@@ -59,17 +59,19 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("removing a marker from stored runs changes how they resume (marker: %s)", (mark) =>
-  Effect.gen(function* () {
-    const filename = yield* copyOf(stored, age)
-    const db = new DatabaseSync(filename)
-    for (const [table, column] of [
-      ["cell", "name"],
-      ["cell", "value"],
-      ["run", "notes"]
-    ])
-      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
-    db.close()
-    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
-  }).pipe(Effect.scoped)
+])(
+  "the fixture detects a renamed string in the storage format: its runs no longer resume as they did in release 0.2.0 (string: %s)",
+  (mark) =>
+    Effect.gen(function* () {
+      const filename = yield* copyOf(stored, age)
+      const db = new DatabaseSync(filename)
+      for (const [table, column] of [
+        ["cell", "name"],
+        ["cell", "value"],
+        ["run", "notes"]
+      ])
+        db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+      db.close()
+      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+    }).pipe(Effect.scoped)
 )

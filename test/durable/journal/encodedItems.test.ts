@@ -95,43 +95,49 @@ const layerOf = (bank: Bank) => {
 }
 
 it.effect.each([
-  ["contains all of the run's data in plain text if there is no codec", {}, kinds],
-  ["contains none of the run's data in plain text if there is a codec", { codec }, []]
-] as const)("after a `forEach` run is rolled back, the SQLite file %s", ([, options, expected]) =>
-  Effect.gen(function* () {
-    const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
-    yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
-    const bank = new Bank()
-    const asClient = Effect.provide(Durable.client(Payouts))
-    // Read the files while the journal is open, because the write-ahead log then still contains deleted rows.
-    const bytes = yield* Effect.gen(function* () {
-      const id = yield* asClient(Durable.start(Payouts, "secret_input"))
-      yield* Durable.work(layerOf(bank))
-      yield* TestClock.adjust("1 hour")
-      yield* Durable.work(layerOf(bank))
-      expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
-      const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
-      yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
-      return readdirSync(folder)
-        .map((name) => readFileSync(join(folder, name), "latin1"))
-        .join()
-    }).pipe(Effect.provide([SqliteJournal.layer({ filename: join(folder, "runs.db"), ...options }), Logger.layer([])]))
-    expect(kinds.filter((kind) => bytes.includes(`secret_${kind}`))).toEqual(expected)
-    bank.check()
-  })
+  ["without a codec, all of it is readable", {}, kinds],
+  ["with a codec, none of it is readable", { codec }, []]
+] as const)(
+  "a journal's codec hides a run's inputs, results, signals and other data in the SQLite file: %s",
+  ([, options, expected]) =>
+    Effect.gen(function* () {
+      const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
+      yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
+      const bank = new Bank()
+      const asClient = Effect.provide(Durable.client(Payouts))
+      // Read the files while the journal is open, because the write-ahead log then still contains deleted rows.
+      const bytes = yield* Effect.gen(function* () {
+        const id = yield* asClient(Durable.start(Payouts, "secret_input"))
+        yield* Durable.work(layerOf(bank))
+        yield* TestClock.adjust("1 hour")
+        yield* Durable.work(layerOf(bank))
+        expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
+        const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
+        yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
+        return readdirSync(folder)
+          .map((name) => readFileSync(join(folder, name), "latin1"))
+          .join()
+      }).pipe(
+        Effect.provide([SqliteJournal.layer({ filename: join(folder, "runs.db"), ...options }), Logger.layer([])])
+      )
+      expect(kinds.filter((kind) => bytes.includes(`secret_${kind}`))).toEqual(expected)
+      bank.check()
+    })
 )
 
-it.effect("a journal with a codec still reads unencoded item names from earlier releases", () =>
-  Effect.gen(function* () {
-    const plain = make()
-    const journal = encodedJournal(plain, codec)
-    yield* journal.own(() => {})
-    const { key: run } = yield* journal.create(newRun("o-1"))
-    const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
-      (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
-    )
-    yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
-    yield* journal.commit({ run, seq: 0, parts: added })
-    expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
-  })
+it.effect(
+  "a journal with a codec can read the names of `forEach` items that earlier Sluice releases stored unencoded",
+  () =>
+    Effect.gen(function* () {
+      const plain = make()
+      const journal = encodedJournal(plain, codec)
+      yield* journal.own(() => {})
+      const { key: run } = yield* journal.create(newRun("o-1"))
+      const [old, ...added] = ["DE89", "DE90", "encoded:", "a\nb"].map(
+        (name, n) => ({ seq: 0, n, state: "Pay", kind: "item", name, value: "{}", undo: true }) as const
+      )
+      yield* plain.commit({ run, seq: 0, parts: [{ ...old!, value: `encoded:${codec.encode("{}")}` }] })
+      yield* journal.commit({ run, seq: 0, parts: added })
+      expect((yield* journal.find("Order", "o-1"))?.parts).toMatchObject([old, ...added])
+    })
 )

@@ -82,7 +82,7 @@ it.live("SQLite looks up a request and its reply by full index keys instead of s
   })
 )
 
-it("a reply's key fits in 32-bit columns, even for the largest possible message number", () => {
+it("the two numbers that identify a reply's row each fit in a 32-bit column, even if the request's sequence number is `Number.MAX_SAFE_INTEGER`", () => {
   const name = String(Number.MAX_SAFE_INTEGER)
   const { n, seq } = toStoredPart({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)

@@ -137,23 +137,25 @@ it.live("`Durable.once` commits a step's SQL once per run, and rolls the SQL bac
   )
 )
 
-it.live("starting runs inside a transaction on a different database logs a single warning", () =>
-  withFile((filename) => {
-    const log: Array<string> = []
-    const start = Durable.start(Order, "lamp")
-    return Effect.gen(function* () {
-      yield* start
-      assert.deepStrictEqual(log, [])
-      yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
-      assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
-    }).pipe(
-      Effect.provide([
-        Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
-        SqliteJournal.sqlClient({ filename: `${filename}.other` }),
-        Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
-      ])
-    )
-  })
+it.live(
+  "starting runs inside a transaction on a database other than the journal's logs one warning that they are not part of the transaction",
+  () =>
+    withFile((filename) => {
+      const log: Array<string> = []
+      const start = Durable.start(Order, "lamp")
+      return Effect.gen(function* () {
+        yield* start
+        assert.deepStrictEqual(log, [])
+        yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
+        assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
+      }).pipe(
+        Effect.provide([
+          Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
+          SqliteJournal.sqlClient({ filename: `${filename}.other` }),
+          Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+        ])
+      )
+    })
 )
 
 it.live("within one transaction, reusing a run id fails only if the input differs", () =>

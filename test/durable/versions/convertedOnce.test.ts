@@ -113,18 +113,20 @@ it.effect.each([
     added: { sum: 2, off: 1 }
   },
   { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
-])("a migrated run can store a value with $what before it leaves its current state", ({ added, item }) =>
-  Effect.gen(function* () {
-    const { present, seen } = yield* deploy(item, {})
-    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
-    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
-  })
+])(
+  "while still in the state where it was migrated, a run can store a value that only the new schema allows (difference: $what)",
+  ({ added, item }) =>
+    Effect.gen(function* () {
+      const { present, seen } = yield* deploy(item, {})
+      yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+      expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+    })
 )
 
 it.effect.each(
   (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
 )(
-  "retrying a migrated run converts its input only once (retried by: $by, run has left its state: $hasLeft)",
+  "retrying a migrated run does not apply the migration to its input again (retried by: $by, made a transition since migrating: $hasLeft)",
   ({ by, hasLeft }) =>
     Effect.gen(function* () {
       const processes = yield* deploy(Item, toCents)
@@ -148,7 +150,7 @@ it.effect("an old-version worker preserves a store key that the new version adde
   })
 )
 
-it.effect("when a client forks a migrated run, the fork's input is converted exactly once", () =>
+it.effect("when a client forks a migrated run, the migration is applied to the fork's input exactly once", () =>
   Effect.gen(function* () {
     const { client, present, seen } = yield* deploy(Item, toCents)
     yield* present(go)
@@ -202,11 +204,14 @@ it.each<[string, unknown, unknown]>([
     { aB: 1 }
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
-])("migrating from a published definition does not change a stored value (schema with %s)", (_, given, value) => {
-  const schema = untyped<Schema.Top>(toEffectSchema(given))
-  const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
-  expect(codec.decode(convertStoredValue(published, codec, codec.encode(value)))).toEqual(value)
-})
+])(
+  "a migration without a conversion function preserves a value, even if the old schema is known only without its custom transformations (schema with %s)",
+  (_, given, value) => {
+    const schema = untyped<Schema.Top>(toEffectSchema(given))
+    const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
+    expect(codec.decode(convertStoredValue(published, codec, codec.encode(value)))).toEqual(value)
+  }
+)
 
 const scaling = { decode: (euros: number) => euros * 100, encode: (cents: number) => cents / 100 }
 const Cents = Schema.Finite.pipe(Schema.decodeTo(Schema.Finite, SchemaTransformation.transform(scaling)))
@@ -220,22 +225,31 @@ it.each<[string, Schema.Top]>([
     "a custom refinement on another field",
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
-])("adding a codec to a field does not change a stored number (old schema had %s)", (_, old) => {
-  const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
-  expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({ sum: 1200, tax: 1 })
-})
+])(
+  "if a new version adds a scaling codec to a numeric field, a migrated run reads the same number as before (old schema had %s)",
+  (_, old) => {
+    const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
+    expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
+      sum: 1200,
+      tax: 1
+    })
+  }
+)
 
 it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])("a migration throws if it might encode a stored value twice (%s)", (_, given) => {
-  const schema = untyped<Schema.Top>(toEffectSchema(given))
-  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-  const text = codec.encode({ sum: 1200, at })
-  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-})
+])(
+  "a migration throws if it cannot tell whether a stored number has already been scaled by the new schema's codec (schema: %s)",
+  (_, given) => {
+    const schema = untyped<Schema.Top>(toEffectSchema(given))
+    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+    const text = codec.encode({ sum: 1200, at })
+    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+  }
+)

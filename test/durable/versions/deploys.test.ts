@@ -242,39 +242,43 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
 const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 
 describe.each(Object.entries(changes))(
-  "a deploy in which %s",
+  "deploying while runs are in progress (change: %s)",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
-    it.effect("without a version bump, incompatible runs wait until the old code is restored", () =>
-      Effect.gen(function* () {
-        const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
-        expect(said).toEqual(problems)
-        expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
-        expect(atLast).toEqual(done)
-      })
-    )
-
-    it.effect("with a new version but no migration, all runs wait for the old version", () =>
-      Effect.gen(function* () {
-        const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
-        expect(problems).toEqual(
-          Object.fromEntries(
-            stands.map((stand) => [
-              stand,
-              "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"
-            ])
-          )
-        )
-        expect(after).toEqual({
-          "at work": "running",
-          "waits for a signal": "waiting",
-          "has a signal": "waiting",
-          "waits for a time": "waiting"
+    it.effect(
+      "if the version number stays the same, runs that the new code cannot continue wait until the old code is restored",
+      () =>
+        Effect.gen(function* () {
+          const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
+          expect(said).toEqual(problems)
+          expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
+          expect(atLast).toEqual(done)
         })
-        expect(atLast).toEqual(done)
-      })
     )
 
-    it.effect("with a new version and a migration, all runs complete", () =>
+    it.effect(
+      "if the version is raised without a migration, no run continues until a worker with the old version returns",
+      () =>
+        Effect.gen(function* () {
+          const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
+          expect(problems).toEqual(
+            Object.fromEntries(
+              stands.map((stand) => [
+                stand,
+                "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"
+              ])
+            )
+          )
+          expect(after).toEqual({
+            "at work": "running",
+            "waits for a signal": "waiting",
+            "has a signal": "waiting",
+            "waits for a time": "waiting"
+          })
+          expect(atLast).toEqual(done)
+        })
+    )
+
+    it.effect("if the version is raised with a migration, all runs complete", () =>
       Effect.gen(function* () {
         const { after, problems } = yield* deploy({ ...before, ...table }, 2, cases)
         expect(problems).toEqual({})
@@ -283,7 +287,7 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("with a new version and a migration, runs cancelled before the deploy are rolled back", () =>
+    it.effect("if the version is raised with a migration, runs cancelled before the deploy are rolled back", () =>
       Effect.gen(function* () {
         const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
         expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))

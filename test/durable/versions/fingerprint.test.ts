@@ -97,7 +97,7 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it("`.journal` schemas are compared only if both fingerprints include them", () => {
+  it("`describeChanges` reports a changed schema for a branch's result only if both the old and the new fingerprint record that schema", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])

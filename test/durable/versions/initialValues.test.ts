@@ -22,10 +22,20 @@ const old = Old.implement({
 })
 
 it.effect.each([
-  ["replaces an initial value that the new schema rejects", 10, null, { status: "done", store: { batch: 50 } }],
-  ["keeps an initial value that the new schema accepts", 0, null, { status: "done", store: { batch: 0 } }],
-  ["blocks a run that has itself set a value that the new schema rejects", 10, 5, { status: "blocked" }]
-] as const)("migrating a store key without a conversion function: %s", ([, least, input, expected]) =>
+  [
+    "one that the new schema rejects is replaced by the new initial value",
+    10,
+    null,
+    { status: "done", store: { batch: 50 } }
+  ],
+  ["one that the new schema accepts is kept", 0, null, { status: "done", store: { batch: 0 } }],
+  [
+    "if the run has overwritten it with a value that the new schema rejects, the run is blocked",
+    10,
+    5,
+    { status: "blocked" }
+  ]
+] as const)("migrating a store key's initial value without a conversion function: %s", ([, least, input, expected]) =>
   Effect.gen(function* () {
     const Next = Workflow.define("Job", { version: 2 })
       .store({ batch: z.int().min(least) }, { batch: 50 })

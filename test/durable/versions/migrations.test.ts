@@ -145,7 +145,7 @@ describe("migrating a pending signal", () => {
     ])
   })
 
-  it("an undeclared signal is dropped, but an undecodable signal is kept", () => {
+  it("a signal that the new version no longer declares is dropped, but one with an undecodable payload is left unchanged", () => {
     expect(migrations.migrateMessage({ ...message, name: "Withdrawal" })).toBeUndefined()
     const unreadable = { ...message, payload: "1" }
     expect(migrations.migrateMessage(unreadable)).toBe(unreadable)
@@ -174,7 +174,7 @@ describe("migrating a step that was completed in an older version", () => {
   )
 })
 
-describe("a branch that was completed two versions ago", () => {
+describe("a branch that completed in version 1, in a state that version 3 has removed", () => {
   const cents = Schema.Struct({ cents: Schema.Number })
   const euros = Schema.Struct({ euros: Schema.Number })
   class TripV1 extends Workflow.define("Trip")
@@ -205,11 +205,14 @@ describe("a branch that was completed two versions ago", () => {
   })
   const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
 
-  it.each(["Book", "Rent"])("the compensation receives the payload in the version 2 format (state '%s')", (state) => {
-    const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
-    const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
-    expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
-  })
+  it.each(["Book", "Rent"])(
+    "the branch's compensation receives the payload as converted for version 2, the last version with that state (state: %s)",
+    (state) => {
+      const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
+      const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }
+      expect(trips.migrateStep(booked, visit)).toMatchObject({ produced: { payload: { euros: 10 }, value: "Ritz" } })
+    }
+  )
 })
 
 describe("validating a workflow's migrations", () => {

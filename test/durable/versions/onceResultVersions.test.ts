@@ -133,7 +133,7 @@ it.effect.each([
   ["is deleted", []],
   ["throws", [migrating(() => JSON.parse("?"))]]
 ] as const)(
-  "a run is blocked while its old `Durable.once` result cannot be migrated (the migration %s)",
+  "a run is blocked until a working migration can convert the `Durable.once` result that an earlier workflow version stored (problem: the migration %s)",
   ([, broken]) =>
     Effect.gen(function* () {
       const { booked, process } = shop()
@@ -145,18 +145,20 @@ it.effect.each([
     }).pipe(database)
 )
 
-it.effect("a run is blocked if the workflow version of its `Durable.once` result is unknown", () =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(true)
-    yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
-    assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
-    const { toUndo } = yield* process(V2, { migrations }, "cancel")
-    expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
-  }).pipe(database)
+it.effect(
+  "a migrated run is blocked if its `Durable.once` result was stored without recording which workflow version produced it",
+  () =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(true)
+      yield* process(V1, { isRelease: true, end: "crashes" }, "start", "go")
+      assertBlocked(yield* process(V2, { migrations }, "retry"), /version 1 or of a later one/)
+      const { toUndo } = yield* process(V2, { migrations }, "cancel")
+      expect([booked, toUndo]).toMatchObject([[], [{ state: "Price" }]])
+    }).pipe(database)
 )
 
 it.effect.each([true, false])(
-  "`retry` with `from` skips a `Durable.once` result whose workflow version is unknown (has compensation: %s)",
+  "`retry` with `from` moves a run past a step whose `Durable.once` result was stored without a workflow version (step has a compensation: %s)",
   (hasRefund) =>
     Effect.gen(function* () {
       const { booked, process } = shop(hasRefund)
@@ -166,12 +168,14 @@ it.effect.each([true, false])(
     }).pipe(database)
 )
 
-it.effect("a compensation receives the converted `Durable.once` result after a broken migration is fixed", () =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(true)
-    yield* process(V1, { end: "crashes" }, "start", "go")
-    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
-    expect([booked, toUndo]).toEqual([[-1200], []])
-  }).pipe(database)
+it.effect(
+  "if a migration throws on a `Durable.once` result and is then fixed, the step's compensation receives the migrated result",
+  () =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(true)
+      yield* process(V1, { end: "crashes" }, "start", "go")
+      assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+      expect([booked, toUndo]).toEqual([[-1200], []])
+    }).pipe(database)
 )

@@ -73,6 +73,9 @@ it.each<readonly [string, Given, Given]>([
   ],
   ["a literal", Schema.Literals(["a", "b"]), Union([annotated(Literal("a")), Literal("c")])],
   ["a schema that contains itself", tree("One", Int), tree("One", Schema.String)]
-])("a real change to a schema is reported everywhere the schema is used (%s)", (_, before, now) => {
-  expect(changesOf(before, now)).toHaveLength(4)
-})
+])(
+  "`describeChanges` reports a schema change that goes beyond annotations once for each use of the schema (changed: %s)",
+  (_, before, now) => {
+    expect(changesOf(before, now)).toHaveLength(4)
+  }
+)

@@ -41,7 +41,7 @@ it.effect.each([
   ],
   ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
 ] as const)(
-  "a deploy resets a waiting run's deadline only by changing several timeouts (%s)",
+  "a waiting run keeps its deadline across a deploy, unless the deploy changes more than one timeout of its state (change: %s)",
   ([, before, after, exit, seconds]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

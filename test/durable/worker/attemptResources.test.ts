@@ -145,7 +145,7 @@ describe.each([
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
-] as const)("resources of a step, %s", (_, run) => {
+] as const)("when a step's scoped resources are released (the run executes %s)", (_, run) => {
   it.live.each(programs)("%s", ([, expected, make]) =>
     Effect.gen(function* () {
       const log: Log = []

@@ -115,17 +115,20 @@ describe.each<[string, Work, string?]>([
       Workflow.call(Child, () => undefined, { Paid: (c) => count(c) })
     )
   ]
-])("a run that is blocked twice in %s, with crashes", (_, Work, signal) => {
-  const signals = signal === undefined ? [] : [signal]
+])(
+  "a payment step fails and blocks its run twice, while the process keeps crashing (the step is %s)",
+  (_, Work, signal) => {
+    const signals = signal === undefined ? [] : [signal]
 
-  it.live("retrying the run makes the payment once and changes the store once", () =>
-    Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
-  )
+    it.live("retrying the run completes it, with the payment made once and the store changed once", () =>
+      Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
+    )
 
-  it.live("cancelling the run refunds the payment", () =>
-    Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
-  )
-})
+    it.live("cancelling the run refunds the payment", () =>
+      Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
+    )
+  }
+)
 
 it.live("retrying a blocked `split` does not repeat the effects of a successful branch", () => {
   const split = Job.split("Work", {
@@ -167,6 +170,8 @@ it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string
     [],
     ["good"]
   ]
-])("`skipSignal` lets a run continue after a signal has blocked it in %s", ([, Work, before, expected]) =>
-  Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
+])(
+  "after a failure in handling a signal blocks a run, `retry` with `skipSignal` lets the run continue (signal received by %s)",
+  ([, Work, before, expected]) =>
+    Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
 )

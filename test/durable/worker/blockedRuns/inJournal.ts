@@ -38,7 +38,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
-  it("a stream reader with `unlessBlocked` fails while the run is blocked, and can continue after a retry", async () => {
+  it("reading a run's stream with `unlessBlocked` throws while a failed step blocks the run, and works again once the run is retried successfully", async () => {
     const { carrier, orders } = await blocked()
     const tags: Array<string> = []
     const read = async (after?: number) => {
@@ -56,7 +56,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  it("retrying two rate-limited runs lets the second proceed and queues the first", async () => {
+  it("when two blocked runs with the same rate limit are retried, the first waits for the limit, but the last one still blocked bypasses it", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -86,7 +86,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls).toEqual(["charge 0", "ship 1", "refund 0"])
   })
 
-  it("`retry` can move a blocked run forward, but not back to a step with a compensation", async () => {
+  it("`retry` can move a blocked run to a later state, but not back to a completed step that has a compensation", async () => {
     const { calls, orders } = await blocked()
     for (const options of [{ visit: 0 }, { from: { Charge: 1 } }])
       await expect(orders.retry("o", options)).rejects.toThrow("would repeat a step of state 'Charge'")

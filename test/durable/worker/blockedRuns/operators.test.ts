@@ -67,7 +67,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "skipping the step warns only if a payment may need undoing (target: $to, bank: $trouble, warning: $warns)",
+    "moving to another state logs a warning only if the failed payment may stay in effect unnoticed (target: $to, simulated bank fault: $trouble, warns: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -87,32 +87,34 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
       })
   )
 
-  it.live.each([1, 2])("a subscription's blocked payment step can be skipped but not restarted (month %i)", (month) =>
-    Effect.gen(function* () {
-      class Plan extends Workflow.define("Plan")
-        .failure(Failure)
-        .state("Charge", Schema.Int, ["Active"])
-        .state("Active", Schema.Int, ["Charge"], { final: true })
-        .start("Charge") {}
-      const bank = new Bank()
-      const Charge = Plan.task("Charge", (context) =>
-        Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
-      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
-      const Active = Plan.wait("Active", {}).after(
-        ({ payload }) => (payload < month ? 10 : "365 days"),
-        ({ payload, to }) => to.Charge(payload + 1)
-      )
-      bank.losing.add(`month ${month}`)
-      const run = yield* bank.play(
-        Durable.layer(Plan.implement({ Charge, Active }, block)),
-        Durable.start(Plan, 1, { id: "p" }),
-        Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
-        Durable.retry(Plan, "p", { from: { Active: month } }),
-        Durable.get(Plan, "p")
-      )
-      expect(run).toMatchObject({ status: "waiting", state: "Active" })
-      expect(bank.kept).toHaveLength(month)
-    })
+  it.live.each([1, 2])(
+    "in a workflow that charges in a loop, the run can move past the failed step but cannot restart it (failing iteration: %i)",
+    (month) =>
+      Effect.gen(function* () {
+        class Plan extends Workflow.define("Plan")
+          .failure(Failure)
+          .state("Charge", Schema.Int, ["Active"])
+          .state("Active", Schema.Int, ["Charge"], { final: true })
+          .start("Charge") {}
+        const bank = new Bank()
+        const Charge = Plan.task("Charge", (context) =>
+          Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
+        ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+        const Active = Plan.wait("Active", {}).after(
+          ({ payload }) => (payload < month ? 10 : "365 days"),
+          ({ payload, to }) => to.Charge(payload + 1)
+        )
+        bank.losing.add(`month ${month}`)
+        const run = yield* bank.play(
+          Durable.layer(Plan.implement({ Charge, Active }, block)),
+          Durable.start(Plan, 1, { id: "p" }),
+          Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
+          Durable.retry(Plan, "p", { from: { Active: month } }),
+          Durable.get(Plan, "p")
+        )
+        expect(run).toMatchObject({ status: "waiting", state: "Active" })
+        expect(bank.kept).toHaveLength(month)
+      })
   )
 })
 
@@ -122,29 +124,31 @@ class Batch extends Workflow.define("Batch")
   .exit("Done")
   .start("All") {}
 
-describe("`retry` with a corrected list for a blocked `forEach`", () => {
+describe("a `forEach` item fails and blocks the run, and an operator calls `retry` with a different list of items", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
-  ])("the retry runs every item and warns that work may be repeated (list: $list)", ({ kept, list }) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const All = Batch.forEach(
-        "All",
-        ({ payload }) => payload,
-        (context) => bank.pay(context.item, context)
-      )
-        .journal(Schema.String)
-        .join(Join.all, ({ to }) => to.Done())
-      bank.down.add("typo")
-      yield* bank.play(
-        Durable.layer(Batch.implement({ All }, block)),
-        Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
-        Durable.retry(Batch, "b", { from: { All: list } })
-      )
-      expect(bank.kept).toEqual(kept)
-      expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
-    })
+  ])(
+    "the run processes every item of the new list, and logs a warning that work may be repeated (new list: $list)",
+    ({ kept, list }) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const All = Batch.forEach(
+          "All",
+          ({ payload }) => payload,
+          (context) => bank.pay(context.item, context)
+        )
+          .journal(Schema.String)
+          .join(Join.all, ({ to }) => to.Done())
+        bank.down.add("typo")
+        yield* bank.play(
+          Durable.layer(Batch.implement({ All }, block)),
+          Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
+          Durable.retry(Batch, "b", { from: { All: list } })
+        )
+        expect(bank.kept).toEqual(kept)
+        expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
+      })
   )
 })
 
@@ -192,15 +196,17 @@ describe("a blocked parent whose children have failed", () => {
     })
   )
 
-  it.live("retrying the parent does not rerun a child that has passed a final state", () =>
-    Effect.gen(function* () {
-      const { attempts, bank, orders } = setUp()
-      const workers = Layer.provide(Durable.layer(batch), orders)
-      expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
-        status: "blocked"
+  it.live(
+    "retrying the parent does not rerun a child that failed after a `final: true` state had made its earlier steps permanent",
+    () =>
+      Effect.gen(function* () {
+        const { attempts, bank, orders } = setUp()
+        const workers = Layer.provide(Durable.layer(batch), orders)
+        expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
+          status: "blocked"
+        })
+        expect(attempts.filter((row) => row === "final")).toHaveLength(1)
       })
-      expect(attempts.filter((row) => row === "final")).toHaveLength(1)
-    })
   )
 
   it.live.each(["a", "final"])(

@@ -36,7 +36,7 @@ it("`implement` rejects an `onFailure` value that is unknown or conflicts with t
   expect(() => Bill.implement({ Pay }, { ...block, rollback: () => true })).toThrow("remove one")
 })
 
-it("a run without a journal fails instead of blocking", () =>
+it("with `onFailure: 'block'`, a failing step still fails the run if the run has no journal", () =>
   expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
 
 it.effect("a blocked run is logged once with a stack trace, and metrics count it as blocked rather than ended", () => {
@@ -86,7 +86,7 @@ it.effect("the SQL of a `Durable.once` step is committed only once after the run
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a blocked run keeps its failed step's idempotency key across a migration (followed by `%s`)",
+  "a blocked run keeps its failed step's idempotency key across a migration (the operator then calls `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -164,17 +164,22 @@ it.effect("`wait` with `unlessBlocked` fails when a grandchild of the run become
   )
 })
 
-it.effect("`skipSignal` is rejected if the run was blocked by its task rather than by a signal handler", () => {
-  const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on({
-    Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
-  })
-  const playing = Effect.gen(function* () {
-    yield* Effect.all([start, Durable.signal(Bill, "b", { signal: "Note" }), minute])
-    assertBlocked(yield* get, /state 'Pay' has failed: /)
-    expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
-  })
-  return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
-})
+it.effect(
+  "`retry` with `skipSignal` is rejected if the run is blocked because the state's main handler failed, rather than a signal handler",
+  () => {
+    const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on(
+      {
+        Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
+      }
+    )
+    const playing = Effect.gen(function* () {
+      yield* Effect.all([start, Durable.signal(Bill, "b", { signal: "Note" }), minute])
+      assertBlocked(yield* get, /state 'Pay' has failed: /)
+      expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
+    })
+    return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
+  }
+)
 
 it.effect("retrying a blocked parent repeats its child's failed compensation", () => {
   class Top extends Workflow.define("Top")
