@@ -22,7 +22,7 @@ it.each(["prepare", "build", "setup", "playground", ...examples])(
   }
 )
 
-it("no page or message suggests `npx sluice` without `--no`, which could download a different package of that name", () => {
+it("the docs, examples and source never suggest plain `npx sluice`, because without `--no` npx could download an unrelated package", () => {
   const files = ["docs", "examples", "src"]
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file))

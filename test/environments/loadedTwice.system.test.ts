@@ -68,19 +68,21 @@ describe("registering a workflow twice, as after a hot reload", () => {
       })
   )
 
-  it.live("a second `Durable.layer` logs a warning on the same PostgreSQL schema, but not on a different schema", () =>
-    Effect.gen(function* () {
-      const inSchema = (schema: string) =>
-        Layer.provide(
-          Durable.layer(evaluate("new").mail),
-          Layer.effect(Durable.Journal, openIn(server().url, { schema }))
-        )
-      expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
-    })
+  it.live(
+    "a second `Durable.layer` warns that the old handlers still run only if both layers use the same PostgreSQL schema",
+    () =>
+      Effect.gen(function* () {
+        const inSchema = (schema: string) =>
+          Layer.provide(
+            Durable.layer(evaluate("new").mail),
+            Layer.effect(Durable.Journal, openIn(server().url, { schema }))
+          )
+        expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
+      })
   )
 
   it.live(
-    "a second `Durable.layer` logs no warning if it has the same handlers, a different version or a different journal",
+    "a second `Durable.layer` logs no warning if it reuses the first layer's handlers, or registers another version, or uses another journal",
     () =>
       Effect.gen(function* () {
         const [file, same] = [yield* newFile, evaluate("same")]
@@ -89,16 +91,18 @@ describe("registering a workflow twice, as after a hot reload", () => {
       })
   )
 
-  it.live("after the first `Durable.layer` is closed, a second one runs its new handlers without a warning", () =>
-    Effect.gen(function* () {
-      const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
-      yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
-      yield* Scope.close(scope, Exit.void)
-      const { lines, logger } = logsOf("Warn")
-      const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
-      expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
-      expect(lines).toEqual([])
-    })
+  it.live(
+    "if the first `Durable.layer` has been closed, runs use the second layer's handlers and no warning is logged",
+    () =>
+      Effect.gen(function* () {
+        const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
+        yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
+        yield* Scope.close(scope, Exit.void)
+        const { lines, logger } = logsOf("Warn")
+        const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
+        expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
+        expect(lines).toEqual([])
+      })
   )
 })
 

@@ -35,7 +35,7 @@ describe.each([
     expect(identityOf(value)).not.toBe(identityOf(copy))
   })
 
-  it("`templateOf` returns a template that reproduces the value after repeated calls", () => {
+  it("after repeated calls with the same value, `templateOf` returns a function that makes an equal copy of the value", () => {
     const value = foreign(source)
     const template = Array.from({ length: 10 }, () => templateOf(value)).at(-1)
     expect(identityOf(template?.()?.value)).toBe(identityOf(value))
@@ -47,7 +47,7 @@ describe.each([
 
   if (kind === "a Uint8Array") return
 
-  it("the test kit treats the value as equal to the same value from this realm, until it is changed", () => {
+  it("the test kit finds the value equal to the same value from this realm, but not to a modified copy", () => {
     const changed = foreign(source)
     change(changed)
     expect([isSame(foreign(source), local(source)), isSame(foreign(source), changed)]).toEqual([true, false])

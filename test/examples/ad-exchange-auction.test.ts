@@ -718,7 +718,7 @@ describe("OpenRTB substitution macros", () => {
     expect(substitute(text, lossValues(request, low!))).toBe("r-1||1|c||2.2|USD|4.4|100|||")
   })
 
-  it("a loser that bid zero or almost zero is still told the correct minimum bid to win", () => {
+  it("the minimum bid to win (`minToWin`) is correct even for a losing bid of zero or almost zero", () => {
     const free = requestOf({}, { bidfloor: 0 })
     const { losers } = runAuction(free, [offer("a", 2), offer("b", 0), offer("c", Number.MIN_VALUE)].map(scored))
     expect(losers.map(({ minToWin }) => minToWin)).toEqual([2, 2])

@@ -68,7 +68,7 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
     ["an empty `seatbid` list", answering(answer([]))],
     ["only a reason for not bidding", answering({ id: "r", nbr: 2 })],
     ["a `seatbid` without bids", answering(answer([{ bid: [] }]))]
-  ] as const)("a partner that responds with %s has made no bid", ([, listener]) =>
+  ] as const)("the exchange treats a partner as not bidding if the partner responds with %s", ([, listener]) =>
     Effect.map(ask(listener), (bids) => expect(bids).toEqual([]))
   )
 
@@ -116,13 +116,15 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
     })
   )
 
-  it.live("the exchange keeps at most 100 bids from a partner, without splitting an all-or-nothing group", () =>
-    Effect.gen(function* () {
-      const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
-      expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
-      const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
-      expect(grouped).toHaveLength(60)
-    })
+  it.live(
+    "the exchange keeps at most 100 bids per partner, and drops bids that must win together if they do not all fit",
+    () =>
+      Effect.gen(function* () {
+        const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
+        expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
+        const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
+        expect(grouped).toHaveLength(60)
+      })
   )
 
   it.live("a partner receives the bid request with the fields that the seller sent", () =>

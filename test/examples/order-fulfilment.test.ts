@@ -265,13 +265,15 @@ describe("delivered orders", () => {
     })
   )
 
-  it.effect("an order retries for hours until the courier collects the parcel", () =>
-    Effect.gen(function* () {
-      const collect = inTurn(down, down, Effect.succeed("collected"))
-      const { outcome, took } = yield* fulfil({ couriers: { collect: () => collect } })
-      expect(outcome).toMatchObject({ _tag: "Delivered", payload: { tracking: "collected" } })
-      expect(Duration.toHours(took)).toBe(2 + 6 + 14 * 24)
-    })
+  it.effect(
+    "an order retries the parcel's collection for hours while the courier's service is down, and is then delivered",
+    () =>
+      Effect.gen(function* () {
+        const collect = inTurn(down, down, Effect.succeed("collected"))
+        const { outcome, took } = yield* fulfil({ couriers: { collect: () => collect } })
+        expect(outcome).toMatchObject({ _tag: "Delivered", payload: { tracking: "collected" } })
+        expect(Duration.toHours(took)).toBe(2 + 6 + 14 * 24)
+      })
   )
 
   it.effect("a parcel is tracked until it arrives, despite a tracking outage and a missed delivery", () =>
@@ -404,7 +406,7 @@ describe("cancelled orders", () => {
     ["no courier answers", { couriers: { quote: () => Effect.never } }],
     ["no money", { payments: { capture: () => declined } }]
   ] as const)(
-    "an order voids its payment, releases its stock and is cancelled with the reason: %s",
+    "an order that cannot proceed after its payment is authorised voids the payment, releases its stock and is cancelled (reason: %s)",
     ([reason, overrides]) =>
       Effect.gen(function* () {
         const { done, outcome, states } = yield* fulfil(overrides)
@@ -497,18 +499,20 @@ describe("individual states of the order workflow", () => {
     }).pipe(Effect.provide(services))
   )
 
-  it.effect("`Backorder` counts the attempts to reserve stock in its payload, and gives up after the fifth", () =>
-    Effect.gen(function* () {
-      const waiting = { total: 5, wanted: request.lines, attempt: 4 }
-      expect(yield* order.step("Backorder", waiting)).toEqual({
-        _tag: "AwaitStock",
-        payload: { ...waiting, attempt: 5 }
-      })
-      expect(yield* order.step("Backorder", { ...waiting, attempt: 5 })).toEqual({
-        _tag: "ReleaseStock",
-        payload: { reason: "out of stock: pen, ink" }
-      })
-    }).pipe(Effect.provide(services))
+  it.effect(
+    "`Backorder` increases the attempt count in its payload, and gives up after the fifth attempt to reserve stock",
+    () =>
+      Effect.gen(function* () {
+        const waiting = { total: 5, wanted: request.lines, attempt: 4 }
+        expect(yield* order.step("Backorder", waiting)).toEqual({
+          _tag: "AwaitStock",
+          payload: { ...waiting, attempt: 5 }
+        })
+        expect(yield* order.step("Backorder", { ...waiting, attempt: 5 })).toEqual({
+          _tag: "ReleaseStock",
+          payload: { reason: "out of stock: pen, ink" }
+        })
+      }).pipe(Effect.provide(services))
   )
 
   it.effect("`Authorise` adds a declined card to the list of declined cards in its payload", () =>

@@ -130,7 +130,7 @@ describe("the playground's examples", () => {
     expect(await page.getByRole("progressbar").count()).toBe(0)
   })
 
-  it("the Rule example compiles and runs to its `Delivered` exit", async () => {
+  it("the example named 'Rule' compiles, and the page shows that its run ended at `Delivered`", async () => {
     await openExample("Rule")
     await waitForRun(page, "Ended at Delivered")
   })

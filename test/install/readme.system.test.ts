@@ -65,7 +65,7 @@ it("the README's programs print the documented output in a freshly installed pro
   expect(transcriptOf(results)).toBe(transcriptOf(commands))
 })
 
-it("the README's example runs in a Git clone made with `core.autocrlf` enabled", async () => {
+it("the README's `npm run ad-exchange` command works in a Git clone made with `core.autocrlf` enabled", async () => {
   const line = inClone!.split("\n").find((line) => line.startsWith("npm run ad-exchange"))!
   expect(await execute("sh", ["-ec", line], { cwd: clone, env })).toMatch(/Filled|NoFill/)
   for (const file of [".ci/test", "src/index.ts"]) expect(readFileSync(join(clone, file), "utf8")).not.toContain("\r")

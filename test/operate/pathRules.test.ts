@@ -30,7 +30,7 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
   return Effect.as(Effect.provide(action, Logger.layer([logger])), warnings)
 }
 
-describe("path rules and `Durable.retry`", () => {
+describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain paths", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
   it.effect("a retry that skips a required transition logs a warning, but still moves the run", () =>
@@ -41,16 +41,18 @@ describe("path rules and `Durable.retry`", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry that jumps to an exit logs one warning for each rule that it breaks", () =>
-    Effect.gen(function* () {
-      yield* failAt("Refund")
-      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
-        expect.stringContaining(
-          "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
-        ),
-        expect.stringContaining("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
-      ])
-    }).pipe(Effect.provide(runs))
+  it.effect(
+    "a retry that sends a failed run straight to an exit logs one warning for each rule that the resulting path breaks",
+    () =>
+      Effect.gen(function* () {
+        yield* failAt("Refund")
+        expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
+          expect.stringContaining(
+            "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
+          ),
+          expect.stringContaining("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
+        ])
+      }).pipe(Effect.provide(runs))
   )
 
   it.effect.each([
@@ -59,7 +61,7 @@ describe("path rules and `Durable.retry`", () => {
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry that breaks no rule logs no warning (options: $options, failed state: $state)",
+    "a retry logs no warning if the run resumes on a path that the rules allow (options: $options, failed state: $state)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)
@@ -67,17 +69,19 @@ describe("path rules and `Durable.retry`", () => {
       }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry that is rejected logs no warning about rules", () =>
-    Effect.gen(function* () {
-      yield* failAt("Check")
-      yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
-      yield* Durable.wait(Order, "o")
-      const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
-      expect(yield* warningsOf(Effect.asVoid(again))).toEqual([])
-    }).pipe(Effect.provide(runs))
+  it.effect(
+    "a retry onto a forbidden path logs no warning if `Durable.retry` rejects it because the run has already completed",
+    () =>
+      Effect.gen(function* () {
+        yield* failAt("Check")
+        yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
+        yield* Durable.wait(Order, "o")
+        const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
+        expect(yield* warningsOf(Effect.asVoid(again))).toEqual([])
+      }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry is checked against rules that were added after the run started", () =>
+  it.effect("a retry onto a forbidden path logs a warning even if the rule was added after the run started", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -98,31 +102,33 @@ describe("path rules and `Durable.retry`", () => {
     }).pipe(Effect.provide(MemoryJournal.layer))
   )
 
-  it.effect("a retry is checked against the new version's rules if a migration has renamed the run's state", () =>
-    Effect.gen(function* () {
-      class Next extends Workflow.define("Order", { version: 2 })
-        .failure(Schema.String)
-        .state("Verify", Schema.String, ["Approve"])
-        .state("Approve", Schema.Void, ["Shipped"])
-        .exit("Shipped")
-        .never({ reach: "Shipped", without: "Approve" })
-        .start("Verify") {}
-      const migration = Durable.migrate(Order, Next, {
-        states: {
-          Check: ({ payload, to }) => to.Verify(payload),
-          Ship: ({ to }) => to.Approve(),
-          Refund: ({ to }) => to.Approve()
-        }
-      })
-      const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
-      yield* Effect.provide(failAt("Check"), Durable.layer(order))
-      const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
-        Effect.provide(Durable.layer(next, { migrations: [migration] }))
-      )
-      expect(warnings).toEqual([
-        expect.stringContaining("'Shipped' can be reached without 'Approve': Verify → Shipped")
-      ])
-    }).pipe(Effect.provide(MemoryJournal.layer))
+  it.effect(
+    "a retry is checked against the rules of the workflow's new version, even if a migration has renamed the run's state",
+    () =>
+      Effect.gen(function* () {
+        class Next extends Workflow.define("Order", { version: 2 })
+          .failure(Schema.String)
+          .state("Verify", Schema.String, ["Approve"])
+          .state("Approve", Schema.Void, ["Shipped"])
+          .exit("Shipped")
+          .never({ reach: "Shipped", without: "Approve" })
+          .start("Verify") {}
+        const migration = Durable.migrate(Order, Next, {
+          states: {
+            Check: ({ payload, to }) => to.Verify(payload),
+            Ship: ({ to }) => to.Approve(),
+            Refund: ({ to }) => to.Approve()
+          }
+        })
+        const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
+        yield* Effect.provide(failAt("Check"), Durable.layer(order))
+        const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
+          Effect.provide(Durable.layer(next, { migrations: [migration] }))
+        )
+        expect(warnings).toEqual([
+          expect.stringContaining("'Shipped' can be reached without 'Approve': Verify → Shipped")
+        ])
+      }).pipe(Effect.provide(MemoryJournal.layer))
   )
 })
 
@@ -141,7 +147,7 @@ describe("`sluice runs retry --from`", () => {
     return { runs, serve }
   }
 
-  it("a jump that breaks a rule prints a warning on stderr, with or without `--dry-run`", async () => {
+  it("retrying from a state that breaks one of the workflow's `.never` rules prints a warning on stderr, with or without `--dry-run`", async () => {
     const { runs, serve } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
     const stderr = expect.stringContaining(skipsApproval)
@@ -156,7 +162,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await orders.wait("o")).toMatchObject({ _tag: "Shipped" })
   })
 
-  it("a jump that breaks no rule moves the run and prints nothing", async () => {
+  it("retrying from a state that the workflow's `.never` rules allow puts the run in that state and prints nothing", async () => {
     const { runs } = await setUp()
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,
@@ -182,7 +188,7 @@ describe("`sluice runs retry --from`", () => {
   })
 })
 
-describe("path rules in the dashboard", () => {
+describe("a workflow's `.never` rules in the dashboard", () => {
   it("a workflow's page lists its rules as English sentences", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const page = await (await orders.handler({ page: "/runs" })(new Request("http://localhost/runs/Order"))).text()
@@ -193,7 +199,7 @@ describe("path rules in the dashboard", () => {
     ])
   })
 
-  it("a retry with a different payload asks for confirmation only if it may break a rule", async () => {
+  it("the form for retrying with an edited payload asks the operator to confirm only if re-entering the state may break a rule", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
       await expect(orders.wait(await orders.start(state, { id: state }))).rejects.toThrow()

@@ -89,7 +89,7 @@ describe("rendering with Mermaid", () => {
     expect(groups.toSorted()).toEqual(places.map(({ work }) => work.callee).toSorted())
   })
 
-  it("a run is rendered over states that are named after `Object.prototype` properties", async () => {
+  it("a diagram shows the time that a run spent in each state, even if the states are named after `Object.prototype` properties", async () => {
     const drawable = chainOf([...inherited, "Last"])
     const run = new Script("Chain", "r-1").start(inherited[0]!)
     for (const name of inherited.slice(1)) run.to(name)

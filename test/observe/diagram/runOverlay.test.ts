@@ -200,7 +200,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Choose")).toEqual(["took 10 ms", "interrupted"])
   })
 
-  it("an exit is marked as failed if the rollback that it started has failed", () => {
+  it("the exit that a run reached is marked as failed if the rollback triggered by reaching that exit fails", () => {
     const run = new Script("Everything", "r-1").start("Approve").at(5).choose("Refused")
     const failed = run.events.concat(
       new Script("Everything", "r-1", 9)
@@ -212,7 +212,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  it("the shared fallback edge is highlighted if the failed state has no direct edge to the fallback", () => {
+  it("the edge from the 'any state' node is highlighted if a failed state moves to an error-handling state to which it has no direct edge", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
@@ -221,7 +221,7 @@ describe("a run drawn over a diagram", () => {
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("a direct edge to the fallback exit is highlighted in preference to the shared fallback edge", () => {
+  it("if a failed state has its own edge to the error-handling exit, that edge is highlighted instead of the edge from the 'any state' node", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])

@@ -53,7 +53,7 @@ describe.each(["down", "right"] as const)("SVG diagrams with direction '%s'", (d
 })
 
 describe("SVG diagrams", () => {
-  it.effect("the start state and each additional entry get a start marker", () =>
+  it.effect("a workflow that can start in either of two states gets a start marker on each of them", () =>
     Effect.gen(function* () {
       const { edges } = yield* draw(sixty())
       expect(edges.map(({ title }) => title).filter((title) => title.startsWith("~to"))).toEqual([

@@ -85,9 +85,12 @@ it.each([
   ["a format that is only metadata", z.string().meta({ format: "duration" }), "5 minutes"],
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
-] as const)("the CLI does not enforce the string format of a signal whose schema has %s", async (_, schema, value) => {
-  expect((await describedInJournal(schema))(value)).toBeUndefined()
-})
+] as const)(
+  "the CLI accepts a signal payload that does not match its declared string format if the schema itself tolerates that (schema feature: %s)",
+  async (_, schema, value) => {
+    expect((await describedInJournal(schema))(value)).toBeUndefined()
+  }
+)
 
 it("a malformed string nested in a payload is reported with its path and an example of the expected format", async () => {
   const objectionTo = await describedInJournal(z.object({ days: z.array(z.iso.date().nullable()) }))

@@ -5,14 +5,14 @@ import { Workflow } from "sluice"
 import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
-it("a loop is reported for accumulating compensations unless one of its states is marked `final`", () => {
+it("`sluice check` reports a loop that accumulates steps to undo without limit, unless a state in the loop is marked `final`", () => {
   const loopsOf = (final: boolean) =>
     findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
   assert.deepStrictEqual(loopsOf(true), [])
 })
 
-it("a loop is not reported if its only compensation belongs to the transition that leaves the loop", () => {
+it("`sluice check` does not report a loop as accumulating steps to undo if only the transition that leaves the loop has a compensation", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(
@@ -25,7 +25,7 @@ it("a loop is not reported if its only compensation belongs to the transition th
   )
 })
 
-it("a loop is reported for accumulating a child workflow's compensations unless the child's exits are marked `final`", () => {
+it("`sluice check` reports a loop that keeps calling a child workflow with compensations, unless the child's `final` exits rule out undoing its steps", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {

@@ -54,14 +54,17 @@ describe("`check --against` when a state's branches or timers change", () => {
     ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
     ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
     ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
-  ])("the check fails if a state's branches or timers change from %s", async (words, before, now) => {
-    const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
-    expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
-    expect(stdout).toContain(`from ${words}, so`)
-    expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
-    expect(stderr).toContain("may repeat or skip work in runs of Order")
-    expect(code).toBe(1)
-  })
+  ])(
+    "the check fails on a change that could make existing runs repeat or skip work (change: %s)",
+    async (words, before, now) => {
+      const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
+      expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
+      expect(stdout).toContain(`from ${words}, so`)
+      expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
+      expect(stderr).toContain("may repeat or skip work in runs of Order")
+      expect(code).toBe(1)
+    }
+  )
 
   it.each([
     ["a branch is added", split("bank"), split("log", "bank")],
@@ -82,7 +85,7 @@ describe("`check --against` when a state's branches or timers change", () => {
     expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
   })
 
-  it("the check passes if the changed handler gets a new state and the old state is kept", async () => {
+  it("the check passes if the changed handler is added under a new state name and the old state is kept", async () => {
     const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
     const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
     const changed = (await published(moduleOf(split("bank")))).change(now)
@@ -90,7 +93,7 @@ describe("`check --against` when a state's branches or timers change", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  it("the Markdown report flags an unsafe change to the timers of a policy that all states share", async () => {
+  it("the Markdown report flags an unsafe change to timers that the workflow's `policy` option adds to every state", async () => {
     const sharing = (...days: Array<number>) =>
       moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
     const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
@@ -105,13 +108,13 @@ describe("`check --against` when a state's branches or timers change", () => {
     expect(code).toBe(0)
   })
 
-  it("a harmless timer change that has not been published yet gives only a warning", async () => {
+  it("the check only warns about a harmless timer change if `sluice publish` has not been run since the change", async () => {
     const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
     expect(stderr).toContain("has other branches or timers than the code")
     expect(code).toBe(0)
   })
 
-  it("the check passes if the published file comes from a release that did not record branches and timers", async () => {
+  it("the check passes if the old definitions were written by a release of `sluice publish` that did not record branches and timers", async () => {
     const shop = await published(moduleOf(split("bank") + timers(3, 7)))
     const file = shop.file.replace(/ts$/, "published.ts")
     writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))

@@ -102,7 +102,7 @@ export const formats = {
 `)
   })
 
-  it("unchanged code passes `check --against` with the definitions published from it", async () => {
+  it("`check --against` passes if the code has not changed since `sluice publish` saved its definitions", async () => {
     expect(await check(shop)).toEqual({
       code: 0,
       stdout:
@@ -113,7 +113,7 @@ export const formats = {
 })
 
 describe("a workflow without exits", () => {
-  it("a workflow without exits can be published, and an incompatible payload change fails its check", async () => {
+  it("`sluice publish` accepts the workflow, and `check --against` then fails if a state's payload changes incompatibly", async () => {
     const lamp = (colour: string) => `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Lamp extends Workflow.define("Lamp")
@@ -171,7 +171,7 @@ describe("`sluice check --against`", () => {
     `)
   })
 
-  it("the check suggests passing a migration to `open` if the workflow uses Zod schemas", async () => {
+  it("after a version increase, the advice on registering a migration mentions the Promise API's `open` if the workflow uses Zod schemas", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -182,7 +182,7 @@ describe("`sluice check --against`", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("the check suggests passing a migration to `open` if the workflow has an async handler", async () => {
+  it("after a version increase, the advice on registering a migration mentions the Promise API's `open` if the workflow has an async handler", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
@@ -237,7 +237,7 @@ describe("`sluice check --against`", () => {
 })
 
 describe("the durable-orders example", () => {
-  it("the example's workflow passes the check against its committed file of published definitions", async () => {
+  it("`sluice check --against` finds the example's workflow compatible with the definitions in its `order.published.ts`", async () => {
     const directory = join(import.meta.dirname, "../../../examples/durable-orders")
     const published = join(directory, "order.published.ts")
     const { code, stderr } = await runHere(directory, ["check", "order.ts", "--against", published])

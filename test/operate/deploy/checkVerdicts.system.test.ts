@@ -55,7 +55,7 @@ const change = async (before: string, now: string) => {
 }
 
 describe.each(isLong ? [1, 2] : [2])(
-  "`check --against` after a payload field changes, with the new code at version %i",
+  "`sluice check --against` after a payload schema changes (new workflow version: %i)",
   (version) => {
     it.each([
       ["Schema.NullOr(Schema.String)", "Schema.String", 1],
@@ -99,13 +99,16 @@ describe.each(isLong ? [1, 2] : [2])(
       "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
       'Schema.TemplateLiteral(["a-", Schema.Int])',
       'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
-    ])("adding an optional field next to a field of type %s passes the check", async (schema) => {
-      const result = await change(
-        moduleWithField(`it: ${schema}`),
-        moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
-      )
-      expect(result.code, result.stdout + result.stderr).toBe(0)
-    })
+    ])(
+      "the check passes if an optional field is added and the payload's existing field is unchanged (existing field: %s)",
+      async (schema) => {
+        const result = await change(
+          moduleWithField(`it: ${schema}`),
+          moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+        )
+        expect(result.code, result.stdout + result.stderr).toBe(0)
+      }
+    )
 
     it("renaming an optional field passes, with a warning that its stored data is dropped", async () => {
       const optional = "Schema.optionalKey(Schema.String)"
@@ -150,7 +153,7 @@ describe("`check --against` after a workflow changes", () => {
     expect(result.code).toBe(code)
   })
 
-  it("a custom refinement on the payload of a `split` state does not hide a branch's missing compensation", async () => {
+  it("the check still reports a branch's missing compensation if the state's payload schema has a custom refinement that the check cannot compare", async () => {
     const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
     expect(await change(odd, odd)).toMatchObject({
       code: 0,
@@ -173,8 +176,8 @@ describe("`check --against` after a workflow changes", () => {
   })
 })
 
-describe("the file of published definitions", () => {
-  it("each distinct definition gets its own class, even if workflow names collide or are not valid identifiers", async () => {
+describe("the definitions file that `sluice publish` writes", () => {
+  it("`check --against` finds every distinct workflow in the file, even if workflow names collide or are not valid JavaScript identifiers", async () => {
     const define = (name: string, version: number, n: number) =>
       `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
     const names = [
@@ -225,7 +228,7 @@ describe("the file of published definitions", () => {
     shop.commit()
   }
 
-  it("if an old file does not describe branches, only an unchanged workflow is assumed to be compatible", async () => {
+  it("if the file's older format omits branches, `check --against` assumes that existing runs can continue only if the workflow is unchanged", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -291,7 +294,7 @@ export const tour = Tour.implement({
   Last: Tour.wait("Last", { Note: ({ signal, to }) => to.Done(signal) })
 })`
 
-describe("checking a waiting run that has completed children, completed branches and a stored signal", () => {
+describe("code changes while a run is waiting", () => {
   /** Executes `use` with the shop module's workflows running on the SQLite file `filename`. */
   const serve = async <A>(
     { file }: Shop,
@@ -362,7 +365,7 @@ describe("checking a waiting run that has completed children, completed branches
       "0 would stop"
     ]
   ])(
-    "`check --against` and `runs check` each give the expected verdict on a code change: %s",
+    "`check --against` and `runs check` each pass, fail or report an incomplete check, depending on what the change puts at risk (change: %s)",
     async (_, before, now, code, text, runsCode, runsText) => {
       const { filename, shop } = await waiting()
       const changed = shop.change(tour.replaceAll(before, now))
@@ -377,7 +380,7 @@ describe("checking a waiting run that has completed children, completed branches
     }
   )
 
-  it("`runs check` fails if a child's stored outcome no longer decodes, unless the child's exit is final", async () => {
+  it("`runs check` fails if a finished child's stored result no longer decodes, unless the child's exit is marked `final` and so is never undone", async () => {
     const answer = async (module: string) => {
       const { filename, shop } = await waiting(module)
       return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
@@ -387,7 +390,7 @@ describe("checking a waiting run that has completed children, completed branches
     expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
 
-  it("`runs check` cannot verify a renamed branch if the journal does not record the branch's signal", async () => {
+  it("`runs check` reports an incomplete check for a renamed branch if an earlier release did not record which signal each branch waits for", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -403,7 +406,7 @@ describe("checking a waiting run that has completed children, completed branches
     })
   })
 
-  it("the `NoCompensation` error names the state whose `unfinished` compensation was removed", () => {
+  it("if the code no longer has the compensation for a state's unfinished work, the `NoCompensation` error names that state", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
@@ -414,7 +417,7 @@ describe("checking a waiting run that has completed children, completed branches
     ["{ reply: Schema.String }", '.reply("ok")'],
     ['{ early: "drop" }', ""]
   ])(
-    "the run still receives a stored signal after the signal's declaration gains the options %s",
+    "a signal that was sent before the change is still delivered if the new code adds options to the signal's declaration (options: %s)",
     async (options, reply) => {
       const { filename, shop } = await waiting()
       const next = tour

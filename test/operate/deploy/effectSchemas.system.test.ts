@@ -27,7 +27,7 @@ const published = async (all: ReadonlyArray<string>) => {
   return shop
 }
 
-it("every schema that Effect exports stays compatible with its published copy after a version increase", async () => {
+it("a workflow that uses every schema Effect exports passes `sluice check --against` when only its version number increases", async () => {
   expect(schemas.length).toBeGreaterThan(350)
   const shop = await published(schemas)
   expect(await check(shop)).toMatchObject({ code: 0, stdout: expect.stringContaining("all its runs can continue") })
@@ -48,7 +48,7 @@ it("every schema that Effect exports stays compatible with its published copy af
   expect(code, stdout).toBe(0)
 })
 
-it("every schema that Effect exports passes the check against a file published in the oldest format", async () => {
+it("a workflow that uses every schema Effect exports passes `sluice check --against` with a definitions file in the oldest format", async () => {
   const shop = makeShop(moduleWith(schemas))
   const { Order } = await import(shop.file)
   writeFileSync(fileOf(shop), writeDefinitions([{ ...toPublished(Order.graph), format: firstFormat }], true))
@@ -71,7 +71,7 @@ it.each([
   expect(result.code, result.stdout + result.stderr).toBe(code)
 })
 
-it("`publish` repairs an invalid schema that an earlier release wrote to the published file", async () => {
+it("`sluice publish` repairs an invalid schema that an earlier release wrote to `order.published.ts`", async () => {
   const module = moduleWith(["Schema.ErrorInstance()"])
   const first = await published(["Schema.ErrorInstance()"])
   const right = readFileSync(fileOf(first), "utf8")

@@ -65,7 +65,7 @@ ${states.map((state, n) => `${state}: ${(handlers[state] ?? "({ to }) => Effect.
 })
 `
 
-it("commands that replay decisions skip every handler that might have side effects, and list the skipped states", async () => {
+it("commands that replay past runs skip every handler that might have side effects, and list the skipped states", async () => {
   const calls = join(makeShop("").file, "../calls")
   // The run is recorded with Effects, so its journal does not show what the new code does.
   const old = makeShop(moduleOf(calls, { Last: '() => Effect.die("down")' }))
@@ -101,7 +101,7 @@ it("commands that replay decisions skip every handler that might have side effec
   expect(existsSync(calls)).toBe(false)
 })
 
-it("`runs compare` reports an incomplete check (exit code 3) if it could not compare any decision", async () => {
+it("`runs compare` reports an incomplete check (exit code 3) if it could not replay any step of a past run with the new code", async () => {
   const asyncOnly = `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
@@ -128,7 +128,7 @@ export const order = Order.implement({ Pay: async ({ to }) => to.Paid() })`
   expect(await compare(shop.change(asyncOnly.replace("async ", "")))).toMatchObject({ code: 0, stderr: "" })
 })
 
-it("`isHarmless` tells pure handlers from those with side effects in a module loaded by plain Node", () => {
+it("when run by plain Node rather than Vitest, `isHarmless` accepts pure handlers and rejects handlers with side effects", () => {
   const { file } = makeShop("")
   const all = Object.entries({ ...acting, ...deciding }).map(([name, source]) => `${name}: ${source}`)
   const harmless = new URL("../../../src/operate/deploy/purityCheck.ts", import.meta.url)

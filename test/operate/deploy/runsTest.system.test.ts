@@ -98,7 +98,7 @@ export const payout = Payout.implement({
 })
 `
 
-it("a generated test contains no strings from the run's payload unless `--with-texts` is passed", async () => {
+it("the test that `sluice runs test` generates from a failed run omits the payload's free-form strings unless `--with-texts` is passed", async () => {
   const { file, sluice } = makeShop(payouts)
   const database = join(file, "../payouts.db")
   const { Payout, payout } = await import(file)

@@ -42,7 +42,7 @@ const make = ({ mayCancel = true } = {}) =>
     }
   )
 
-it("past decisions of signal and timer handlers are replayed and compared, unless the handler returns an Effect", () =>
+it("`compareDecisions` replays past runs' signal and timer handlers with new code and reports changed transitions, but skips handlers that return an Effect", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* Effect.gen(function* () {

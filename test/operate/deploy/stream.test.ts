@@ -9,7 +9,7 @@ const base = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit(
 const streaming = (token: Schema.Codec<unknown>) => base.event("Token", token, { keep: "all" }).start("Think").graph
 const published = toPublished(streaming(Schema.String))
 
-it("the published definition includes an event that is stored in the run's stream", () => {
+it("the definitions file that `sluice publish` writes includes the declaration of an event that runs store in their streams", () => {
   expect(writeDefinitions([published], true)).toContain('.event("Token", Schema.String, { keep: "all" })')
 })
 
@@ -17,14 +17,17 @@ it.each([
   ["a wider event schema", streaming(Schema.NullOr(Schema.String)), []],
   ["an incompatible event schema", streaming(Schema.Int), ["Expected number"]],
   ["an event that is no longer stored", base.event("Token", Schema.String).start("Think").graph, ["no longer"]]
-])("the deploy check warns about an event change only if stream readers would lose events: %s", (_, graph, texts) => {
-  const {
-    unchecked: leftOut,
-    problems,
-    warnings
-  } = compareDefinition(published, { graph, migrations: [], specs: undefined })
-  expect([...problems, ...leftOut]).toEqual([])
-  expect(warnings).toEqual(
-    texts.map((text) => ({ kind: "event", name: "Token", problem: expect.stringContaining(text) }))
-  )
-})
+])(
+  "the deploy check warns about a changed event declaration only if readers of a run's stream would lose events (new declaration: %s)",
+  (_, graph, texts) => {
+    const {
+      unchecked: leftOut,
+      problems,
+      warnings
+    } = compareDefinition(published, { graph, migrations: [], specs: undefined })
+    expect([...problems, ...leftOut]).toEqual([])
+    expect(warnings).toEqual(
+      texts.map((text) => ({ kind: "event", name: "Token", problem: expect.stringContaining(text) }))
+    )
+  }
+)

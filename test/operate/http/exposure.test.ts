@@ -63,7 +63,7 @@ const market = served(
 const account = "DE02120300000000202051"
 const start = { id: "p-1", input: account }
 
-it("the OpenAPI document has only the chosen endpoints", () => {
+it("the OpenAPI document describes only the endpoints that the `endpoints` option of `Http.group` selects", () => {
   const operations = Object.entries(OpenApi.fromApi(Api).paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((method) => `${method} ${path}`)
   )
@@ -166,21 +166,23 @@ const middleware = Layer.mergeAll(
   Layer.succeed(Limit, (endpoint) => endpoint)
 )
 
-it.effect("the warning about unprotected endpoints is logged only for a group without authentication middleware", () =>
-  Effect.gen(function* () {
-    const group = <const Name extends string>(name: Name) => Http.group(Payout, { name })
-    const api = HttpApi.make("Market")
-      .add(group("WholeApi"))
-      .middleware(Bearer)
-      .add(group("Bearer").middleware(Bearer), group("Session").middleware(Session))
-      .add(group("Role").middleware(Role), group("Limit").middleware(Limit))
-    const { logging, warnings } = collecting()
-    for (const name of ["WholeApi", "Bearer", "Session", "Role", "Limit"] as const) {
-      const layer = Layer.provide(Http.layer(api, Payout, { name }), [payouts, HttpRouter.layer, middleware])
-      yield* Effect.provide(Layer.build(layer), logging)
-    }
-    expect(warnings).toEqual([expect.stringContaining("'Limit'")])
-  })
+it.effect(
+  "the warning about unprotected endpoints is logged only for an HTTP API group that has no authentication middleware",
+  () =>
+    Effect.gen(function* () {
+      const group = <const Name extends string>(name: Name) => Http.group(Payout, { name })
+      const api = HttpApi.make("Market")
+        .add(group("WholeApi"))
+        .middleware(Bearer)
+        .add(group("Bearer").middleware(Bearer), group("Session").middleware(Session))
+        .add(group("Role").middleware(Role), group("Limit").middleware(Limit))
+      const { logging, warnings } = collecting()
+      for (const name of ["WholeApi", "Bearer", "Session", "Role", "Limit"] as const) {
+        const layer = Layer.provide(Http.layer(api, Payout, { name }), [payouts, HttpRouter.layer, middleware])
+        yield* Effect.provide(Layer.build(layer), logging)
+      }
+      expect(warnings).toEqual([expect.stringContaining("'Limit'")])
+    })
 )
 
 it("the warning about unprotected endpoints is logged only once, even if a new handler is created for each request", async () => {

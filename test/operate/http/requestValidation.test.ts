@@ -38,7 +38,7 @@ const recommended: ReadonlyArray<readonly [string, StandardSchema]> = [
 ]
 
 it.each(recommended)(
-  "the date schema recommended for %s accepts only ISO timestamps, even outside the HTTP API",
+  "with the date schema that the manual recommends, a workflow's `decodeInput` accepts only ISO timestamps (schema library: %s)",
   (_, schema) => {
     const W = Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
     const reads = (json: unknown) => Effect.runSync(Effect.isSuccess(W.decodeInput(json)))

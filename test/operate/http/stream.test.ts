@@ -40,7 +40,7 @@ const bye = (id: string) => chats.signal(id, { signal: "Bye", payload: undefined
 await bye(await chats.start("<a>\n", { id: "ended" }))
 await chats.wait("ended")
 
-it("the stream endpoint sends a run's entries until the run ends, with secrets redacted", async () => {
+it("the stream endpoint sends the events that a run emits until the run ends, with secrets redacted", async () => {
   await chats.start("a\nb", { id: "live" })
   const response = await get("/chats/live/stream")
   expect(response.headers.get("content-type")).toBe("text/event-stream")
@@ -98,7 +98,7 @@ it("the typed client receives decoded stream entries, and the OpenAPI document d
   expect(await (await get("/chats/openapi.json")).text()).toContain("Discarded")
 })
 
-it("reading the stream directly in application code gives access to the secrets", async () => {
+it("application code that reads a run's stream with `stream()`, rather than over HTTP, can read the `Redacted` values in event payloads", async () => {
   const keys: Array<string> = []
   for await (const entry of chats.stream("ended"))
     if (entry._tag === "Emitted" && entry.event === "Login") keys.push(Redacted.value(entry.payload.key))
@@ -111,7 +111,7 @@ it("the dashboard shows a run's stream with HTML escaped and secrets redacted", 
   expect(card).not.toContain("hunter2")
 })
 
-it("with `unlessBlocked`, a blocked run's stream ends with a `blocked` event that omits the reason", async () => {
+it("with `?unlessBlocked=true`, the stream endpoint ends a blocked run's response with a `blocked` event that does not say why the run is blocked", async () => {
   await using orders = await open(makeShop().order, { journal: MemoryJournal.layer, logger: false })
   const serve = orders.handler({ api: "/orders", endpoints: ["stream"] })
   await orders.start(40, { id: "o" })

@@ -53,17 +53,20 @@ it.each([
   ["a", "blocked", "Book"],
   ["behind", "queued", "Book"],
   ["good", "paused", "Approve"]
-] as const)("the diagram and timeline show run '%s' as %s rather than running", async (id, status, state) => {
-  if (status === "paused") await trips.wait(id, { until: state }).then(() => trips.pause(id))
-  await reaches(id, status)
-  const page = await get(`/Trip/${id}`)
-  const [diagram, timeline] = [sectionOf(page, "diagram"), sectionOf(page, "timeline")]
-  expect(diagram).toContain(`, ${status}</text>`)
-  expect(diagram).not.toContain("running")
-  expect(diagram.includes('class="node current blocked"')).toBe(status === "blocked")
-  expect(wordsOf(timeline)).toContain(`${status} in ${state}`)
-  expect(timeline).toContain('class="waited"')
-})
+] as const)(
+  "the dashboard's diagram and timeline show the actual status of a run that is not running (run id: '%s', status: %s)",
+  async (id, status, state) => {
+    if (status === "paused") await trips.wait(id, { until: state }).then(() => trips.pause(id))
+    await reaches(id, status)
+    const page = await get(`/Trip/${id}`)
+    const [diagram, timeline] = [sectionOf(page, "diagram"), sectionOf(page, "timeline")]
+    expect(diagram).toContain(`, ${status}</text>`)
+    expect(diagram).not.toContain("running")
+    expect(diagram.includes('class="node current blocked"')).toBe(status === "blocked")
+    expect(wordsOf(timeline)).toContain(`${status} in ${state}`)
+    expect(timeline).toContain('class="waited"')
+  }
+)
 
 it("the list of blocked runs shows each full error message and hides empty columns", async () => {
   await reaches("b", "blocked")

@@ -148,7 +148,7 @@ it("`runs show` lists the outcome of each branch under the step that started the
   expect(path[1].join.branches[1]).toMatchObject({ name: "hotel", outcome: "failed", attempts: 3, error: shown })
 })
 
-it("the HTTP API never exposes branch summaries, even with `showData`", async () => {
+it("the HTTP API's run list, run details and history omit the outcomes of individual branches, even with `showData`", async () => {
   await startBlocked("t-4")
   for (const path of ["", "/t-4", "/t-4/history"]) {
     const text = await (await handler(new Request(`${url}/trips${path}`))).text()
@@ -157,7 +157,7 @@ it("the HTTP API never exposes branch summaries, even with `showData`", async ()
   }
 })
 
-it("the dashboard and CLI can show a run that an earlier release stored without branch summaries", async () => {
+it("the dashboard and CLI can show a run that an earlier release stored without the outcomes of individual branches", async () => {
   await startBlocked("t-5")
   using database = new DatabaseSync(filename, { timeout: 60_000 })
   database.exec("delete from sluice_cell where run = (select n from sluice_run where id = 't-5')")
@@ -167,7 +167,7 @@ it("the dashboard and CLI can show a run that an earlier release stored without 
   expect(await show(filename, "t-5")).toMatch(/Notify.*\n {2}1 .*Book/)
 })
 
-it("branch summaries are stored through the journal's codec, and a CLI without the codec omits them", async () => {
+it("the outcomes of individual branches are stored through the journal's codec, and a CLI without the codec omits them", async () => {
   const encoded = join(folder, "encoded.db")
   const codec = {
     encode: (text: string) => Buffer.from(text).toString("hex"),

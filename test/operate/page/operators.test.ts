@@ -72,14 +72,16 @@ it.live("the fork dialog warns if steps before the fork point may be undone or w
   }).pipe(Effect.provide(site()))
 )
 
-it.live("`fork: false` hides and rejects forking, while cancelling stays available", () =>
-  Effect.gen(function* () {
-    yield* waiting("p", 100)
-    const page = yield* get("/runs/Payout/p")
-    assert.deepStrictEqual(textsIn(page, "[value=fork], [value=cancel]"), ["Cancel the run"])
-    assert.strictEqual((yield* post("/runs/Payout/p", { do: "fork", from: "0" })).status, 403)
-    assert.lengthOf(yield* Durable.list(Payout), 1)
-  }).pipe(Effect.provide(site({ fork: false })))
+it.live(
+  "with `fork: false`, the dashboard hides the fork button and rejects fork requests, but still offers to cancel the run",
+  () =>
+    Effect.gen(function* () {
+      yield* waiting("p", 100)
+      const page = yield* get("/runs/Payout/p")
+      assert.deepStrictEqual(textsIn(page, "[value=fork], [value=cancel]"), ["Cancel the run"])
+      assert.strictEqual((yield* post("/runs/Payout/p", { do: "fork", from: "0" })).status, 403)
+      assert.lengthOf(yield* Durable.list(Payout), 1)
+    }).pipe(Effect.provide(site({ fork: false })))
 )
 
 it.live("the run list shows each run once, with child runs grouped under their parent", () =>
@@ -127,32 +129,34 @@ it.live.each([
     missed: ["Review", "Failed"],
     note: "In another version, the run has also been at Approve"
   }
-])("steps from an earlier workflow version are shown with secrets redacted (the process has $has)", (given) =>
-  Effect.gen(function* () {
-    yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
-      Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
-      Effect.provide(Durable.layer(old))
-    )
-    yield* Payout.signal("p", "Approval").pipe(
-      Effect.andThen(Durable.wait(Payout, "p")),
-      Effect.provide(Durable.layer(payout, { migrations }))
-    )
-    yield* Effect.gen(function* () {
-      const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
-      const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
-        visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
-      assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
-      assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
-      for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
-        assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
-        assert.notInclude(yield* textOf(path), "987654")
-      }
-      assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
-      const page = yield* get("/runs/Payout/p")
-      assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
-      assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
-      assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
-      assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
-    }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
-  }).pipe(Effect.provide(MemoryJournal.layer))
+])(
+  "the dashboard and HTTP API show steps from an earlier workflow version with secrets redacted (the serving process has $has from that version)",
+  (given) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
+        Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
+        Effect.provide(Durable.layer(old))
+      )
+      yield* Payout.signal("p", "Approval").pipe(
+        Effect.andThen(Durable.wait(Payout, "p")),
+        Effect.provide(Durable.layer(payout, { migrations }))
+      )
+      yield* Effect.gen(function* () {
+        const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
+        const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
+          visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
+        assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
+        assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
+        for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
+          assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
+          assert.notInclude(yield* textOf(path), "987654")
+        }
+        assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
+        const page = yield* get("/runs/Payout/p")
+        assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
+        assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
+        assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
+        assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
+      }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
+    }).pipe(Effect.provide(MemoryJournal.layer))
 )

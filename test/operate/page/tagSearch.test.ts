@@ -42,11 +42,11 @@ it("each tag link on a workflow's page lists only the runs with exactly that tag
   for (const link of links) expect(new URL(link, "http://localhost").searchParams.get("search")).not.toMatch(/[\r\n]/)
 })
 
-it("a workflow's page puts quotes around a tag value that ends with a space", async () => {
+it("on a workflow's page, the link for a tag value that ends with a space shows the value in quotes", async () => {
   expect(unescaped(await request("/runs/Order"))).toContain('>"acme "</a>')
 })
 
-it("the search box ignores stray spaces around a run id, before a tag or after a number", async () => {
+it("the search box ignores spaces around a run id, before a tag's name, and after a numeric tag value", async () => {
   expect(await listed(search(" crm:customer:acme"))).toEqual(["o-0"])
   expect(await listed(search("shelf:3 "))).toEqual(["o-3"])
   expect(await listed(search(" o-4 "))).toEqual(["o-4"])

@@ -108,7 +108,7 @@ it("'Cancel all' acts only on the runs that the operator confirmed, even if thei
   await until("new", "waiting")
 })
 
-it("'Cancel all' skips a confirmed run that has since been deleted or replaced by a new run with the same id", async () => {
+it("'Cancel all' skips a run listed in its confirmation form if the run has since been deleted or replaced by one with the same id", async () => {
   const { ask, documents, start, until } = await service()
   for (const id of ["d-1", "d-2"]) await start(id, id)
   const confirm = await ask("search=d-", "cancel")
@@ -123,7 +123,7 @@ it("'Cancel all' skips a confirmed run that has since been deleted or replaced b
   await until("d-1", "done")
 })
 
-it("'Cancel all' offers only as many runs as fit in one request, and says that there may be more", async () => {
+it("'Cancel all' offers to cancel only as many runs as its form can submit within the request size limit, and says that there may be more", async () => {
   const { ask, show, start } = await service()
   for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
   expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
@@ -145,7 +145,7 @@ it("'Retry all' does not retry a run a second time if the same form is submitted
   expect(await confirm()).toContain("0 runs changed, 1 skipped. Document a: it has changed")
 })
 
-it("'Delete all' and `runs retry` name each run that they skip, with the reason", async () => {
+it("the dashboard's 'Delete all' and the `sluice runs retry` command both report which runs they skipped, and why", async () => {
   const { ask, command, documents, start } = await service()
   await documents.wait(await start("a", "big", ["cover"]), { until: "Approve" })
   expect(await (await ask("status=done", "delete"))()).toMatch(
@@ -169,7 +169,7 @@ it("a workflow's page shows its concurrency limits and each tenant's backlog, lo
   expect(await show("/Page")).not.toContain("Limits")
 })
 
-it("a workflow's page lists the shared rate limit and the guard that apply to each item of a `forEach`", async () => {
+it("a workflow's dashboard page lists the `Guard.sharedRate` limit and the custom guard that a `forEach` state applies to each item", async () => {
   const Ask = Page.forEach(
     "Ask",
     ({ payload }) => [payload],
