@@ -72,27 +72,31 @@ it.effect("a worker with a migration executes due runs while it is still scannin
   })
 )
 
-it.effect("the start-up scan of waiting runs is skipped once the deploy is a day old", () =>
-  Effect.gen(function* () {
-    const memory = new MemoryDatabase()
-    /** Runs a process for some hours, and returns how often it scanned the waiting runs. */
-    const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
-      const journal = make(memory)
-      let searches = 0
-      const counting: Durable.Journal = {
-        ...journal,
-        wakeWaiting: (...given) => {
-          searches++
-          return journal.wakeWaiting(...given)
+it.effect(
+  "workers stop scanning the journal for waiting runs to migrate at start-up once the new workflow version has been deployed for a day",
+  () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      /** Runs a process for some hours, and returns how often it scanned the waiting runs. */
+      const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
+        const journal = make(memory)
+        let searches = 0
+        const counting: Durable.Journal = {
+          ...journal,
+          wakeWaiting: (...given) => {
+            searches++
+            return journal.wakeWaiting(...given)
+          }
         }
+        const running = Effect.map(TestClock.adjust(Duration.hours(hours)), () => searches)
+        return Effect.provide(running, Layer.provide(layer, on(counting)))
       }
-      const running = Effect.map(TestClock.adjust(Duration.hours(hours)), () => searches)
-      return Effect.provide(running, Layer.provide(layer, on(counting)))
-    }
-    const starts = Effect.forEach([1, 24, 1, 1, 1], (hours) => searchesOf(Durable.layer(order, { migrations }), hours))
-    expect(yield* starts).toEqual([1, 1, 1, 0, 0])
-    // The older version is deployed again, and may park more runs.
-    expect(yield* searchesOf(Durable.layer(Before.implement({ Pay: ({ to }) => to.Paid() })), 1)).toBe(0)
-    expect(yield* starts).toEqual([1, 1, 1, 0, 0])
-  })
+      const starts = Effect.forEach([1, 24, 1, 1, 1], (hours) =>
+        searchesOf(Durable.layer(order, { migrations }), hours)
+      )
+      expect(yield* starts).toEqual([1, 1, 1, 0, 0])
+      // The older version is deployed again, and may park more runs.
+      expect(yield* searchesOf(Durable.layer(Before.implement({ Pay: ({ to }) => to.Paid() })), 1)).toBe(0)
+      expect(yield* starts).toEqual([1, 1, 1, 0, 0])
+    })
 )

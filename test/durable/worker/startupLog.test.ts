@@ -28,7 +28,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 )
 
 it.effect.each(cases)(
-  "the start-up log counts only pre-existing runs (count: $earlier, new run started by: $way, slow journal method: $slow)",
+  "the run count that a worker logs at start-up excludes a run created during start-up (existing runs: $earlier, new run created by: $way, delayed journal method: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

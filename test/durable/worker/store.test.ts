@@ -101,21 +101,23 @@ const cases = [
 const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
 
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
-  "store changes of failed attempts (executed by %s)",
+  "store changes are not undone when an attempt fails (run executed by: %s)",
   (executor) => {
-    it.effect.each(cases)("each store change is applied exactly once: %s", ([, Pay, expected]) =>
-      Effect.gen(function* () {
-        const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
-        yield* Durable.start(Payout, undefined, { id: "p" })
-        if (executor === "one process") yield* Layer.build(layer)
-        for (let round = 0; round < 3; round++) {
-          if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
-          if (executor === "processes that stop")
-            yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
-          yield* TestClock.adjust("40 minutes")
-        }
-        expect(yield* lines).toEqual(["done", expected])
-      }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
+    it.effect.each(cases)(
+      "each change is applied exactly once, even though the run waits afterwards (changes made by: %s)",
+      ([, Pay, expected]) =>
+        Effect.gen(function* () {
+          const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
+          yield* Durable.start(Payout, undefined, { id: "p" })
+          if (executor === "one process") yield* Layer.build(layer)
+          for (let round = 0; round < 3; round++) {
+            if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
+            if (executor === "processes that stop")
+              yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
+            yield* TestClock.adjust("40 minutes")
+          }
+          expect(yield* lines).toEqual(["done", expected])
+        }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
     )
   }
 )

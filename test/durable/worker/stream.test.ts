@@ -116,7 +116,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("the loser of a race has its events discarded (a hedged attempt or a branch)", () =>
+  it.effect("when two attempts or two branches race, the loser's events are discarded and the winner's are kept", () =>
     Effect.gen(function* () {
       const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
       expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
@@ -130,32 +130,36 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("a poll's events are kept when the run is unloaded between calls", () =>
-    Effect.gen(function* () {
-      let calls = 0
-      const Think = Chat.poll(
-        "Think",
-        ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
-        { schedule: "1 minute" }
-      ).catch(Effect.die)
-      const cancel = Effect.gen(function* () {
-        const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
-        expect(textsOf(first)).toEqual(["Kept 1"])
-        yield* later(90_000, Durable.cancel(Chat, "c"))
+  it.effect(
+    "the events of each completed call to a polling handler are kept, even if the run is cancelled while it waits to poll again",
+    () =>
+      Effect.gen(function* () {
+        let calls = 0
+        const Think = Chat.poll(
+          "Think",
+          ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
+          { schedule: "1 minute" }
+        ).catch(Effect.die)
+        const cancel = Effect.gen(function* () {
+          const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
+          expect(textsOf(first)).toEqual(["Kept 1"])
+          yield* later(90_000, Durable.cancel(Chat, "c"))
+        })
+        expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
       })
-      expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
-    })
   )
 
-  it.effect("a handler can emit a `keep` event in a run that has no journal", () =>
-    Effect.gen(function* () {
-      const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
-      expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
-    })
+  it.effect(
+    "a run that has no journal still completes if its handler emits an event that is declared to be stored (`keep` option)",
+    () =>
+      Effect.gen(function* () {
+        const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
+        expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
+      })
   )
 })
 
-describe("stream events with a crash before or after each journal write", () => {
+describe("the worker crashes before or after each journal write in turn", () => {
   /**
    * Crashes the worker at each write in turn. The run's outcome lists the text of every call whose events must be kept.
    */
@@ -191,11 +195,11 @@ describe("stream events with a crash before or after each journal write", () => 
       return call + (yield* say({ emit }, "a"))
     })
 
-  it.effect("a task keeps only the events from its successful execution", () =>
+  it.effect("the run's stream keeps only the events from the execution of a step that succeeded", () =>
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect("each branch of a retried split keeps only the events from its last execution", () => {
+  it.effect("when a split is retried, the run's stream keeps only the events from each branch's last execution", () => {
     const Think = Chat.split("Think", {
       stored: unique,
       other: unique,
@@ -216,14 +220,17 @@ describe("stream events with a crash before or after each journal write", () => 
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect("each journaled `forEach` item keeps only the events from its successful execution", () => {
-    const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
-      .journal(Schema.String)
-      .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
-    return atEachWrite(Durable.layer(Chat.implement({ Think })))
-  })
+  it.effect(
+    "the run's stream keeps only the events from the successful execution of each journaled `forEach` item",
+    () => {
+      const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
+        .journal(Schema.String)
+        .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
+      return atEachWrite(Durable.layer(Chat.implement({ Think })))
+    }
+  )
 
-  it.effect("a `Durable.once` handler keeps only the events from its successful execution", () =>
+  it.effect("the run's stream keeps only the events from the successful execution of a `Durable.once` handler", () =>
     Effect.gen(function* () {
       const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
       const keys: Array<string> = []
@@ -255,7 +262,7 @@ it.effect("terminating a blocked run discards the events of the step that crashe
   })
 )
 
-describe("`emit` errors that end a handler with a defect", () => {
+describe("events that cannot be stored end the emitting handler with a defect", () => {
   const defectOf = (emitting: (emit: Context["emit"]) => unknown, journal?: Journal) =>
     Effect.gen(function* () {
       let calls = 0
@@ -412,20 +419,22 @@ describe("warnings about events that never reach the stream", () => {
         })
     )
 
-  it.effect("no warning is logged for valid uses of `emit`, such as running its Effect later or twice", () =>
-    Effect.gen(function* () {
-      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-        const dot = emit.Token(".")
-        if (attempt === 1) return yield* down
-        yield* model((token) => Effect.runSync(emit.Token(token)))
-        yield* Effect.all([dot, dot])
-        return to.Done("")
-      }).retry({ times: 1 })
-      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-        logs: [],
-        result: ["Kept ab.."]
+  it.effect(
+    "no warning is logged if a handler runs the Effect returned by `emit` inside a callback, runs it twice, or fails before running it",
+    () =>
+      Effect.gen(function* () {
+        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+          const dot = emit.Token(".")
+          if (attempt === 1) return yield* down
+          yield* model((token) => Effect.runSync(emit.Token(token)))
+          yield* Effect.all([dot, dot])
+          return to.Done("")
+        }).retry({ times: 1 })
+        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+          logs: [],
+          result: ["Kept ab.."]
+        })
       })
-    })
   )
 
   it.effect("a durable parent warns that a non-durable child's events are not stored", () =>

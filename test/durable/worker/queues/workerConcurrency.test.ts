@@ -101,7 +101,7 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
   })
 })
 
-describe("a run that stays loaded while it waits to retry inside a `.guard` wrapper", () => {
+describe("a worker with `concurrency: 1`, while a run waits to retry a step that has a `.guard` wrapper", () => {
   /** Run 0 fails once and retries after 10 seconds. Run 1 takes the only slot meanwhile, and works for a minute. */
   const play = (guard: <A, E, R>(work: Effect.Effect<A, E, R>, run: number) => Effect.Effect<A, E, R>) => {
     const meter = makeMeter()
@@ -121,16 +121,18 @@ describe("a run that stays loaded while it waits to retry inside a `.guard` wrap
     }).pipe(Effect.provide(Layer.provide(Durable.layer(render, { concurrency: 1 }), slowJournal())), passing)
   }
 
-  it.live("the retry waits for a free slot if another run has taken the only one", () => play((work) => work))
+  it.live("if a second run starts executing during the wait, the two runs' steps never execute at the same time", () =>
+    play((work) => work)
+  )
 
-  it.live("the run does not deadlock with a second run that needs the same semaphore", () => {
+  it.live("the run does not deadlock with a second run if both runs' wrappers acquire the same semaphore", () => {
     const permit = Semaphore.makeUnsafe(1)
     return play((work) => permit.withPermit(work))
   })
 })
 
 it.live(
-  "a recursive workflow stays within the worker's `concurrency` when parents continue after their children",
+  "a worker stays within its `concurrency` when parent runs of a recursive workflow execute another step after their child runs end",
   () => {
     class Tree extends Workflow.define("Tree")
       .failure(CompensationFailed)

@@ -16,29 +16,31 @@ class Order extends Workflow.define("Order")
 
 const order = Order.implement({ Plan: ({ to }) => to.Ship.after("1 hour"), Ship: ({ to }) => to.Shipped() })
 
-it.effect("a run is cancelled even if the cancellation arrives while its pause is still being written", () =>
-  Effect.gen(function* () {
-    const journal = make()
-    const slow: Durable.Journal = {
-      ...journal,
-      commit: (change) =>
-        Effect.delay(
-          Effect.suspend(() => journal.commit(change)),
-          "2 seconds"
-        )
-    }
-    const scenario = Effect.gen(function* () {
-      const id = yield* Durable.start(Order, undefined)
-      yield* Effect.sleep("1 minute")
-      yield* Durable.pause(Order, id)
-      yield* Effect.sleep("1 second")
-      yield* Durable.cancel(Order, id)
-      yield* Effect.sleep("2 hours")
-      return (yield* Durable.get(Order, id)).status
+it.effect(
+  "a run ends as cancelled if the cancellation arrives while the worker is still saving the run's paused status to the journal",
+  () =>
+    Effect.gen(function* () {
+      const journal = make()
+      const slow: Durable.Journal = {
+        ...journal,
+        commit: (change) =>
+          Effect.delay(
+            Effect.suspend(() => journal.commit(change)),
+            "2 seconds"
+          )
+      }
+      const scenario = Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        yield* Effect.sleep("1 minute")
+        yield* Durable.pause(Order, id)
+        yield* Effect.sleep("1 second")
+        yield* Durable.cancel(Order, id)
+        yield* Effect.sleep("2 hours")
+        return (yield* Durable.get(Order, id)).status
+      })
+      const live = Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, slow))
+      expect(yield* passing(Effect.provide(scenario, live))).toBe("cancelled")
     })
-    const live = Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, slow))
-    expect(yield* passing(Effect.provide(scenario, live))).toBe("cancelled")
-  })
 )
 
 class Tab extends Workflow.define("Tab")
@@ -49,31 +51,33 @@ class Tab extends Workflow.define("Tab")
   .exit("Closed")
   .start("Charge") {}
 
-it.effect("cancelling rolls a run back even while it reads a large backlog of signals", () =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    const journal = make()
-    const tab = Tab.implement({
-      Charge: Tab.task("Charge", (context) =>
-        Effect.as(bank.pay("card", context), context.to.Open.after("1 day"))
-      ).compensate({ Open: bank.refund }),
-      Open: Tab.task("Open", ({ to }) => to.Closed()).on({ Add: ({ stay }) => stay() })
+it.effect(
+  "a run is rolled back if it is cancelled while the worker is still reading the run's large backlog of signals",
+  () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const journal = make()
+      const tab = Tab.implement({
+        Charge: Tab.task("Charge", (context) =>
+          Effect.as(bank.pay("card", context), context.to.Open.after("1 day"))
+        ).compensate({ Open: bank.refund }),
+        Open: Tab.task("Open", ({ to }) => to.Closed()).on({ Add: ({ stay }) => stay() })
+      })
+      const slow: Durable.Journal = {
+        ...journal,
+        inbox: (...given) => Effect.delay(journal.inbox(...given), "2 seconds")
+      }
+      const process = Layer.provide(Durable.layer(tab), Layer.succeed(Durable.Journal, slow))
+      const client = Layer.provide(Durable.client(Tab), Layer.succeed(Durable.Journal, journal))
+      const scenario = Effect.gen(function* () {
+        const id = yield* Effect.provide(Effect.tap(Durable.start(Tab, undefined), Effect.sleep("1 minute")), process)
+        yield* Effect.provide(Effect.replicateEffect(Tab.signal(id, "Add"), firstSignals), client)
+        const cancelled = Effect.delay(Durable.cancel(Tab, id), "1 second").pipe(
+          Effect.andThen(Effect.delay(Durable.get(Tab, id), "1 hour"))
+        )
+        return (yield* Effect.provide(cancelled, process)).status
+      })
+      expect(yield* passing(scenario)).toBe("cancelled")
+      bank.check()
     })
-    const slow: Durable.Journal = {
-      ...journal,
-      inbox: (...given) => Effect.delay(journal.inbox(...given), "2 seconds")
-    }
-    const process = Layer.provide(Durable.layer(tab), Layer.succeed(Durable.Journal, slow))
-    const client = Layer.provide(Durable.client(Tab), Layer.succeed(Durable.Journal, journal))
-    const scenario = Effect.gen(function* () {
-      const id = yield* Effect.provide(Effect.tap(Durable.start(Tab, undefined), Effect.sleep("1 minute")), process)
-      yield* Effect.provide(Effect.replicateEffect(Tab.signal(id, "Add"), firstSignals), client)
-      const cancelled = Effect.delay(Durable.cancel(Tab, id), "1 second").pipe(
-        Effect.andThen(Effect.delay(Durable.get(Tab, id), "1 hour"))
-      )
-      return (yield* Effect.provide(cancelled, process)).status
-    })
-    expect(yield* passing(scenario)).toBe("cancelled")
-    bank.check()
-  })
 )

@@ -16,7 +16,7 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
 it.effect.each(["before", "after"])(
-  "a waiting run gets a newly deployed timer once the old process is killed (old process started %s the new one)",
+  "a timer added by a deploy fires for a run left waiting by the old process, once that process is killed (old process started: %s the deploy)",
   (when) =>
     Effect.gen(function* () {
       const real = yield* Effect.flatten(memoryJournal)

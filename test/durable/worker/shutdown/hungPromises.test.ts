@@ -214,9 +214,9 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   }
 )
 
-describe.each(kinds)("a shutdown that abandons a hung Promise (state: '%s')", (kind) => {
+describe.each(kinds)("a process shuts down while a step's Promise is hung (state: '%s')", (kind) => {
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "the run fails, and `toUndo` lists the abandoned step until it is resolved (scenario: %s)",
+    "a run that is cancelled or times out fails, and `Durable.toUndo` lists the hung step until an operator calls `Durable.resolve` (scenario: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -237,28 +237,32 @@ describe.each(kinds)("a shutdown that abandons a hung Promise (state: '%s')", (k
       })
   )
 
-  it.effect("a cancelled run compensates the step once the next process has repeated it successfully", () =>
-    Effect.gen(function* () {
-      const { answer, boot, get, seen } = yield* started(kind)
-      yield* Effect.andThen((yield* boot).close, pass(2))
-      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
-      answer()
-      yield* pass(1)
-      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
-    })
+  it.effect(
+    "if the run is cancelled while the next process repeats the hung step, the step is compensated once that repeat succeeds",
+    () =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen } = yield* started(kind)
+        yield* Effect.andThen((yield* boot).close, pass(2))
+        yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+        answer()
+        yield* pass(1)
+        expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
+      })
   )
 })
 
-it.effect("a signal that ends a state fails the run if a shutdown abandoned that state's Promise", () =>
-  Effect.gen(function* () {
-    const { answer, asClient, boot, get, seen } = yield* started("Left")
-    yield* Effect.andThen((yield* boot).close, pass(2))
-    yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
-    yield* boot
-    answer()
-    yield* pass(1)
-    expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
-  })
+it.effect(
+  "if a process shuts down while a step's Promise is hung, and a signal then moves the run out of that state, the run fails",
+  () =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started("Left")
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+      yield* boot
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
+    })
 )
 
 it.effect.each([
@@ -301,24 +305,26 @@ it.effect("a process whose shutdown is held up by a slow finalizer logs a warnin
   })
 )
 
-it.effect("an in-memory run warns about a Promise that outlives its timeout, and compensates the late success", () =>
-  Effect.gen(function* () {
-    const { answer, order, seen, services } = program()
-    const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
-    yield* pass(5)
-    answer()
-    yield* Fiber.join(running)
-    expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
-  })
+it.effect(
+  "an in-memory run logs a warning if a timed-out step's Promise is still pending, and compensates the step when the Promise later resolves",
+  () =>
+    Effect.gen(function* () {
+      const { answer, order, seen, services } = program()
+      const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
+      yield* pass(5)
+      answer()
+      yield* Fiber.join(running)
+      expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
+    })
 )
 
-describe("shutting down during a hung step that has a compensation for interruptions", () => {
+describe("a process shuts down during a hung step whose compensation has the `unfinished` option", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "after a cancellation, `toUndo` lists the abandoned step until it is resolved (state: '%s')",
+    "if the run was cancelled before the shutdown, `Durable.toUndo` lists the hung step until an operator calls `Durable.resolve` (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -334,7 +340,7 @@ describe("shutting down during a hung step that has a compensation for interrupt
   )
 
   it.effect.each(covered)(
-    "`toUndo` is empty if the next process repeats the step successfully while cancelling (state: '%s')",
+    "if the run is cancelled while the next process repeats the step, and the repeat succeeds, `Durable.toUndo` lists nothing (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -351,7 +357,7 @@ describe("shutting down during a hung step that has a compensation for interrupt
   )
 
   it.effect.each(["Race", "Busy"] as const)(
-    "`toUndo` still lists the abandoned step after the run completes (state: '%s')",
+    "if the next process completes the run after its repeat of the step loses a race or fails once, `Durable.toUndo` still lists unfinished work (state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -365,14 +371,16 @@ describe("shutting down during a hung step that has a compensation for interrupt
       })
   )
 
-  it.effect("`Durable.retry` can still repeat the cancelled step, under a new idempotency key", () =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
-      const { cancel, close } = yield* boot
-      yield* Effect.all([cancel(true), close, pass(2), boot])
-      answer()
-      yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
-      expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
-    })
+  it.effect(
+    "if the run was cancelled before the shutdown, `Durable.retry` executes the step again with a new idempotency key, and the run completes",
+    () =>
+      Effect.gen(function* () {
+        const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
+        const { cancel, close } = yield* boot
+        yield* Effect.all([cancel(true), close, pass(2), boot])
+        answer()
+        yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
+        expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
+      })
   )
 })

@@ -96,7 +96,7 @@ const play = (
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("`Durable.work` on a %s journal", (_, kind) => {
+] as const)("`Durable.work` removes waiting runs from memory (journal: %s)", (_, kind) => {
   const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () =>
       Effect.flatMap(kind, (open) =>
@@ -104,8 +104,8 @@ describe.each([
       )
     )
 
-  describe("unloading a run that waits during a rollback", () => {
-    test("a compensation that has used up its retries is not tried again when the run wakes up", () =>
+  describe("during a rollback", () => {
+    test("a compensation that has used up its retries is not called again when the run wakes up to retry another compensation", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -121,7 +121,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("a cancelled run is unloaded between compensation retries, and still ends as cancelled", () =>
+    test("a cancelled run leaves memory between the attempts of a failing compensation, and still ends as cancelled", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -136,7 +136,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("the run wakes up and fails when `compensationTimeout` expires", () =>
+    test("a run that is waiting to retry a compensation wakes up and fails when `compensationTimeout` expires", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -150,7 +150,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
       }))
 
-    test("a parent is unloaded while its child waits to retry a compensation", () =>
+    test("a parent run leaves memory while its child waits to retry a compensation, and finishes rolling back after the retry", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const order = Order.implement({
@@ -162,8 +162,8 @@ describe.each([
       }))
   })
 
-  describe("unloading a run that waits to retry a compensation in its current state", () => {
-    test("the failed attempt is not executed again when the run wakes up", () =>
+  describe("while a failed compensation awaits its retry", () => {
+    test("the failed attempt that is being compensated is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -180,7 +180,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
-    test("a journaled branch is compensated once each time the split times out", () =>
+    test("a split that times out twice executes and successfully compensates its finished branch once per attempt, if the branch's result is stored", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -194,7 +194,7 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    test("an attempt that lost an `Effect.race` is not repeated when the run wakes up", () =>
+    test("if `.guard` races two executions of a step, waking up to compensate the loser does not start a third", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -213,7 +213,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("a buffered signal does not restart a split after a timer has ended it", () =>
+    test("if a timer has ended a split and its child run is being compensated, an unread signal does not restart the split", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -225,7 +225,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("`Join.any` keeps its winner while another branch's compensation is being retried", () =>
+    test("the branch that won a `Join.any` is still the winner after the run wakes up to compensate another branch", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -237,7 +237,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("the child of a losing `Join.any` branch is not started again on wake-up", () =>
+    test("waking up to compensate the child run of a branch that lost a `Join.any` does not start that child again", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -251,8 +251,8 @@ describe.each([
       }))
   })
 
-  describe("unloading a run that waits during a split", () => {
-    test("unloading between branch retries does not count any store change or attempt twice", () =>
+  describe("while parallel branches wait", () => {
+    test("if the run wakes up for each retry of a branch, no attempt is repeated and each store change is applied once", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -285,7 +285,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
       }))
 
-    test("a branch that has already failed is not executed again when the run wakes up", () =>
+    test("a branch that has already failed is not executed again when the run wakes up for another branch's result", () =>
       Effect.gen(function* () {
         const { flaky, lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(1), card: () => flaky("card", 1) }).join(
@@ -296,7 +296,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("a `forEach` item restarts its failed child only when the retry is due", () =>
+    test("a `forEach` item with a retry policy starts its failed child run again only after the retry delay", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -319,7 +319,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
       }))
 
-    test("the unloaded run still handles signals, and wakes up when the split times out", () =>
+    test("a run that has left memory still handles signals, and wakes up when the split times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
@@ -332,7 +332,7 @@ describe.each([
         expect(reason).toContain("JoinTimeout")
       }))
 
-    test("the run wakes up at the join's deadline and counts the finished branches", () =>
+    test("the run wakes up when the join's `within` limit expires, and the join handler receives the branches that succeeded in time", () =>
       Effect.gen(function* () {
         const { parcels } = diary()
         const later = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
@@ -349,7 +349,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("a run waiting for a signal is unloaded even if a branch result is not journaled", () =>
+    test("a run whose branch waits for a signal completes when it arrives, even if another branch's result was not stored", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -361,7 +361,7 @@ describe.each([
       }))
   })
 
-  test("a run is unloaded while it waits for a child inside a `.guard` wrapper", () =>
+  test("a parent run leaves memory until its child ends, even if the step that calls the child has a `.guard` wrapper", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -374,7 +374,7 @@ describe.each([
       expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
     }))
 
-  test("a run is not unloaded while one of its branches is still busy", () =>
+  test("a run stays in memory while one of its branches is still executing", () =>
     Effect.gen(function* () {
       const { lines, note, parcels } = diary()
       const Pay = Order.split("Pay", { parcel: parcelOf(1), pack: () => Effect.delay(note("packed"), "9 seconds") })
@@ -394,7 +394,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a run still ends if compensation retries span several `Durable.work` calls (its `.guard` wrapper %s)",
+  "a run fails instead of repeating a step forever if the step's compensation is retried in a later `Durable.work` call (the step's `.guard` wrapper: %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -416,7 +416,7 @@ it.effect.each([
     })
 )
 
-describe.each(["deaths", "deploys"])("a worker that is restarted many times (cause: %s)", (disturbance) => {
+describe.each(["deaths", "deploys"])("a run whose worker is restarted many times (cause: %s)", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
@@ -442,7 +442,7 @@ describe.each(["deaths", "deploys"])("a worker that is restarted many times (cau
   )
 
   it.effect.each(["the same", "another"])(
-    "a parent times out on schedule while waiting for a child in %s journal",
+    "the run times out on schedule while it waits for a child run (child's journal: %s)",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -460,33 +460,38 @@ describe.each(["deaths", "deploys"])("a worker that is restarted many times (cau
       })
   )
 
-  it.effect("a run waiting for a signal does not become blocked by an unjournaled branch result", () =>
-    Effect.gen(function* () {
-      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
-        to.Ship("")
-      )
-      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
-      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
-    })
+  it.effect(
+    "the run does not become blocked if one branch waits for a signal and another, finished branch has no stored result",
+    () =>
+      Effect.gen(function* () {
+        const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+          to.Ship("")
+        )
+        const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+        expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
+      })
   )
 })
 
-it.effect("recovering a parent after repeated crashes does not delay the restart of its child", () => {
-  const { lines, note } = diary()
-  const parcel = Parcel.implement({
-    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
-    Arrive: ({ to }) => to.Arrived()
-  })
-  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
-  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
-  return beside(clients(), layer, (up) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Order, undefined)
-      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
-      return lines.length
+it.effect(
+  "when a process crashes repeatedly during a child run's step, each new process repeats that step within a second, although it also recovers the parent",
+  () => {
+    const { lines, note } = diary()
+    const parcel = Parcel.implement({
+      Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+      Arrive: ({ to }) => to.Arrived()
     })
-  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
-})
+    const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+    return beside(clients(), layer, (up) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+        return lines.length
+      })
+    ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+  }
+)
 
 it.effect("branch errors in a waiting run's checkpoint are encoded with the journal's codec", () =>
   Effect.gen(function* () {
@@ -510,7 +515,7 @@ it.effect("branch errors in a waiting run's checkpoint are encoded with the jour
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "a slow, failing compensation does not stop `Durable.work` from running the others (cause: $why, retries: $times)",
+  "slow, failing compensations of some `forEach` items do not stop `Durable.work` from compensating the remaining item (cause: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

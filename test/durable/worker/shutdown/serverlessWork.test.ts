@@ -62,7 +62,7 @@ describe.each([
   const test = (name: string, body: (open: Open) => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () => Effect.flatMap(kind, (open) => Effect.provideServiceEffect(body(open), Journal, open)))
 
-  test("a call executes parents and children until nothing is due, and returns the next wake-up time", (another) =>
+  test("`Durable.work` executes parent and child runs until all have ended or are waiting, and returns the time at which to call it again", (another) =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const child = Durable.layer(recordingTask(seen, minute), { ...forEver, concurrency: 2 })
@@ -77,7 +77,7 @@ describe.each([
       expect(yield* Effect.provide(Durable.counts(Parent), parents)).toEqual({ done: 5 })
     }))
 
-  test("a call writes and deletes nothing when nothing is due", () =>
+  test("`Durable.work` neither writes to the journal nor deletes from it when no run needs to be executed", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const layer = Durable.layer(recordingTask([]), { keep: { visits: 5 } })
@@ -89,7 +89,7 @@ describe.each([
       expect(yield* Effect.provideService(call(layer), Journal, watched)).toBe(30 * 24 * hour + hour)
     }))
 
-  test("a call deletes expired runs together with their children", () =>
+  test("`Durable.work` deletes a finished run once its retention period ends, and deletes a child run only together with its parent", () =>
     Effect.gen(function* () {
       const child = Durable.layer(recordingTask([]), { keep: { done: "1 hour" } })
       const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), child)
@@ -102,7 +102,7 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("a call leaves old steps in the history for a later call to delete", () =>
+  test("when a run's history grows beyond `keep.visits`, the oldest steps are deleted by the next `Durable.work` call, not the current one", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -123,7 +123,7 @@ describe.each([
       expect(yield* history).toHaveLength(3)
     }))
 
-  test("a call that is never idle still deletes expired runs and old steps while it is running", () =>
+  test("while an endless step keeps `Durable.work` from returning, it still deletes expired runs and history beyond `keep.visits`", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -153,7 +153,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("a call writes nothing for a run that remains blocked by an undecodable payload", () =>
+  test("`Durable.work` does not update a blocked run in the journal if the run's payload still fails to decode for the same reason", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -180,7 +180,7 @@ describe.each([
       expect(yield* run).toMatchObject({ status: "done" })
     }))
 
-  test("interrupting a step at 90% of the timeout logs a warning and does not count as a crash", () =>
+  test("`Durable.work` interrupts a running step at 90% of its `timeout` option, logs a warning, and does not count this as a crash", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
@@ -199,7 +199,7 @@ describe.each([
       expect(warnings).toEqual([warning, warning])
     }))
 
-  test("in the second half of the timeout, a running step may finish but no new step starts", () =>
+  test("once half of its `timeout` option has passed, `Durable.work` lets a running step finish but starts no new step", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const slow = Task.implement({
@@ -213,7 +213,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("a retry is left to the next call if it is due after half of the timeout", () =>
+  test("if a step's retry is due after half of the `timeout` option has passed, `Durable.work` returns the retry's time instead of waiting", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -230,7 +230,7 @@ describe.each([
       expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
     }))
 
-  test("a call returns the next retry time instead of waiting inside a circuit breaker", () =>
+  test("if a step guarded by a circuit breaker fails, `Durable.work` returns the time of the step's retry instead of waiting for it", () =>
     Effect.gen(function* () {
       let attempts = 0
       const guarded = Task.implement({
@@ -269,7 +269,7 @@ describe.each([
       return calls
     })
 
-  test("each tick of a scheduled job runs only once, even when calls are concurrent or late", () =>
+  test("a scheduled job never starts two runs for one scheduled time, even if `Durable.work` is called concurrently or long after that time", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const layer = scheduled(recordingTask(seen, minute), {})
@@ -286,7 +286,7 @@ describe.each([
     ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
   ] as const)
-    test(`a scheduled job's overlap policy '${overlap}' is enforced across separate calls`, () =>
+    test(`a scheduled job applies its overlap policy to a run that an earlier \`Durable.work\` call started (policy: '${overlap}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         expect(yield* followWakeUps(scheduled(recordingTask(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
@@ -298,7 +298,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`a late call catches up on a job's missed ticks according to the option \`missed: '${missed}'\``, () =>
+    test(`if \`Durable.work\` is not called for three of a job's scheduled times, it then runs all, the last or none of them, as configured (\`missed\`: '${missed}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -307,7 +307,7 @@ describe.each([
         expect(seen).toEqual(ticks)
       }))
 
-  test("a scheduled tick still runs while a long step keeps the call busy", () =>
+  test("a scheduled job starts on time while `Durable.work` is still executing another run's long step", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const waiting = Task.implement({
@@ -322,7 +322,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
     }))
 
-  test("a failing job's next tick is delayed by `backoff`, and the job stops once it reaches `trip` failures", () =>
+  test("a scheduled job's next run is delayed by `backoff` after a failure, and with `trip: 2` the job stops after two failures", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const failing = Task.implement({
@@ -345,7 +345,7 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("a job skips its ticks while it is paused or has been stopped by `trip`", () =>
+  test("a scheduled job skips its scheduled times while it is paused, or stopped because it reached its failure limit (`trip`)", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
@@ -366,7 +366,7 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("a resumed job runs its ticks even while a long step keeps the call busy", () =>
+  test("a paused job that an operator resumes starts on schedule while `Durable.work` is still executing another run's long step", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>

@@ -107,10 +107,12 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect("the retry is rejected if a signal handler changed the same store key as a step to repeat", () =>
-    Effect.map(retried(1000), (result) =>
-      expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
-    )
+  it.effect(
+    "the retry is rejected if a signal handler changed a store key that one of the steps to be repeated also changed",
+    () =>
+      Effect.map(retried(1000), (result) =>
+        expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
+      )
   )
 })
 
@@ -151,7 +153,7 @@ describe("timers while a run is paused", () => {
   )
 })
 
-describe("the order of an approval signal and later signals", () => {
+describe("a payment run that waits for approval signals", () => {
   class Payment extends Workflow.define("Payment")
     .failure(CompensationFailed)
     .signal("Approve", Schema.String)
@@ -215,7 +217,7 @@ describe("the order of an approval signal and later signals", () => {
   )
 
   it.effect.each([false, true])(
-    "buffered approvals complete a join before a later signal is handled (items load slowly: %s)",
+    "if all approvals for a `forEach` were sent before a signal that changes the amount, the original amount is paid (the item list loads slowly: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -234,7 +236,7 @@ describe("the order of an approval signal and later signals", () => {
       })
   )
 
-  it.effect("a branch reuses the signal it received on every retry, even after a crash", () =>
+  it.effect("when a `forEach` is retried, each item reuses the approval it already received, even after a crash", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const payment = Payment.implement({
@@ -259,31 +261,33 @@ describe("the order of an approval signal and later signals", () => {
     })
   )
 
-  it.live("an approval from another process is handled before a later signal, even if its notification is lost", () =>
-    Effect.gen(function* () {
-      const open = yield* sqliteJournal
-      const [here, there] = [yield* open, yield* open]
-      const working = Latch.makeUnsafe()
-      const payment = Payment.implement({
-        Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
-          ...changes,
-          Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
+  it.live(
+    "an approval sent by another process is handled before a later signal, even if the worker is never notified of the approval",
+    () =>
+      Effect.gen(function* () {
+        const open = yield* sqliteJournal
+        const [here, there] = [yield* open, yield* open]
+        const working = Latch.makeUnsafe()
+        const payment = Payment.implement({
+          Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
+            ...changes,
+            Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
+          })
         })
+        const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
+        const paid = yield* Effect.gen(function* () {
+          const id = yield* Durable.start(Payment, [])
+          yield* working.await
+          yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
+          yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
+          return yield* Durable.wait(Payment, id)
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
+        expect(paid.payload).toBe(100)
       })
-      const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
-      const paid = yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Payment, [])
-        yield* working.await
-        yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
-        yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
-        return yield* Durable.wait(Payment, id)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
-      expect(paid.payload).toBe(100)
-    })
   )
 })
 
-describe("a `forEach` whose items each wait for a signal", () => {
+describe("a `forEach` that waits for one signal per item", () => {
   class Poll extends Workflow.define("Poll")
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
@@ -305,7 +309,7 @@ describe("a `forEach` whose items each wait for a signal", () => {
     })
 
   it.effect.each([false, true])(
-    "the join counts signals sent before its deadline while no process was running (slow items: %s)",
+    "after downtime, the join's results include a signal sent before the join's deadline, but not one sent after it (the item list loads slowly: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -328,50 +332,55 @@ describe("a `forEach` whose items each wait for a signal", () => {
       })
   )
 
-  it.effect("the join completes at its deadline, even if the stream of items never produces anything", () =>
-    Effect.gen(function* () {
-      const poll = Poll.implement({
-        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
-          Join.allSettled({ within: "1 second" }),
-          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
-        )
-      })
-      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Poll, 1)
-          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
-          return yield* Durable.wait(Poll, id)
+  it.effect(
+    "the join completes at its deadline, even if the `Stream` that should supply the items never emits one",
+    () =>
+      Effect.gen(function* () {
+        const poll = Poll.implement({
+          Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+            Join.allSettled({ within: "1 second" }),
+            ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
+          )
         })
-      )
-      expect(counted?.payload).toEqual([1001])
-    })
-  )
-
-  it.effect("matching 1,000 signals to 1,000 items takes only one matcher call per signal", () =>
-    Effect.gen(function* () {
-      let [asked, starts] = [0, 0]
-      const poll = pollWith(() => asked++)
-      const counting = Layer.effect(
-        Durable.Journal,
-        Effect.map(
-          Durable.Journal,
-          (journal): Durable.Journal => ({
-            ...journal,
-            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+        const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Poll, 1)
+            yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+            return yield* Durable.wait(Poll, id)
           })
         )
-      )
-      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Poll, 1000)
-          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
-          return yield* Durable.wait(Poll, id)
-        })
-      )
-      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
-      expect(starts).toBeLessThan(10)
-    })
+        expect(counted?.payload).toEqual([1001])
+      })
+  )
+
+  it.effect(
+    "with 1,000 items and 1,000 signals sent in order, the predicate that matches a signal to an item is called only 1,000 times",
+    () =>
+      Effect.gen(function* () {
+        let [asked, starts] = [0, 0]
+        const poll = pollWith(() => asked++)
+        const counting = Layer.effect(
+          Durable.Journal,
+          Effect.map(
+            Durable.Journal,
+            (journal): Durable.Journal => ({
+              ...journal,
+              take: (...args) =>
+                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+            })
+          )
+        )
+        const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Poll, 1000)
+            for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+            return yield* Durable.wait(Poll, id)
+          })
+        )
+        expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+        expect(starts).toBeLessThan(10)
+      })
   )
 })
 
@@ -443,27 +452,32 @@ describe("side effects of signal and timer handlers", () => {
   }
   const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
 
-  it.effect("cancelling a wait does not refund the charges of signal handlers that completed with `stay`", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Open = Till.wait("Open", {
-        Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
-      }).compensate({}, { unfinished: bank.refund })
-      yield* beside(Durable.client(Till), Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Till, undefined)
-          for (const cents of [10, 20]) yield* deposit(id, cents)
-          yield* Durable.cancel(Till, id)
-          yield* Effect.exit(Durable.wait(Till, id))
-        })
-      )
-      expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
-    })
+  it.effect(
+    "cancelling a waiting run does not compensate the payments made by earlier signal handlers that returned `stay()`",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Open = Till.wait("Open", {
+          Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
+        }).compensate({}, { unfinished: bank.refund })
+        yield* beside(
+          Durable.client(Till),
+          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+          (up) =>
+            Effect.gen(function* () {
+              yield* up
+              const id = yield* Durable.start(Till, undefined)
+              for (const cents of [10, 20]) yield* deposit(id, cents)
+              yield* Durable.cancel(Till, id)
+              yield* Effect.exit(Durable.wait(Till, id))
+            })
+        )
+        expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
+      })
   )
 
   it.effect.each([true, false])(
-    "a task is compensated once if the process crashes during a concurrent signal handler (the handler rolls back: %s)",
+    "a finished task is compensated once if the process crashes while its state's signal handler is still running (rollback started by that handler: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -489,80 +503,86 @@ describe("side effects of signal and timer handlers", () => {
       })
   )
 
-  it.effect("a timer that has already fired does not charge again when a deploy changes its delay", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const withFeeAfter = (limit: "1 hour" | "3 hours") =>
-        Till.implement({
-          Register,
-          Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
-            .after("1 day", ({ to }) => to.Done())
-            .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
+  it.effect(
+    "a timer handler that has already charged a fee does not charge it again when a deploy lengthens the timer's delay",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const withFeeAfter = (limit: "1 hour" | "3 hours") =>
+          Till.implement({
+            Register,
+            Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
+              .after("1 day", ({ to }) => to.Done())
+              .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
+              .on(anywhere)
+          })
+        const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Till, undefined)
+            yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
+            yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
+            return yield* Durable.wait(Till, id)
+          })
+        )
+        expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
+      })
+  )
+
+  it.effect(
+    "retrying a failed run with `Durable.retry` keeps the store changes of earlier signal handlers that re-entered their state",
+    () =>
+      Effect.gen(function* () {
+        let isDown = true
+        const Open = Till.wait("Open", {
+          Deposit: ({ signal, store, to }) =>
+            Effect.map(
+              store.update("balance", (cents) => cents + signal),
+              (balance) => to.Open().reply(balance)
+            ),
+          Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
+        })
+        const store = yield* beside(
+          Durable.client(Till),
+          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+          (up) =>
+            Effect.gen(function* () {
+              yield* up
+              const id = yield* Durable.start(Till, undefined)
+              for (const cents of [5, 6]) yield* deposit(id, cents)
+              yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
+              isDown = false
+              yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
+              return (yield* Durable.get(Till, id)).store
+            })
+        )
+        expect(store).toEqual({ balance: 11 })
+      })
+  )
+
+  it.effect(
+    "a state's `.after` timer does not count the time between the run's failure and a worker restarting it after `Durable.retry`",
+    () =>
+      Effect.gen(function* () {
+        let calls = 0
+        const till = Till.implement({
+          Register: ({ to }) => to.Open(),
+          Open: Till.task("Open", ({ to }) =>
+            Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
+          )
+            .after("1 hour", ({ to }) => to.Stopped())
             .on(anywhere)
         })
-      const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Till, undefined)
-          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
-          yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
-          return yield* Durable.wait(Till, id)
-        })
-      )
-      expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
-    })
-  )
-
-  it.effect("`Durable.retry` keeps a signal handler's store changes even if the handler made a transition", () =>
-    Effect.gen(function* () {
-      let isDown = true
-      const Open = Till.wait("Open", {
-        Deposit: ({ signal, store, to }) =>
-          Effect.map(
-            store.update("balance", (cents) => cents + signal),
-            (balance) => to.Open().reply(balance)
-          ),
-        Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
-      })
-      const store = yield* beside(
-        Durable.client(Till),
-        Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
-        (up) =>
+        const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
           Effect.gen(function* () {
-            yield* up
             const id = yield* Durable.start(Till, undefined)
-            for (const cents of [5, 6]) yield* deposit(id, cents)
-            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
-            isDown = false
-            yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
-            return (yield* Durable.get(Till, id)).store
+            yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
+            yield* Effect.delay(Durable.retry(Till, id), "1 day")
+            yield* Effect.delay(up, "1 day")
+            return yield* Durable.wait(Till, id)
           })
-      )
-      expect(store).toEqual({ balance: 11 })
-    })
-  )
-
-  it.effect("the time between a run's failure and its restart by `Durable.retry` does not count toward `.after`", () =>
-    Effect.gen(function* () {
-      let calls = 0
-      const till = Till.implement({
-        Register: ({ to }) => to.Open(),
-        Open: Till.task("Open", ({ to }) =>
-          Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
         )
-          .after("1 hour", ({ to }) => to.Stopped())
-          .on(anywhere)
+        expect(done?._tag).toBe("Done")
       })
-      const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Till, undefined)
-          yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
-          yield* Effect.delay(Durable.retry(Till, id), "1 day")
-          yield* Effect.delay(up, "1 day")
-          return yield* Durable.wait(Till, id)
-        })
-      )
-      expect(done?._tag).toBe("Done")
-    })
   )
 })
 

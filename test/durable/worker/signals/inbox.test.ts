@@ -78,49 +78,55 @@ it.effect(
   }
 )
 
-it.effect('a wait with `early: "drop"` drops all of its early signals, even if there are hundreds', () => {
-  const { journal, outside } = setUp()
-  return Effect.gen(function* () {
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Tally, undefined, { id: "t" })
-      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-      yield* send(1, 500)
-    }).pipe(Effect.provide(outside))
-    yield* Effect.gen(function* () {
-      yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.get(Tally, "t")).toMatchObject({ state: "Count", status: "waiting", payload: [] })
-      yield* send(500, 501)
-      yield* TestClock.adjust("2 hours")
-      expect((yield* Durable.wait(Tally, "t")).payload).toEqual([500])
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(tally("drop")), journal)))
-  })
-})
-
-it.effect("a waiting run sets an undecodable signal aside, even behind 200 other signals", () => {
-  class Changed extends Workflow.define("Tally")
-    .signal("Go", Schema.Struct({ by: Schema.String }))
-    .signal("Add", Schema.Int)
-    .state("Begin", Schema.Void, ["Done"])
-    .exit("Done", Schema.Array(Schema.Int))
-    .start("Begin") {}
-  const changed = Changed.implement({ Begin: Changed.wait("Begin", { Go: ({ to }) => to.Done([]) }) })
-  const { journal, memory, outside } = setUp()
-  return Effect.gen(function* () {
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Tally, undefined, { id: "t" })
-      for (let n = 0; n < 200; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
-      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-    }).pipe(Effect.provide(outside))
-    const problem = "The stored value of 'Go' does not match its schema: SchemaError: Expected object"
-    const { stranded } = yield* checkRuns(make(memory), [{ graph: changed.graph, migrations: [] }])
-    expect(stranded).toMatchObject([{ id: "t", problem }])
-    yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
-    expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
-      status: "waiting",
-      setAside: [{ signal: "Go", reason: "Expected object" }]
+it.effect(
+  'a wait with `early: "drop"` drops all signals that were sent before the wait began, even if there are hundreds',
+  () => {
+    const { journal, outside } = setUp()
+    return Effect.gen(function* () {
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Tally, undefined, { id: "t" })
+        yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+        yield* send(1, 500)
+      }).pipe(Effect.provide(outside))
+      yield* Effect.gen(function* () {
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Durable.get(Tally, "t")).toMatchObject({ state: "Count", status: "waiting", payload: [] })
+        yield* send(500, 501)
+        yield* TestClock.adjust("2 hours")
+        expect((yield* Durable.wait(Tally, "t")).payload).toEqual([500])
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(tally("drop")), journal)))
     })
-  })
-})
+  }
+)
+
+it.effect(
+  "a waiting run skips a signal that it cannot decode and lists it in `setAside`, even if 200 unread signals were sent before it",
+  () => {
+    class Changed extends Workflow.define("Tally")
+      .signal("Go", Schema.Struct({ by: Schema.String }))
+      .signal("Add", Schema.Int)
+      .state("Begin", Schema.Void, ["Done"])
+      .exit("Done", Schema.Array(Schema.Int))
+      .start("Begin") {}
+    const changed = Changed.implement({ Begin: Changed.wait("Begin", { Go: ({ to }) => to.Done([]) }) })
+    const { journal, memory, outside } = setUp()
+    return Effect.gen(function* () {
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Tally, undefined, { id: "t" })
+        for (let n = 0; n < 200; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+        yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+      }).pipe(Effect.provide(outside))
+      const problem = "The stored value of 'Go' does not match its schema: SchemaError: Expected object"
+      const { stranded } = yield* checkRuns(make(memory), [{ graph: changed.graph, migrations: [] }])
+      expect(stranded).toMatchObject([{ id: "t", problem }])
+      yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
+      expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
+        status: "waiting",
+        setAside: [{ signal: "Go", reason: "Expected object" }]
+      })
+    })
+  }
+)
 
 it.effect("sending a signal fails with `InboxFull` if the run has 1,000 unread signals of that name", () => {
   const { journal, outside } = setUp()

@@ -69,25 +69,27 @@ it.live.each(["send", "messagesSince"] as const)(
     })
 )
 
-it.live("`Durable.work` finds a signal that is queued behind 800 signals that no run is waiting for", () =>
-  Effect.gen(function* () {
-    const journal = Layer.succeed(
-      Durable.Journal,
-      yield* openIn(server().url, { schema: newSchema(), sessions: false })
-    )
-    const account = Account.implement({
-      Open: Account.wait("Open", { Pay: ({ signal, to }) => (signal > 0 ? to.Closed() : to.Open()) })
+it.live(
+  "`Durable.work` delivers a signal to a waiting run, even if another run was first sent 800 signals that it does not handle",
+  () =>
+    Effect.gen(function* () {
+      const journal = Layer.succeed(
+        Durable.Journal,
+        yield* openIn(server().url, { schema: newSchema(), sessions: false })
+      )
+      const account = Account.implement({
+        Open: Account.wait("Open", { Pay: ({ signal, to }) => (signal > 0 ? to.Closed() : to.Open()) })
+      })
+      const work = Durable.work(Layer.provide(Durable.layer(account), journal))
+      yield* Effect.gen(function* () {
+        for (const id of ["a", "b"]) yield* Durable.start(Account, undefined, { id })
+        yield* work
+        yield* Effect.replicateEffect(Account.signal("b", "Note"), 800, { concurrency: 4 })
+        yield* Account.signal("a", "Pay", 1)
+        yield* work
+        expect(yield* Durable.get(Account, "a")).toMatchObject({ status: "done" })
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Account), journal)))
     })
-    const work = Durable.work(Layer.provide(Durable.layer(account), journal))
-    yield* Effect.gen(function* () {
-      for (const id of ["a", "b"]) yield* Durable.start(Account, undefined, { id })
-      yield* work
-      yield* Effect.replicateEffect(Account.signal("b", "Note"), 800, { concurrency: 4 })
-      yield* Account.signal("a", "Pay", 1)
-      yield* work
-      expect(yield* Durable.get(Account, "a")).toMatchObject({ status: "done" })
-    }).pipe(Effect.provide(Layer.provide(Durable.client(Account), journal)))
-  })
 )
 
 it.live.each(["many others", "an unannounced one"])(

@@ -116,7 +116,7 @@ const replaced: typeof continued = [
 ]
 
 describe.each([...ends, "a stop of an earlier release"] as const)(
-  "changing a state's timers after the previous process ended with: %s",
+  "a deploy changes the timers of a state in which a run is waiting (end of the old process: %s)",
   (end) => {
     const isEarlier = end !== "stop" && end !== "crash"
     const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
@@ -125,7 +125,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
         : shop.office.process(shop.layer(timers), start, end)
 
     it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-      "the right timers fire after the deploy, each with its own idempotency key (original timers: %j)",
+      "kept and added timers fire when due, removed ones do not, and no two firings share an idempotency key (original timers: %j)",
       ([before, after, calls]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -144,74 +144,87 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       [["fee 10", "drop 300"], ["drop 200"]],
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
-    ])("a run is blocked if its new timers cannot be matched to the old ones: %j", ([before, after]) =>
-      Effect.gen(function* () {
-        const shop = new Shop()
-        yield* begin(shop, before)
-        assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
-        const { status } = yield* shop.continue(before, true)
-        assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
-      })
+    ])(
+      "the run is blocked if the worker cannot tell which new timer corresponds to one that has already fired (original timers: %j)",
+      ([before, after]) =>
+        Effect.gen(function* () {
+          const shop = new Shop()
+          yield* begin(shop, before)
+          assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
+          const { status } = yield* shop.continue(before, true)
+          assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
+        })
     )
   }
 )
 
-it.effect("timers are matched by position when a deploy shortens the second to the first one's delay", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
-    const { status } = yield* shop.continue(["mail 10", "fee 20"])
-    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
-  })
+it.effect(
+  "if a deploy changes two timers from 20 s and 100 s to 10 s and 20 s after the first has fired, only the last one fires afterwards",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
+      const { status } = yield* shop.continue(["mail 10", "fee 20"])
+      assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+    })
 )
 
-describe.each(["first", "second"])("a deploy that replaces the %s timer of a wait with two new timers", (place) => {
-  const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
-  const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
-  const layer = (Open: typeof base) => Durable.layer(Order.implement({ Open }), options)
-  const limit = "10 seconds"
+describe.each(["first", "second"])(
+  "a deploy replaces a timer that has already fired with two new timers (position of the old timer: %s)",
+  (place) => {
+    const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
+    const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
+    const layer = (Open: typeof base) => Durable.layer(Order.implement({ Open }), options)
+    const limit = "10 seconds"
 
-  const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
-    ["done", "only called `stay`", base.after(limit, ({ stay }) => stay())],
-    [
-      "done",
-      "only read the run id and the store",
-      base.after(limit, ({ run, stay, store }) =>
-        Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
-      )
-    ],
-    [
-      "blocked",
-      "read its idempotency key",
-      base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
-    ],
-    ["blocked", "changed the store", base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))],
-    ["blocked", "fired more than once", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
-    [
-      "blocked",
-      "was interrupted in its second call",
-      base.after(limit, ({ stay }) =>
-        Effect.flatMap(Clock.currentTimeMillis, (now) =>
-          now < 20_000 ? Effect.succeed(stay.after(limit)) : Effect.never
+    const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
+      ["done", "only called `stay`", base.after(limit, ({ stay }) => stay())],
+      [
+        "done",
+        "only read the run id and the store",
+        base.after(limit, ({ run, stay, store }) =>
+          Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
         )
-      )
+      ],
+      [
+        "blocked",
+        "read its idempotency key",
+        base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
+      ],
+      [
+        "blocked",
+        "changed the store",
+        base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))
+      ],
+      ["blocked", "fired more than once", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
+      [
+        "blocked",
+        "was interrupted in its second call",
+        base.after(limit, ({ stay }) =>
+          Effect.flatMap(Clock.currentTimeMillis, (now) =>
+            now < 20_000 ? Effect.succeed(stay.after(limit)) : Effect.never
+          )
+        )
+      ]
     ]
-  ]
 
-  for (const [status, what, before] of cases)
-    it.effect(`the run's status becomes '${status}' if the handler of the replaced timer ${what}`, () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
-        // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
-        const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
-        yield* office.process(woken(before), start)
-        const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
-        const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
-        assert.strictEqual(run.status, status)
-      })
-    )
-})
+    for (const [status, what, before] of cases)
+      it.effect(
+        `the run is blocked only if the old timer's handler may have had side effects or ran repeatedly (status: '${status}', handler: ${what})`,
+        () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
+            // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
+            const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
+            yield* office.process(woken(before), start)
+            const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
+            const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
+            assert.strictEqual(run.status, status)
+          })
+      )
+  }
+)
 
 describe("a wait whose handler fails", () => {
   const go = Order.signal("o", "Go")
@@ -235,31 +248,35 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect("a signal handler that is retried after the deadline still receives its signal", () =>
-    Effect.gen(function* () {
-      const Open = Order.wait("Open", {
-        Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+  it.effect(
+    "a failed signal handler is retried with the same signal, even if the wait's timer became due during the retry delay",
+    () =>
+      Effect.gen(function* () {
+        const Open = Order.wait("Open", {
+          Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+        })
+          .after("10 seconds", () => Effect.die("late"))
+          .retry({ times: 2, delay: "30 seconds" })
+        const layer = Durable.layer(Order.implement({ Open }), options)
+        const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))
+        assert.strictEqual(run.status, "done")
       })
-        .after("10 seconds", () => Effect.die("late"))
-        .retry({ times: 2, delay: "30 seconds" })
-      const layer = Durable.layer(Order.implement({ Open }), options)
-      const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))
-      assert.strictEqual(run.status, "done")
-    })
   )
 })
 
-it.effect("a deploy can change a timer's delay while the state's task is waiting for a retry", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const layer = (limit: "100 seconds" | "110 seconds") => {
-      const Open = Order.task("Open", () => Effect.fail("down"))
-        .retry({ schedule: Schedule.spaced("1 day") })
-        .after(limit, ({ to }) => to.Done())
-      return Durable.layer(Order.implement({ Open }), options)
-    }
-    yield* office.process(layer("100 seconds"), start)
-    const run = yield* office.process(layer("110 seconds"), Effect.andThen(minute, Durable.get(Order, "o")))
-    assert.strictEqual(run.status, "done")
-  })
+it.effect(
+  "if a deploy changes a timer's delay while the run waits to retry a failed step in that state, the timer still fires",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const layer = (limit: "100 seconds" | "110 seconds") => {
+        const Open = Order.task("Open", () => Effect.fail("down"))
+          .retry({ schedule: Schedule.spaced("1 day") })
+          .after(limit, ({ to }) => to.Done())
+        return Durable.layer(Order.implement({ Open }), options)
+      }
+      yield* office.process(layer("100 seconds"), start)
+      const run = yield* office.process(layer("110 seconds"), Effect.andThen(minute, Durable.get(Order, "o")))
+      assert.strictEqual(run.status, "done")
+    })
 )

@@ -36,7 +36,7 @@ it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "a worker makes only the necessary journal queries after a signal (signal: $signal, queries: $searches)",
+  "a worker asks the journal for the next due time after a signal only if the run is not waiting for that signal (signal: $signal, queries: $searches)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
