@@ -89,15 +89,17 @@ describe("deprecated methods", () => {
     })
   )
 
-  it.effect("`runFrom` on a workflow, a definition or `Testing` starts the run at the given entry state", () =>
-    Effect.gen(function* () {
-      expect(yield* sum.runFrom("Increment", 10, 3)).toEqual(done(11))
-      expect(yield* Sum.runFrom("Increment", 10, 3)).toEqual(done(11))
-      expect((yield* Testing.runFrom(sum, "Increment", 10, 3)).path).toEqual(["Increment", "Done"])
-    }).pipe(Effect.provide(Workflow.layer(sum)))
+  it.effect(
+    "`workflow.runFrom`, a definition's `runFrom` and `Testing.runFrom` all still start a run in the given state",
+    () =>
+      Effect.gen(function* () {
+        expect(yield* sum.runFrom("Increment", 10, 3)).toEqual(done(11))
+        expect(yield* Sum.runFrom("Increment", 10, 3)).toEqual(done(11))
+        expect((yield* Testing.runFrom(sum, "Increment", 10, 3)).path).toEqual(["Increment", "Done"])
+      }).pipe(Effect.provide(Workflow.layer(sum)))
   )
 
-  it.effect("`forkFrom` on a workflow or a definition starts the run at the given entry state", () =>
+  it.effect("`workflow.forkFrom` and a definition's `forkFrom` both still start a run in the given state", () =>
     Effect.gen(function* () {
       for (const handle of [yield* sum.forkFrom("Increment", 10, 3), yield* Sum.forkFrom("Increment", 10, 3)])
         expect(yield* Fiber.join(handle.fiber)).toEqual(done(11))

@@ -99,7 +99,7 @@ describe("`Workflow.call` as a state's handler", () => {
   )
 })
 
-describe("misplaced exit handlers in `Workflow.call`", () => {
+describe("`Workflow.call` and the handlers that map the child's exit states to the parent's transitions", () => {
   const problems = (make: () => unknown) => {
     try {
       make()
@@ -109,7 +109,7 @@ describe("misplaced exit handlers in `Workflow.call`", () => {
     return []
   }
 
-  it("`implement` rejects a `Workflow.call` state that has no exit handlers", () => {
+  it("`implement` rejects a state that calls a child without these handlers", () => {
     const Pay = Workflow.call(Payment, () => 1)
     expect(problems(() => Order.implement({ Pay: Pay as never, Pack }))).toEqual([
       "state 'Pay': no function for exit 'Paid' of 'Payment': add one",
@@ -117,7 +117,7 @@ describe("misplaced exit handlers in `Workflow.call`", () => {
     ])
   })
 
-  it("`implement` rejects exit handlers on a `Workflow.call` inside a branch", () => {
+  it("`implement` rejects these handlers if the child is called from a `split` branch rather than a state", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' handles the exits of its child workflow, which only a state can do"

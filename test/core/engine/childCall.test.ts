@@ -61,7 +61,7 @@ const dear = { price: 100, pieces: 2 }
 const wrong = { price: -1, pieces: 2 }
 
 describe("calling a child workflow", () => {
-  it.effect("the child's exit determines the parent's next transition", () =>
+  it.effect("the exit state that the child reaches determines the parent's next transition", () =>
     Effect.gen(function* () {
       const paid = yield* valueOf(Effect.provide(order.run(cheap, { id: "a" }), payment))
       expect(paid).toEqual({ _tag: "Shipped", payload: "20 by a/Pay" })
@@ -505,22 +505,24 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect("`failureContext` points to the parent if handling the child's exit fails", () =>
-    Effect.gen(function* () {
-      const failing = Order.implement({
-        Pay: Workflow.call(Payment, () => 20, {
-          Paid: ({ result, to }) =>
-            result === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Boom({ id: "own" })),
-          Declined: ({ to }) => to.Kept("")
+  it.effect(
+    "if the child succeeds but the parent's handler for its result fails, `Workflow.failureContext` reports the parent's run and state",
+    () =>
+      Effect.gen(function* () {
+        const failing = Order.implement({
+          Pay: Workflow.call(Payment, () => 20, {
+            Paid: ({ result, to }) =>
+              result === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Boom({ id: "own" })),
+            Declined: ({ to }) => to.Kept("")
+          })
+        })
+        const exit = yield* settle(Effect.provide(failing.run(cheap, { id: "a" }), payment))
+        expect(errorOf(exit)).toEqual(new Boom({ id: "own" }))
+        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
+          workflow: "Order",
+          runId: "a",
+          state: "Pay"
         })
       })
-      const exit = yield* settle(Effect.provide(failing.run(cheap, { id: "a" }), payment))
-      expect(errorOf(exit)).toEqual(new Boom({ id: "own" }))
-      expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
-        workflow: "Order",
-        runId: "a",
-        state: "Pay"
-      })
-    })
   )
 })

@@ -35,11 +35,11 @@ const layers = {
   journal: Layer.provide(Durable.layer(rows), MemoryJournal.layer)
 }
 
-describe.each(["memory", "journal"] as const)("entry states and signal ids (storage: %s)", (place) => {
+describe.each(["memory", "journal"] as const)("options for starting and signalling a run (storage: %s)", (place) => {
   const running = <A, E>(test: Effect.Effect<A, E, Import | Scope.Scope>) => Effect.provide(test, layers[place])
   const time = TestClock.adjust("1 second")
 
-  it.effect("the `from` option starts a run at the given entry state and payload", () =>
+  it.effect("`run` with the `from` option starts in the named state, with the given payload", () =>
     running(
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Import.run("a.csv", { id: "1", from: { Step: 40 } }))
@@ -53,7 +53,7 @@ describe.each(["memory", "journal"] as const)("entry states and signal ids (stor
     )
   )
 
-  it.effect("a run can be forked at an entry state with the `from` option or the deprecated `forkFrom`", () =>
+  it.effect("`fork` with the `from` option, like the deprecated `forkFrom`, starts a run in the named state", () =>
     running(
       Effect.gen(function* () {
         const handles = [
@@ -75,7 +75,7 @@ describe.each(["memory", "journal"] as const)("entry states and signal ids (stor
     [{ Done: 1 }, "a run cannot be entered at 'Done': its entries are 'Begin', 'Step'"],
     [{}, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"],
     [{ Begin: "", Step: 1 }, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"]
-  ])("a run dies if `from` does not name exactly one entry state: %j", ([from, problem]) =>
+  ])("a run dies unless `from` names exactly one of the states listed in `.start` (case: %j)", ([from, problem]) =>
     running(
       Effect.gen(function* () {
         const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))

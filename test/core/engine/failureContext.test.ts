@@ -91,38 +91,42 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("failures in joins, branches, timeouts and catch handlers also have a context", () =>
-    Effect.gen(function* () {
-      const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
-      const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
-      const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
-      const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
-      const failures = [
-        Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: split.join(Join.atLeast(2), ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: dying.join(Join.allSettled, ({ to }) => to.Done()) }),
-        Order.implement({ Check, Pay: slow }),
-        Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
-      ]
-      for (const workflow of failures) {
-        expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
-      }
-    })
-  )
-
-  it.effect("an invalid handler result or a dying finalizer also produces a failure context", () =>
-    Effect.gen(function* () {
-      const nothing = paying(() => Effect.succeed(undefined as never))
-      expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
-      const finalizer = Order.implement({
-        Check: ({ payload, to }) => to.Pay(payload),
-        *Pay({ to }) {
-          yield* Effect.addFinalizer(() => Effect.die("dead"))
-          return to.Done()
+  it.effect(
+    "the result names the failed state when a join, a branch or a catch handler fails, or the state times out",
+    () =>
+      Effect.gen(function* () {
+        const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
+        const split = Order.split("Pay", { a: () => failAfter(10, "a"), b: () => succeedAfter(20, "b") })
+        const dying = Order.split("Pay", { a: () => Effect.die("dead"), b: () => succeedAfter(20, "b") })
+        const slow = Order.task("Pay", ({ to }) => succeedAfter(200, to.Done())).timeout(100)
+        const failures = [
+          Order.implement({ Check, Pay: split.join(Join.all, ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: split.join(Join.atLeast(2), ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: dying.join(Join.allSettled, ({ to }) => to.Done()) }),
+          Order.implement({ Check, Pay: slow }),
+          Order.implement({ Check, Pay: slow.catch(() => Effect.fail("caught")) })
+        ]
+        for (const workflow of failures) {
+          expect(yield* contextOf<unknown, unknown>(workflow.run("book", { id: "run-1" }))).toEqual(expected)
         }
       })
-      expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
-    })
+  )
+
+  it.effect(
+    "the result names the failed state when a handler returns no transition, or its finalizer ends with a defect",
+    () =>
+      Effect.gen(function* () {
+        const nothing = paying(() => Effect.succeed(undefined as never))
+        expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
+        const finalizer = Order.implement({
+          Check: ({ payload, to }) => to.Pay(payload),
+          *Pay({ to }) {
+            yield* Effect.addFinalizer(() => Effect.die("dead"))
+            return to.Done()
+          }
+        })
+        expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
+      })
   )
 
   it.effect("a failure context lists only the last 32 states of a long run", () =>

@@ -71,7 +71,7 @@ describe("the forms of a handler", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "a run reaches the expected exit when its handler is written as: $form",
+    "a run follows the transitions that its handlers return and ends with their payload (handler form: $form)",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* valueOf(workflow.run(4))).toEqual({ _tag: "Done", payload: "8" })

@@ -80,11 +80,11 @@ const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unkno
   ["the input of 'Sub'", (make) => loose.call("Work", Sub, () => given(make()), { End: next })]
 ]
 
-describe("results of branch, item and child input functions", () => {
+describe("values returned by a `split` branch, a `forEach` item, or the function that computes a child's input", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
   it.effect.each(cases)(
-    "a run dies with `InvalidResult` if a function returns an invalid value ($giver: $what)",
+    "a run dies with `InvalidResult` if the value is invalid (source: $giver, returned: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))

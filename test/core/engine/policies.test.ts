@@ -54,13 +54,15 @@ describe("the `timeout` policy", () => {
     })
   )
 
-  it.effect("the shorter of two nested timeouts applies, whichever comes first in the chain", () =>
-    Effect.gen(function* () {
-      const task = Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
-      const limit = (error: StateTimeout) => Duration.toMillis(error.duration)
-      expect(limit(yield* failureOf(implement(task.timeout(50).timeout(100)).run()))).toBe(50)
-      expect(limit(yield* failureOf(implement(task.timeout(100).timeout(50)).run()))).toBe(50)
-    })
+  it.effect(
+    "if a handler has two timeouts, the shorter one applies, regardless of the order in which they were added",
+    () =>
+      Effect.gen(function* () {
+        const task = Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
+        const limit = (error: StateTimeout) => Duration.toMillis(error.duration)
+        expect(limit(yield* failureOf(implement(task.timeout(50).timeout(100)).run()))).toBe(50)
+        expect(limit(yield* failureOf(implement(task.timeout(100).timeout(50)).run()))).toBe(50)
+      })
   )
 })
 

@@ -225,15 +225,17 @@ describe("polling in a `poll` state", () => {
   )
 })
 
-describe("a poll whose schedule ends without a result", () => {
-  it.effect("the run fails with `PollExhausted`, which reports the number of calls", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const error = yield* failureOf(answeringAt(99, time, { schedule: Schedule.recurs(3) }).run(7))
-      expect(error).toEqual(new PollExhausted({ state: "Ask", asked: 4 }))
-      expect(error.message).toBe("State 'Ask' polled 4 times without a result, and its schedule ended")
-      expect(time.entries).toEqual(["0 asked 1", "0 asked 2", "0 asked 3", "0 asked 4"])
-    })
+describe("a poll that reaches the end of its schedule", () => {
+  it.effect(
+    "if no call has produced a result, the run fails with `PollExhausted`, which reports the number of calls",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const error = yield* failureOf(answeringAt(99, time, { schedule: Schedule.recurs(3) }).run(7))
+        expect(error).toEqual(new PollExhausted({ state: "Ask", asked: 4 }))
+        expect(error.message).toBe("State 'Ask' polled 4 times without a result, and its schedule ended")
+        expect(time.entries).toEqual(["0 asked 1", "0 asked 2", "0 asked 3", "0 asked 4"])
+      })
   )
 
   it.effect("a poll gives up immediately after its last call, with a `PollExhausted` error that can be caught", () =>
@@ -255,7 +257,7 @@ describe("a poll whose schedule ends without a result", () => {
     })
   )
 
-  it.effect("a poll can still succeed on its last scheduled call", () =>
+  it.effect("the poll succeeds if its last scheduled call produces a result", () =>
     Effect.gen(function* () {
       const workflow = answeringAt(4, new Timeline(), { schedule: Schedule.recurs(3) })
       expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
@@ -437,7 +439,7 @@ describe("policies around a poll", () => {
     })
   )
 
-  it.effect("`retry` resets the poll's count of tolerated failures", () =>
+  it.effect("each retry of a poll starts counting failed calls from zero towards the `failures` limit", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = Track.implement({

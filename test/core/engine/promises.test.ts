@@ -59,7 +59,7 @@ const forms = {
 
 const start = <A, E>(effect: Effect.Effect<A, E>) => Effect.forkChild(effect, { startImmediately: true })
 
-describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
+describe.each(Object.entries(forms))("a handler that returns a Promise (form: %s)", (_, form) => {
   it.effect("a rejected Promise becomes a `Rejected` failure, which `retry` and `catchTag` can handle", () =>
     Effect.gen(function* () {
       const [partner, declined] = [new Partner(), new Error("declined")]
@@ -77,7 +77,7 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
     })
   )
 
-  it.effect("without a compensation, a retry after a timeout reuses the idempotency key", () =>
+  it.effect("if the handler times out and has no compensation, its retry reuses the same idempotency key", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", form(partner)).timeout(10).retry({ times: 1 })
@@ -91,22 +91,27 @@ describe.each(Object.entries(forms))("a handler that is %s", (_, form) => {
     })
   )
 
-  it.effect("a retry gets a new idempotency key after the timed-out attempt has been compensated", () =>
-    Effect.gen(function* () {
-      const partner = new Partner()
-      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
-      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-      yield* TestClock.adjust("1 day")
-      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
-      yield* partner.answer(0)
-      yield* partner.answer(1)
-      expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
-      expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
-    })
+  it.effect(
+    "if an attempt times out but completes later, it is compensated and the retry gets a new idempotency key",
+    () =>
+      Effect.gen(function* () {
+        const partner = new Partner()
+        const Pay = Order.task("Pay", form(partner))
+          .compensate({ Ship: partner.refund })
+          .timeout(10)
+          .retry({ times: 1 })
+        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+        yield* TestClock.adjust("1 day")
+        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
+        yield* partner.answer(0)
+        yield* partner.answer(1)
+        expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
+        expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
+      })
   )
 
   it.effect.each(["state", "branch", "callee"])(
-    "the compensation for an interrupted step waits for the handler's Promise to settle (in a %s)",
+    "after a timeout, the step's `unfinished` compensation runs only once the Promise has settled (Promise returned in: %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()

@@ -25,13 +25,15 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect("a request can be sent through a definition that is provided by a Layer", () =>
-    Effect.gen(function* () {
-      const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
-      yield* TestClock.adjust(10)
-      expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
-      expect(yield* handle.state).toBe("Send")
-    }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
+  it.effect(
+    "if a Layer provides the workflow, the definition's `signal` method delivers a signal to a run by its id and returns the reply",
+    () =>
+      Effect.gen(function* () {
+        const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
+        yield* TestClock.adjust(10)
+        expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
+        expect(yield* handle.state).toBe("Send")
+      }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
   )
 
   it.effect("a request that the current state does not handle fails with `NotWaiting` and is not queued", () =>

@@ -185,14 +185,16 @@ describe("`workflow.runFrom`", () => {
     })
   )
 
-  it.effect("the run dies with `WorkflowDefinitionError` if the given state is not an entry", () =>
-    Effect.gen(function* () {
-      const [refused] = defectsOf(yield* settle(order.runFrom("Done" as "Pay", 1, "book")))
-      expect(refused).toBeInstanceOf(WorkflowDefinitionError)
-      expect((refused as WorkflowDefinitionError).message).toContain(
-        "a run cannot be entered at 'Done': its entries are 'Check', 'Pay'"
-      )
-    })
+  it.effect(
+    "the run dies with `WorkflowDefinitionError` if the given state is not one of the entry states listed in `.start`",
+    () =>
+      Effect.gen(function* () {
+        const [refused] = defectsOf(yield* settle(order.runFrom("Done" as "Pay", 1, "book")))
+        expect(refused).toBeInstanceOf(WorkflowDefinitionError)
+        expect((refused as WorkflowDefinitionError).message).toContain(
+          "a run cannot be entered at 'Done': its entries are 'Check', 'Pay'"
+        )
+      })
   )
 })
 

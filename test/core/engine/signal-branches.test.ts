@@ -114,20 +114,22 @@ describe("branches that wait for a signal", () => {
     })
   )
 
-  it.effect("an exception in a branch's signal filter kills the run but not the sender", () =>
-    Effect.gen(function* () {
-      const run = yield* build(() => {
-        throw new Error("bug")
-      }).fork()
-      yield* run.signal("Tested", 7)
-      assert.deepStrictEqual(defectsOf(yield* Fiber.await(run.fiber)), [new Error("bug")])
-    })
+  it.effect(
+    "if the predicate with which a branch selects its signal throws, the run dies with that error, but sending the signal succeeds",
+    () =>
+      Effect.gen(function* () {
+        const run = yield* build(() => {
+          throw new Error("bug")
+        }).fork()
+        yield* run.signal("Tested", 7)
+        assert.deepStrictEqual(defectsOf(yield* Fiber.await(run.fiber)), [new Error("bug")])
+      })
   )
 })
 
 describe("branches that wait for a signal in a durable run", () => {
   it.effect.each([undefined, [true], [false, true, true]])(
-    "a branch keeps its received signal when the run is unloaded or crashes (crash pattern: %j)",
+    "a branch keeps the signal it received, even if the waiting run is removed from memory or its process crashes (crash pattern: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()
@@ -187,20 +189,22 @@ describe("branches that wait for a signal in a durable run", () => {
     })
   )
 
-  it.effect("a split can combine waiting branches with a branch that stores no result", () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const done = yield* passing(
-        Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
-          yield* Durable.start(Build, undefined, { id: "b" })
-          yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
-          yield* Effect.sleep("2 hours")
-          yield* Durable.signal(Build, "b", { signal: "Tested", payload: 7 })
-          return yield* Durable.wait(Build, "b")
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Build), Layer.succeed(Durable.Journal, make(memory)))))
-      )
-      assert.deepStrictEqual(done, { _tag: "Published", payload: { tested: 7, signed: "Ada", notes: "notes" } })
-    })
+  it.effect(
+    "a `split` joins the results of two branches that wait for signals and one ordinary branch that takes an hour",
+    () =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        const done = yield* passing(
+          Effect.gen(function* () {
+            yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
+            yield* Durable.start(Build, undefined, { id: "b" })
+            yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
+            yield* Effect.sleep("2 hours")
+            yield* Durable.signal(Build, "b", { signal: "Tested", payload: 7 })
+            return yield* Durable.wait(Build, "b")
+          }).pipe(Effect.provide(Layer.provide(Durable.client(Build), Layer.succeed(Durable.Journal, make(memory)))))
+        )
+        assert.deepStrictEqual(done, { _tag: "Published", payload: { tested: 7, signed: "Ada", notes: "notes" } })
+      })
   )
 })

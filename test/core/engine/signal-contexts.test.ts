@@ -26,7 +26,7 @@ const collect = (filterCalls: Array<{ readonly item: number; readonly signal: nu
 })
 
 it.effect.each(["byName", "whole"] as const)(
-  "each signal reaches the matching branch, even when sent in reverse order (%s)",
+  "each `forEach` item receives the signal that its predicate accepts, even if signals arrive in reverse item order (predicate reads its context: %s)",
   (kind) =>
     Effect.gen(function* () {
       const filterCalls: Parameters<typeof collect>[0] = []

@@ -102,17 +102,19 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect("requests that are sent right after the run starts are all answered by the first state", () =>
-    Effect.gen(function* () {
-      const { log, order } = make()
-      const run = yield* order.fork("book")
-      const asked = yield* Effect.forkChild(run.signal("Ask", 1))
-      const cancelled = yield* Effect.forkChild(run.signal("Cancel", "no"))
-      yield* TestClock.adjust("1 minute")
-      assert.strictEqual(yield* Fiber.join(asked), 2)
-      assert.strictEqual(yield* Fiber.join(cancelled), "cancelled at Charge")
-      assert.include(log.join(), "cancel Charge")
-    })
+  it.effect(
+    "signals that are sent right after the run starts all get replies from the first state's `.on` handlers",
+    () =>
+      Effect.gen(function* () {
+        const { log, order } = make()
+        const run = yield* order.fork("book")
+        const asked = yield* Effect.forkChild(run.signal("Ask", 1))
+        const cancelled = yield* Effect.forkChild(run.signal("Cancel", "no"))
+        yield* TestClock.adjust("1 minute")
+        assert.strictEqual(yield* Fiber.join(asked), 2)
+        assert.strictEqual(yield* Fiber.join(cancelled), "cancelled at Charge")
+        assert.include(log.join(), "cancel Charge")
+      })
   )
 
   it.effect("a signal handler's failure is caught by the state's `catch` policy without being retried", () =>
@@ -216,31 +218,33 @@ describe("signals that cannot be handled immediately", () => {
     })
   )
 
-  it.effect("a looping state answers all concurrent requests in order", () =>
-    Effect.gen(function* () {
-      class Counter extends Workflow.define("Counter")
-        .signal("Add", Schema.Int, { reply: Schema.Int })
-        .state("Count", Schema.Int, ["Count", "Done"])
-        .exit("Done", Schema.Int)
-        .start("Count") {}
-      const counter = Counter.implement({
-        Count: Counter.wait("Count", {
-          Add: ({ payload, signal, to }) => {
-            const sum = payload + signal
-            return Effect.delay(Effect.succeed((sum < 30 ? to.Count(sum) : to.Done(sum)).reply(sum)), 5)
-          }
+  it.effect(
+    "a waiting state that re-enters itself after each signal replies to all concurrently sent signals, in order",
+    () =>
+      Effect.gen(function* () {
+        class Counter extends Workflow.define("Counter")
+          .signal("Add", Schema.Int, { reply: Schema.Int })
+          .state("Count", Schema.Int, ["Count", "Done"])
+          .exit("Done", Schema.Int)
+          .start("Count") {}
+        const counter = Counter.implement({
+          Count: Counter.wait("Count", {
+            Add: ({ payload, signal, to }) => {
+              const sum = payload + signal
+              return Effect.delay(Effect.succeed((sum < 30 ? to.Count(sum) : to.Done(sum)).reply(sum)), 5)
+            }
+          })
         })
+        const run = yield* counter.fork(0)
+        const five = Effect.forEach([1, 1, 1, 1, 1], () => run.signal("Add", 1), { concurrency: "unbounded" })
+        const all = yield* Effect.forkChild(Effect.replicateEffect(five, 6))
+        yield* TestClock.adjust("1 second")
+        const sums = (yield* Fiber.join(all)).flat()
+        assert.deepStrictEqual(
+          sums,
+          Array.from({ length: 30 }, (_, i) => i + 1)
+        )
       })
-      const run = yield* counter.fork(0)
-      const five = Effect.forEach([1, 1, 1, 1, 1], () => run.signal("Add", 1), { concurrency: "unbounded" })
-      const all = yield* Effect.forkChild(Effect.replicateEffect(five, 6))
-      yield* TestClock.adjust("1 second")
-      const sums = (yield* Fiber.join(all)).flat()
-      assert.deepStrictEqual(
-        sums,
-        Array.from({ length: 30 }, (_, i) => i + 1)
-      )
-    })
   )
 })
 

@@ -330,52 +330,56 @@ describe("signal handlers", () => {
   )
 })
 
-describe("policies around a wait", () => {
-  it.effect("a signal is handled only once when a `.guard` wrapper runs a wait twice concurrently", () =>
-    Effect.gen(function* () {
-      const taken: Array<string> = []
-      const twice = Request.wait("Review", {
-        Approval: ({ signal, to }) => {
-          taken.push(signal.by)
-          return to.Approved(signal.by)
-        }
-      })
-        .after("1 hour", ({ to }) => to.Closed("late"))
-        .guard((wait) =>
-          Effect.gen(function* () {
-            const first = yield* Effect.forkChild(wait)
-            const second = yield* Effect.forkChild(wait)
-            return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
-          })
-        )
-      const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-      yield* TestClock.adjust(100)
-      yield* signalled.signal("Approval", { by: "Ada" })
-      expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
-      expect(taken).toEqual(["Ada"])
+describe("policies such as `retry` and `timeout` on a state that waits for a signal", () => {
+  it.effect(
+    "if a `.guard` wrapper starts two concurrent attempts of the state, only one of them handles the signal",
+    () =>
+      Effect.gen(function* () {
+        const taken: Array<string> = []
+        const twice = Request.wait("Review", {
+          Approval: ({ signal, to }) => {
+            taken.push(signal.by)
+            return to.Approved(signal.by)
+          }
+        })
+          .after("1 hour", ({ to }) => to.Closed("late"))
+          .guard((wait) =>
+            Effect.gen(function* () {
+              const first = yield* Effect.forkChild(wait)
+              const second = yield* Effect.forkChild(wait)
+              return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
+            })
+          )
+        const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+        yield* TestClock.adjust(100)
+        yield* signalled.signal("Approval", { by: "Ada" })
+        expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
+        expect(taken).toEqual(["Ada"])
 
-      const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-      yield* TestClock.adjust("1 hour")
-      expect(late.fiber.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust(100)
-      expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
-    })
+        const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+        yield* TestClock.adjust("1 hour")
+        expect(late.fiber.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust(100)
+        expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+      })
   )
 
-  it.effect("a wait still receives a signal after a `.guard` wrapper abandons a duplicate wait", () =>
-    Effect.gen(function* () {
-      const review = Review.guard((wait) =>
-        Effect.gen(function* () {
-          const first = yield* Effect.forkChild(wait)
-          yield* Effect.timeoutOption(wait, "1 second")
-          return yield* Fiber.join(first)
-        })
-      )
-      const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
-      yield* TestClock.adjust("1 minute")
-      yield* run.signal("Withdrawal")
-      expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
-    })
+  it.effect(
+    "if a `.guard` wrapper starts two concurrent attempts of the state and interrupts the second, the first still receives a signal",
+    () =>
+      Effect.gen(function* () {
+        const review = Review.guard((wait) =>
+          Effect.gen(function* () {
+            const first = yield* Effect.forkChild(wait)
+            yield* Effect.timeoutOption(wait, "1 second")
+            return yield* Fiber.join(first)
+          })
+        )
+        const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
+        yield* TestClock.adjust("1 minute")
+        yield* run.signal("Withdrawal")
+        expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
+      })
   )
 
   const flaky = Request.wait("Review", {
@@ -386,7 +390,7 @@ describe("policies around a wait", () => {
     Withdrawal: ({ payload, to }) => to.Closed(payload)
   })
 
-  it.effect("`retry` passes the same signal to the next attempt", () =>
+  it.effect("if a signal handler fails, `retry` calls it again with that signal rather than the next queued one", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const Review = Request.wait("Review", {
@@ -442,47 +446,49 @@ describe("policies around a wait", () => {
     })
   )
 
-  it.effect("a signal that arrives at or just after a wait's timeout is not lost", () =>
-    Effect.gen(function* () {
-      class Escalate extends Workflow.define("Escalate")
-        .signal("Answer", Schema.String)
-        .state("Ask", Schema.Void, ["AskBoss", "Done"])
-        .state("AskBoss", Schema.Void, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Ask") {}
-      const escalate = Escalate.implement({
-        Ask: Escalate.wait("Ask", { Answer: ({ signal, to }) => to.Done(signal) })
-          .timeout(100)
-          .catchTag("StateTimeout", ({ to }) => succeedAfter(50, to.AskBoss())),
-        AskBoss: Escalate.wait("AskBoss", { Answer: ({ signal, to }) => to.Done(`boss: ${signal}`) })
-      })
-      const handle = yield* escalate.fork()
-      yield* TestClock.adjust(120)
-      yield* handle.signal("Answer", "yes")
-      yield* TestClock.adjust(30)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "boss: yes" }))
+  it.effect(
+    "a signal that arrives just as or after the state times out is still handled, by that state or the next",
+    () =>
+      Effect.gen(function* () {
+        class Escalate extends Workflow.define("Escalate")
+          .signal("Answer", Schema.String)
+          .state("Ask", Schema.Void, ["AskBoss", "Done"])
+          .state("AskBoss", Schema.Void, ["Done"])
+          .exit("Done", Schema.String)
+          .start("Ask") {}
+        const escalate = Escalate.implement({
+          Ask: Escalate.wait("Ask", { Answer: ({ signal, to }) => to.Done(signal) })
+            .timeout(100)
+            .catchTag("StateTimeout", ({ to }) => succeedAfter(50, to.AskBoss())),
+          AskBoss: Escalate.wait("AskBoss", { Answer: ({ signal, to }) => to.Done(`boss: ${signal}`) })
+        })
+        const handle = yield* escalate.fork()
+        yield* TestClock.adjust(120)
+        yield* handle.signal("Answer", "yes")
+        yield* TestClock.adjust(30)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "boss: yes" }))
 
-      // A signal that is sent at the exact moment of the timeout is handled by one of the two waits, whichever event
-      // comes first.
-      const sender = (id: string) =>
-        Effect.forkChild(
-          Effect.andThen(Effect.sleep(100), Effect.orDie(escalate.signal(id, "Answer", "on the stroke")))
-        )
-      yield* sender("before")
-      yield* Effect.yieldNow
-      const before = yield* escalate.fork(undefined, { id: "before" })
-      const after = yield* escalate.fork(undefined, { id: "after" })
-      yield* Effect.yieldNow
-      yield* sender("after")
-      yield* TestClock.adjust(150)
-      for (const { fiber } of [before, after]) {
-        const exit = ended(fiber)
-        expect(Exit.isSuccess(exit) && exit.value.payload).toMatch(/^(boss: )?on the stroke$/)
-      }
-    })
+        // A signal that is sent at the exact moment of the timeout is handled by one of the two waits, whichever event
+        // comes first.
+        const sender = (id: string) =>
+          Effect.forkChild(
+            Effect.andThen(Effect.sleep(100), Effect.orDie(escalate.signal(id, "Answer", "on the stroke")))
+          )
+        yield* sender("before")
+        yield* Effect.yieldNow
+        const before = yield* escalate.fork(undefined, { id: "before" })
+        const after = yield* escalate.fork(undefined, { id: "after" })
+        yield* Effect.yieldNow
+        yield* sender("after")
+        yield* TestClock.adjust(150)
+        for (const { fiber } of [before, after]) {
+          const exit = ended(fiber)
+          expect(Exit.isSuccess(exit) && exit.value.payload).toMatch(/^(boss: )?on the stroke$/)
+        }
+      })
   )
 
-  it.effect("a wait that is retried after a timeout can still receive a signal", () =>
+  it.effect("a state that times out and is retried still handles a signal that arrives during a later attempt", () =>
     Effect.gen(function* () {
       const again = Request.implement({
         Draft,
@@ -586,7 +592,7 @@ describe("a run that is waiting for a signal", () => {
   )
 })
 
-describe("sending a signal to a run that is not in progress", () => {
+describe("sending a signal to a run that cannot be found", () => {
   it.effect("a signal to an unknown id fails with `RunNotFound`, which names the workflow and the run", () =>
     Effect.gen(function* () {
       const error = yield* Effect.flip(request.signal("nobody", "Withdrawal"))
@@ -621,18 +627,20 @@ describe("sending a signal to a run that is not in progress", () => {
     })
   )
 
-  it.effect("a signal cannot reach a run through a different implementation of the same definition", () =>
-    Effect.gen(function* () {
-      const other = Request.implement({ Draft, Review })
-      yield* waiting("a")
-      expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-      const elsewhere = Effect.provide(
-        Request.signal("a", "Withdrawal"),
-        Workflow.layer(Request.implement({ Draft, Review }))
-      )
-      expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
-      yield* request.signal("a", "Withdrawal")
-    })
+  it.effect(
+    "if one definition is implemented twice, signalling one implementation's run through the other fails with `RunNotFound`",
+    () =>
+      Effect.gen(function* () {
+        const other = Request.implement({ Draft, Review })
+        yield* waiting("a")
+        expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
+        const elsewhere = Effect.provide(
+          Request.signal("a", "Withdrawal"),
+          Workflow.layer(Request.implement({ Draft, Review }))
+        )
+        expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
+        yield* request.signal("a", "Withdrawal")
+      })
   )
 
   it.effect("a signal fails with `RunNotFound` until the run's Effect is executed", () =>
@@ -681,21 +689,23 @@ describe("two runs with the same id", () => {
     })
   )
 
-  it.effect("an id must be unique only among the active runs of one implementation", () =>
-    Effect.gen(function* () {
-      for (const _ of [1, 2]) {
-        const handle = yield* waiting("a")
-        yield* request.signal("a", "Withdrawal")
-        yield* Fiber.join(handle.fiber)
-      }
-      const other = Request.implement({ Draft, Review })
-      const first = yield* waiting("a")
-      const second = yield* other.fork("plan", { id: "a" })
-      yield* TestClock.adjust(100)
-      yield* other.signal("a", "Approval", { by: "Bob" })
-      expect((yield* Fiber.join(second.fiber)).payload).toBe("plan by Bob")
-      expect(first.fiber.pollUnsafe()).toBeUndefined()
-    })
+  it.effect(
+    "an id can be reused once its run has ended, or at the same time in another implementation of the definition",
+    () =>
+      Effect.gen(function* () {
+        for (const _ of [1, 2]) {
+          const handle = yield* waiting("a")
+          yield* request.signal("a", "Withdrawal")
+          yield* Fiber.join(handle.fiber)
+        }
+        const other = Request.implement({ Draft, Review })
+        const first = yield* waiting("a")
+        const second = yield* other.fork("plan", { id: "a" })
+        yield* TestClock.adjust(100)
+        yield* other.signal("a", "Approval", { by: "Bob" })
+        expect((yield* Fiber.join(second.fiber)).payload).toBe("plan by Bob")
+        expect(first.fiber.pollUnsafe()).toBeUndefined()
+      })
   )
 
   it.effect("a duplicate run id is rejected even if the workflow declares no signals", () =>

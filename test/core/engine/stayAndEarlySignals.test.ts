@@ -147,7 +147,7 @@ describe("a signal handler that returns `stay()`", () => {
   )
 })
 
-describe("the deadline of a wait that is entered again", () => {
+describe("the deadline of a waiting state that a run enters more than once", () => {
   const inAll = Payments.implement({
     Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
     Pay
@@ -177,22 +177,24 @@ describe("the deadline of a wait that is entered again", () => {
     })
   )
 
-  it.effect('a wait with `since: "first"` still handles queued signals after its deadline has passed', () =>
-    Effect.gen(function* () {
-      const slow = Payments.implement({
-        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-        )
+  it.effect(
+    'with `since: "first"`, the deadline counts from the first entry, but a run that returns after it still handles an earlier queued signal',
+    () =>
+      Effect.gen(function* () {
+        const slow = Payments.implement({
+          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+          )
+        })
+        const handle = yield* slow.fork([1, 2, 3])
+        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+        yield* TestClock.adjust("2 days")
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
       })
-      const handle = yield* slow.fork([1, 2, 3])
-      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-      yield* TestClock.adjust("2 days")
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
-    })
   )
 
-  it("the `since` option is validated and recorded in the graph", () => {
+  it("the workflow's graph shows a timer's `since: \"first\"` option, and `implement` rejects an unknown `since` value", () => {
     const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")
@@ -223,20 +225,22 @@ describe("signals that arrive before their wait begins", () => {
     })
   )
 
-  it.effect('a wait with `early: "drop"` still handles a signal that arrives between two of its attempts', () =>
-    Effect.gen(function* () {
-      const again = Payments.implement({
-        Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
-          .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
-          .retry({ times: 1, schedule: Schedule.spaced(10) }),
-        Pay
+  it.effect(
+    'a waiting state with `early: "drop"` still handles a signal that arrives while the failed state is waiting to be retried',
+    () =>
+      Effect.gen(function* () {
+        const again = Payments.implement({
+          Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
+            .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
+            .retry({ times: 1, schedule: Schedule.spaced(10) }),
+          Pay
+        })
+        const handle = yield* again.fork([7])
+        yield* TestClock.adjust(15)
+        yield* handle.signal("Approval", { of: 7 })
+        yield* TestClock.adjust("1 minute")
+        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
       })
-      const handle = yield* again.fork([7])
-      yield* TestClock.adjust(15)
-      yield* handle.signal("Approval", { of: 7 })
-      yield* TestClock.adjust("1 minute")
-      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
-    })
   )
 
   it('`implement` rejects an `early` value other than "keep" or "drop"', () => {
@@ -245,7 +249,7 @@ describe("signals that arrive before their wait begins", () => {
     expect(() => Payments.implement({ Approve, Pay })).toThrow("`early` must be 'keep' or 'drop', not forget")
   })
 
-  it("the graph records the `early` option only for waits that drop early signals", () => {
+  it('`workflow.graph` shows `early: "drop"` on a wait that discards such signals, and omits `early` by default', () => {
     const [byDefault, dropped] = [payments, dropping].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("early")
     expect(dropped).toMatchObject({ kind: "wait", signals: ["Approval"], early: "drop" })

@@ -77,7 +77,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failed rollback is logged if the caller only reads the run's events", () =>
+  it.effect("a failed rollback is logged if the caller reads the run's events but never awaits its result", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {

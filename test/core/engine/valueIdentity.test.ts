@@ -24,7 +24,7 @@ it.each<readonly [string, unknown, number]>([
 )
 
 it.each([1, 9, 10, 11, 100, 101, 1234])(
-  "a byte array of length %d has the same identity as a plain object with the same contents",
+  "`identityOf` returns the same value for a byte array as for a plain object with the same contents (length: %d)",
   (length) => {
     const bytes = Uint8Array.from({ length }, (_, at) => at * 31)
     assert.strictEqual(identityOf(bytes), identityOf({ ...bytes }))

@@ -62,7 +62,7 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("the timer handler and each signal get distinct idempotency keys", () =>
+  it.effect("a wait's signal handler and its `.after` handler get a different idempotency key on every call", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       const workflow = implement(
@@ -302,14 +302,16 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("`workflow.step` on a wait returns the timer handler's transition once the deadline passes", () =>
-    Effect.gen(function* () {
-      const workflow = implement(wait.after(100, ({ to }) => to.Late("late")))
-      expect(yield* valueOf(workflow.step("Wait", 7))).toEqual({ _tag: "Late", payload: "late" })
-    })
+  it.effect(
+    "`workflow.step` on a waiting state returns the transition chosen by the state's `.after` handler when the deadline passes",
+    () =>
+      Effect.gen(function* () {
+        const workflow = implement(wait.after(100, ({ to }) => to.Late("late")))
+        expect(yield* valueOf(workflow.step("Wait", 7))).toEqual({ _tag: "Late", payload: "late" })
+      })
   )
 
-  it('the graph records a wait\'s deadline as a duration, an instant or "computed"', () => {
+  it('`workflow.graph` shows the duration or date that was passed to `.after`, or "computed" if a function was passed', () => {
     const limitOf = (workflow: { readonly graph: Workflow.Workflow<typeof Ask, never, never>["graph"] }) =>
       workflow.graph.places.find((place) => place.name === "Wait")?.work?.limit
     expect(limitOf(implement(wait.after("2 days", ({ to }) => to.Late("late"))))).toEqual(Duration.days(2))
@@ -796,7 +798,7 @@ describe("invalid time limits that are only known at run time", () => {
   )
 })
 
-describe("waiting on a machine that suspends or changes its clock", () => {
+describe("waiting while the host computer sleeps or its clock changes", () => {
   /** Builds one workflow for each way of waiting. */
   const waiting = (limit: Duration.Input | DateTime.DateTime) => ({
     pause: Later.implement({
@@ -828,7 +830,7 @@ describe("waiting on a machine that suspends or changes its clock", () => {
   const kinds = ["pause", "wait", "transition"] as const
 
   it.effect.each(kinds)(
-    "an absolute deadline fires at most a minute late after the machine is suspended (%s)",
+    "a wait until a fixed time ends at most a minute late after the host has slept (kind of wait: %s)",
     (kind) =>
       Effect.gen(function* () {
         const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
@@ -846,43 +848,49 @@ describe("waiting on a machine that suspends or changes its clock", () => {
       })
   )
 
-  it.effect.each(kinds)("time that the machine spends suspended counts towards a duration (%s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, "2 days")
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(46 * 60)
-      yield* TestClock.adjust("59 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "time that the host spends asleep counts towards a wait's duration (kind of wait: %s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, "2 days")
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(46 * 60)
+        yield* TestClock.adjust("59 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect.each(kinds)("setting the system clock back does not extend a duration (%s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, "2 hours")
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(-24 * 60)
-      yield* TestClock.adjust("59 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "setting the system clock back does not lengthen a wait for a fixed duration (kind of wait: %s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, "2 hours")
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(-24 * 60)
+        yield* TestClock.adjust("59 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect.each(kinds)("an absolute deadline follows the system clock when the clock is set back (%s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(-60)
-      yield* TestClock.adjust("119 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "a wait until a fixed time follows the system clock when the clock is set back (kind of wait: %s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(-60)
+        yield* TestClock.adjust("119 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect("a signal is handled immediately, even between two periodic clock checks", () =>
+  it.effect("a waiting run handles a signal immediately, rather than at its next once-a-minute check of the time", () =>
     Effect.gen(function* () {
       const { handle } = yield* started("wait", instant(8 * 3_600_000))
       yield* TestClock.adjust(90_500)
@@ -891,29 +899,31 @@ describe("waiting on a machine that suspends or changes its clock", () => {
     })
   )
 
-  it.effect("a pause polls a real clock every minute, but does not poll the test clock", () =>
-    Effect.gen(function* () {
-      const sleepy = yield* started("pause", instant(3_600_000))
-      const test = yield* Clock.Clock
-      let timers = 0
-      const counting: Clock.Clock = {
-        ...test,
-        sleep: (duration) => {
-          timers++
-          return test.sleep(duration)
+  it.effect(
+    "a waiting run wakes every minute to check the time, except under `TestClock`, where it sets a single timer",
+    () =>
+      Effect.gen(function* () {
+        const sleepy = yield* started("pause", instant(3_600_000))
+        const test = yield* Clock.Clock
+        let timers = 0
+        const counting: Clock.Clock = {
+          ...test,
+          sleep: (duration) => {
+            timers++
+            return test.sleep(duration)
+          }
         }
-      }
-      const year = yield* waiting(instant(366 * 86_400_000))
-        .pause.fork("a")
-        .pipe(Effect.provideService(Clock.Clock, counting))
-      yield* TestClock.adjust("366 days")
-      expect([isRunning(sleepy.handle), isRunning(year)]).toEqual([false, false])
-      expect([sleepy.timers(), timers]).toEqual([60, 1])
-    })
+        const year = yield* waiting(instant(366 * 86_400_000))
+          .pause.fork("a")
+          .pipe(Effect.provideService(Clock.Clock, counting))
+        yield* TestClock.adjust("366 days")
+        expect([isRunning(sleepy.handle), isRunning(year)]).toEqual([false, false])
+        expect([sleepy.timers(), timers]).toEqual([60, 1])
+      })
   )
 
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a pause does not poll a customized test clock (`currentTimeMillisUnsafe` is %s)",
+    "a waiting run sets a single timer under a copy of `TestClock` that overrides `currentTimeMillisUnsafe` (overridden with: %s)",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock
@@ -939,22 +949,26 @@ describe("waiting on a machine that suspends or changes its clock", () => {
       })
   )
 
-  it.effect("a custom clock without `adjust` is checked once a minute, like a real clock", () =>
-    Effect.gen(function* () {
-      const test = yield* TestClock.testClockWith(Effect.succeed)
-      const { adjust: _, ...withoutAdjust } = test
-      let slept = 0
-      const clock: Clock.Clock = {
-        ...withoutAdjust,
-        currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
-      }
-      const handle = yield* waiting(instant(3_600_000)).pause.fork("a").pipe(Effect.provideService(Clock.Clock, clock))
-      slept = 3_600_000
-      yield* TestClock.adjust(59_999)
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust(1)
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect(
+    "under a custom clock that lacks `TestClock`'s `adjust` method, a waiting run notices a jump past its deadline after one minute",
+    () =>
+      Effect.gen(function* () {
+        const test = yield* TestClock.testClockWith(Effect.succeed)
+        const { adjust: _, ...withoutAdjust } = test
+        let slept = 0
+        const clock: Clock.Clock = {
+          ...withoutAdjust,
+          currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
+        }
+        const handle = yield* waiting(instant(3_600_000))
+          .pause.fork("a")
+          .pipe(Effect.provideService(Clock.Clock, clock))
+        slept = 3_600_000
+        yield* TestClock.adjust(59_999)
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust(1)
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 })
 

@@ -129,7 +129,7 @@ describe("tooling for a workflow without exits", () => {
       { numRuns: 50 }
     ))
 
-  it("`Testing.explore` checks the invariant whenever the run is waiting only for signals", async () => {
+  it("`Testing.explore` checks its `invariant` option whenever the run cannot continue without another signal", async () => {
     const world = Testing.world({ turns: 0 })
     class Motor extends Context.Service<Motor, { readonly turn: Effect.Effect<void> }>()("Motor") {}
     class Gate extends Workflow.define("Gate")

@@ -97,19 +97,22 @@ describe("checking `.never` path rules in `.start`", () => {
     ])
   })
 
-  describe.each(["any exit", "A -> B"] as const)("an exit named '%s', which clashes with the rule syntax", (name) => {
-    const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
+  describe.each(["any exit", "A -> B"] as const)(
+    "an exit state whose name looks like rule syntax (name: '%s')",
+    (name) => {
+      const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
 
-    it("a rule that mentions the exit is rejected as ambiguous", () => {
-      const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
-      expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
-      expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
-    })
+      it("a rule that mentions that exit state is rejected as ambiguous", () => {
+        const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
+        expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
+        expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
+      })
 
-    it("a rule that does not mention the exit is accepted", () => {
-      expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
-    })
-  })
+      it("the definition is accepted if its rules mention only other states", () => {
+        expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
+      })
+    }
+  )
 })
 
 it("the graph lists the `.never` rules, and omits `rules` if there are none", () => {

@@ -86,26 +86,28 @@ describe("compensations inside a `.guard` wrapper", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect("the unused result is undone when a wrapper runs a task twice", () =>
-    Effect.gen(function* () {
-      const kept = [
-        { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
-        { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
-        {
-          guard: starts((effect) =>
-            Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
-          ),
-          log: ["do 1", "do 2", "undo 1"],
-          gives: 2
-        },
-        { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
-      ]
-      for (const { guard, log, gives } of kept) {
-        const outcome = yield* valueOf(job(guard.task).run())
-        expect(guard.log).toEqual(log)
-        expect(outcome).toMatchObject({ payload: gives })
-      }
-    })
+  it.effect(
+    "if a wrapper executes a task twice and returns one result, the execution whose result it discards is compensated",
+    () =>
+      Effect.gen(function* () {
+        const kept = [
+          { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
+          { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
+          {
+            guard: starts((effect) =>
+              Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
+            ),
+            log: ["do 1", "do 2", "undo 1"],
+            gives: 2
+          },
+          { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
+        ]
+        for (const { guard, log, gives } of kept) {
+          const outcome = yield* valueOf(job(guard.task).run())
+          expect(guard.log).toEqual(log)
+          expect(outcome).toMatchObject({ payload: gives })
+        }
+      })
   )
 
   it.effect("a rollback undoes both executions of a task that a wrapper ran twice", () =>
@@ -131,31 +133,33 @@ describe("compensations inside a `.guard` wrapper", () => {
     })
   )
 
-  it.effect("a parent bypasses `retry` and `catch` if a timed-out child fails to roll back", () =>
-    Effect.gen(function* () {
-      const call = Job.task(
-        "Work",
-        Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
-      )
-      const catching = [
-        call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
-        call
-          .guard((effect) => Effect.timeout(effect, "50 millis"))
-          .retry({ times: 2 })
-          .catch(({ to }) => to.Aside("caught")),
-        call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
-      ]
-      for (const Work of catching) {
-        const exit = yield* settle(Effect.provide(job(Work).run(), sub))
-        const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
-        expect(failure).toBeInstanceOf(CompensationFailed)
-        expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
-      }
-    })
+  it.effect(
+    "if a wrapper or `.timeout` stops a child workflow whose rollback then fails, the parent fails with `CompensationFailed` despite its `retry` and `catch`",
+    () =>
+      Effect.gen(function* () {
+        const call = Job.task(
+          "Work",
+          Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+        )
+        const catching = [
+          call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
+          call
+            .guard((effect) => Effect.timeout(effect, "50 millis"))
+            .retry({ times: 2 })
+            .catch(({ to }) => to.Aside("caught")),
+          call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
+        ]
+        for (const Work of catching) {
+          const exit = yield* settle(Effect.provide(job(Work).run(), sub))
+          const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
+          expect(failure).toBeInstanceOf(CompensationFailed)
+          expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
+        }
+      })
   )
 })
 
-describe("a poll that returns a transition", () => {
+describe("a polling state whose function returns a transition", () => {
   it.effect("a completed poll is undone if the run is interrupted during the poll's finalizers", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -178,7 +182,7 @@ describe("a poll that returns a transition", () => {
     })
   )
 
-  it.effect("a poll never consults its schedule if the first call succeeds", () =>
+  it.effect("the state succeeds on its function's first call, even if advancing its schedule would fail or hang", () =>
     Effect.gen(function* () {
       const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
       for (const step of steps) {
@@ -199,29 +203,31 @@ describe("the order of `.catch` and `.compensate`", () => {
     return { undoing, task }
   }
 
-  it.effect("a catch handler's transition is compensated only if `.compensate` comes after `.catch`", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const { task, undoing } = refusing(log)
-      const after = [
-        task.compensate(undoing).catch(({ to }) => to.Next("caught")),
-        task.compensate(undoing).catchTag("Boom", ({ to }) => to.Next("caught")),
-        task.compensate(undoing).catchTags({ Boom: ({ to }) => to.Next("caught") })
-      ]
-      for (const Work of after) {
-        expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
-        expect(log).toEqual([])
-      }
-      const before = [
-        task.catch(({ to }) => to.Next("caught")).compensate(undoing),
-        task.catchTag("Boom", ({ to }) => to.Next("caught")).compensate(undoing),
-        task.catchTags({ Boom: ({ to }) => to.Next("caught") }).compensate(undoing)
-      ]
-      for (const Work of before) {
-        expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
-        expect(log.splice(0)).toEqual(["undo"])
-      }
-    })
+  it.effect(
+    "a step that recovers through `.catch` is compensated in a later rollback only if `.compensate` comes after `.catch`",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const { task, undoing } = refusing(log)
+        const after = [
+          task.compensate(undoing).catch(({ to }) => to.Next("caught")),
+          task.compensate(undoing).catchTag("Boom", ({ to }) => to.Next("caught")),
+          task.compensate(undoing).catchTags({ Boom: ({ to }) => to.Next("caught") })
+        ]
+        for (const Work of after) {
+          expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
+          expect(log).toEqual([])
+        }
+        const before = [
+          task.catch(({ to }) => to.Next("caught")).compensate(undoing),
+          task.catchTag("Boom", ({ to }) => to.Next("caught")).compensate(undoing),
+          task.catchTags({ Boom: ({ to }) => to.Next("caught") }).compensate(undoing)
+        ]
+        for (const Work of before) {
+          expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
+          expect(log.splice(0)).toEqual(["undo"])
+        }
+      })
   )
 })
 

@@ -200,19 +200,21 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect("a late `forEach` item is undone before the winner of `Join.any`", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.forEach(
-        "Work",
-        () => [10, 50],
-        ({ item }) => succeedAfter(item, item)
-      )
-        .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
-        .join(Join.any, ({ to }) => to.After("joined"))
-      yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
-      expect(ledger.undone).toEqual(["50", "10", "before"])
-    })
+  it.effect(
+    "a `forEach` item that succeeds after losing `Join.any` is undone first, and the winning item is undone next",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = Round.forEach(
+          "Work",
+          () => [10, 50],
+          ({ item }) => succeedAfter(item, item)
+        )
+          .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
+          .join(Join.any, ({ to }) => to.After("joined"))
+        yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
+        expect(ledger.undone).toEqual(["50", "10", "before"])
+      })
   )
 })
 

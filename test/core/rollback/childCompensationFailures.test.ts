@@ -133,14 +133,16 @@ describe("a failed child whose own rollback fails", () => {
     })
   )
 
-  it.effect("a caught `CompensationFailed` is not reported again when the parent fails later", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
-      const run = journey(ledger, call, refused, Effect.fail(boom)).run("Rome")
-      expect(yield* failureOf(Effect.provide(run, closed(noTable)))).toBe(boom)
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "a parent that catches the child's `CompensationFailed` and fails later ends with only its own later error",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
+        const run = journey(ledger, call, refused, Effect.fail(boom)).run("Rome")
+        expect(yield* failureOf(Effect.provide(run, closed(noTable)))).toBe(boom)
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 
   it.effect("an uncaught `CompensationFailed` from the child rolls back and fails the parent", () =>

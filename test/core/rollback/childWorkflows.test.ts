@@ -61,16 +61,20 @@ describe("rolling back a child workflow that has completed", () => {
     })
   )
 
-  it.effect("the child's steps are undone at a parent's rollback exit, but not at a normal exit", () =>
-    Effect.gen(function* () {
-      const off = new Ledger()
-      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
-      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-      const done = new Ledger()
-      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-      expect(done.undone).toEqual([])
-    })
+  it.effect(
+    "the child's steps are undone if the parent ends in an exit state with `rollback: true`, but not in an ordinary exit state",
+    () =>
+      Effect.gen(function* () {
+        const off = new Ledger()
+        yield* valueOf(
+          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
+        )
+        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+        const done = new Ledger()
+        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+        expect(done.undone).toEqual([])
+      })
   )
 
   it.effect("the child's compensations use the child's services rather than the parent's", () =>
@@ -162,7 +166,7 @@ describe("rolling back a child workflow that fails", () => {
   )
 })
 
-describe("a child workflow that reaches a rollback exit", () => {
+describe("a child workflow that ends in an exit state with `rollback: true`", () => {
   it.effect("the child's steps are undone exactly once, before the parent continues", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()

@@ -324,40 +324,44 @@ describe("executing a compensation", () => {
   )
 })
 
-describe("a join whose branches cannot be undone", () => {
+describe("a `split` branch whose compensation always fails", () => {
   /** A join that fails because of branch `b`, after which the compensation of branch `a` fails. */
   const stuck = () =>
     Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
       .compensate({ a: () => Effect.fail(noRefund) })
       .join(Join.all, ({ to }) => to.After("joined"))
 
-  it.effect("a failed branch compensation ends the run, bypassing the state's `retry` and `catch`", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = stuck()
-        .retry({ times: 5 })
-        .catch(({ to }) => to.Recovered("never"))
-      const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
-      expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
-      expect(Cause.squash(failure.cause)).toEqual(new Boom({ id: "b" }))
-      expect(failure.cause.reasons).toHaveLength(1)
-      expect(ledger.undone).toEqual(["before"])
-    })
+  it.effect(
+    "when another branch fails, the run ends with `CompensationFailed`, and the state's `retry` and `catch` are skipped",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = stuck()
+          .retry({ times: 5 })
+          .catch(({ to }) => to.Recovered("never"))
+        const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
+        expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
+        expect(Cause.squash(failure.cause)).toEqual(new Boom({ id: "b" }))
+        expect(failure.cause.reasons).toHaveLength(1)
+        expect(ledger.undone).toEqual(["before"])
+      })
   )
 
-  it.effect("a failed compensation after a join timeout bypasses `retry` and `catch`", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
-        .compensate({ a: () => Effect.fail(noRefund) })
-        .join(Join.all, ({ to }) => to.After("joined"))
-        .timeout(50)
-        .retry({ times: 1 })
-        .catch(({ to }) => to.Recovered("never"))
-      const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
-      expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
-      expect(ledger.undone).toEqual(["before"])
-    })
+  it.effect(
+    "when the state times out, the run ends with `CompensationFailed`, and the state's `retry` and `catch` are skipped",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
+          .compensate({ a: () => Effect.fail(noRefund) })
+          .join(Join.all, ({ to }) => to.After("joined"))
+          .timeout(50)
+          .retry({ times: 1 })
+          .catch(({ to }) => to.Recovered("never"))
+        const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
+        expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
+        expect(ledger.undone).toEqual(["before"])
+      })
   )
 
   it.effect("later compensations still receive the run's original error after a branch's compensation fails", () =>
@@ -376,12 +380,14 @@ describe("a join whose branches cannot be undone", () => {
     })
   )
 
-  it.effect("a run that is interrupted before any branch has succeeded ends without `CompensationFailed`", () =>
-    Effect.gen(function* () {
-      const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
-      yield* TestClock.adjust(5)
-      yield* Fiber.interrupt(fiber)
-      expect(isInterrupted(ended(fiber))).toBe(true)
-    })
+  it.effect(
+    "if the run is interrupted before the branch succeeds, there is nothing to compensate, so the run simply ends as interrupted",
+    () =>
+      Effect.gen(function* () {
+        const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
+        yield* TestClock.adjust(5)
+        yield* Fiber.interrupt(fiber)
+        expect(isInterrupted(ended(fiber))).toBe(true)
+      })
   )
 })

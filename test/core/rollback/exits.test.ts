@@ -61,14 +61,17 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a rollback exit runs the compensations even if the `rollback` predicate returns false", () =>
-    Effect.gen(function* () {
-      const causes: Array<Cause.Cause<unknown>> = []
-      const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) => Effect.sync(() => void causes.push(cause))
-      const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
-      yield* valueOf(workflow.run("4A"))
-      expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
-    })
+  it.effect(
+    "reaching such an exit runs the compensations even if the workflow's `rollback` option is a predicate that always returns false",
+    () =>
+      Effect.gen(function* () {
+        const causes: Array<Cause.Cause<unknown>> = []
+        const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) =>
+          Effect.sync(() => void causes.push(cause))
+        const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
+        yield* valueOf(workflow.run("4A"))
+        expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
+      })
   )
 
   it.effect("a fully synchronous run undoes its steps when it reaches a rollback exit", () =>
@@ -175,19 +178,21 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a run that is interrupted at a rollback exit still reports a failed compensation, as a defect", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
-      const fiber = yield* Effect.forkChild(trip({ ...written(ledger), hotel }, cancelled).run("4A"))
-      yield* TestClock.adjust(50)
-      yield* Effect.forkChild(Fiber.interrupt(fiber))
-      yield* TestClock.adjust("1 minute")
-      const exit = ended(fiber)
-      expect(Cause.hasInterrupts(causeOf(exit))).toBe(true)
-      expect(defectsOf(exit)).toMatchObject([{ _tag: "CompensationFailed", failures: [{ state: "Hotel" }] }])
-      expect(ledger.undone).toEqual(["flight"])
-    })
+  it.effect(
+    "if the run is interrupted while such an exit is undoing its steps, a failed compensation is still reported, as a defect",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
+        const fiber = yield* Effect.forkChild(trip({ ...written(ledger), hotel }, cancelled).run("4A"))
+        yield* TestClock.adjust(50)
+        yield* Effect.forkChild(Fiber.interrupt(fiber))
+        yield* TestClock.adjust("1 minute")
+        const exit = ended(fiber)
+        expect(Cause.hasInterrupts(causeOf(exit))).toBe(true)
+        expect(defectsOf(exit)).toMatchObject([{ _tag: "CompensationFailed", failures: [{ state: "Hotel" }] }])
+        expect(ledger.undone).toEqual(["flight"])
+      })
   )
 })
 
@@ -213,28 +218,30 @@ describe("normal exits", () => {
     })
   )
 
-  it.effect("a run that is interrupted by its own last step is rolled back instead of reaching the exit", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
-      class Quick extends Workflow.define("Quick")
-        .state("First", Schema.Void, ["Second"])
-        .state("Second", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("First") {}
-      const workflow = Quick.implement({
-        First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
-        Second: Quick.task("Second", ({ to }) => {
-          fibers[0]!.interruptUnsafe()
-          return to.Done()
-        }).compensate({ Done: () => ledger.undo("second") })
+  it.effect(
+    "if the last handler interrupts its own run just before returning, the run ends as interrupted and all its steps are undone",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
+        class Quick extends Workflow.define("Quick")
+          .state("First", Schema.Void, ["Second"])
+          .state("Second", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("First") {}
+        const workflow = Quick.implement({
+          First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
+          Second: Quick.task("Second", ({ to }) => {
+            fibers[0]!.interruptUnsafe()
+            return to.Done()
+          }).compensate({ Done: () => ledger.undo("second") })
+        })
+        const fiber = yield* Effect.forkChild(workflow.run())
+        fibers.push(fiber)
+        yield* TestClock.adjust(10)
+        expect(isInterrupted(ended(fiber))).toBe(true)
+        expect(ledger.undone).toEqual(["second", "first"])
       })
-      const fiber = yield* Effect.forkChild(workflow.run())
-      fibers.push(fiber)
-      yield* TestClock.adjust(10)
-      expect(isInterrupted(ended(fiber))).toBe(true)
-      expect(ledger.undone).toEqual(["second", "first"])
-    })
   )
 
   it.effect("among concurrent runs of one workflow, only the failed run is rolled back", () =>

@@ -25,7 +25,7 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
 
 describe("states marked `final`", () => {
   it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
-    "a rollback undoes only the steps since the last `final` state (last signals: %j)",
+    "a run that continues past a `final` state rolls back only the steps since it last entered one (signals that trigger the rollback, if any: %j)",
     ([end]) =>
       Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
         assert.deepStrictEqual(undone, refundsOf(3))
@@ -45,7 +45,7 @@ describe("states marked `final`", () => {
 })
 
 it.effect.each(["Kept", "Done"] as const)(
-  "a step is undone if the run is interrupted before it enters the final state or exit '%s'",
+  "a step that leads to a `final` state is still undone if the run is interrupted before entering that state (state: '%s')",
   (target) =>
     Effect.gen(function* () {
       const Sale = Workflow.define("Sale")
@@ -99,7 +99,7 @@ it("a definition is rejected if a state or exit has both `final` and `rollback`"
   )
 })
 
-it("Mermaid and DOT diagrams mark final states and final exits", () => {
+it("Mermaid and DOT diagrams label the states and exits that are declared with `final: true`", () => {
   const marks = (text: string) => text.split("final").length - 1
   assert.strictEqual(marks(Diagram.mermaid(Billing)), 1)
   assert.strictEqual(marks(Diagram.dot(Payment)), 2)

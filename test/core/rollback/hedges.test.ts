@@ -31,11 +31,11 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
     return { charges: charges.size, warnings }
   })
 
-describe("a hedge that races two attempts of a charge", () => {
+describe("a `.guard` wrapper that races two attempts of a payment step", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("each run is charged exactly once (compensation covers: %s)", ([undo, warnings]) =>
+  ] as const)("each run leaves the customer with exactly one charge (refund declared for: %s)", ([undo, warnings]) =>
     Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 

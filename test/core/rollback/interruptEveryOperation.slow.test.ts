@@ -510,7 +510,7 @@ const variationsOf = (pair: number) =>
 
 describe("stopping a run at every possible point", () => {
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "every completed step is undone exactly once, and never too early: $name",
+    "every completed step is undone exactly once, and never while the run still uses its result (handler: $name)",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))
@@ -525,12 +525,14 @@ describe("stopping a run at every possible point", () => {
       })
   )
 
-  it.effect("a run that interrupts itself just as it calls a child workflow is rolled back correctly", () =>
-    Effect.gen(function* () {
-      const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
-      const happening = { what: "interrupts itself", budget: 7 } as const
-      expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
-    })
+  it.effect(
+    "if a run interrupts itself just as it calls a child workflow, every completed step is undone exactly once",
+    () =>
+      Effect.gen(function* () {
+        const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
+        const happening = { what: "interrupts itself", budget: 7 } as const
+        expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
+      })
   )
 
   it("this file's tests stop runs at more than 4,000 points in total", () => {

@@ -114,69 +114,76 @@ describe.each(everyStrategy)("rolling back after the join rule $name is met", ({
   )
 })
 
-describe.each(failing)("when the join rule $name fails", ({ failsAt, strategy }) => {
-  const fanned = (time: Timeline) =>
-    Round.split("Work", {
-      a: () => succeedAfter(10, "a"),
-      b: () => failAfter(20, "b"),
-      c: () => failAfter(30, "c")
-    })
-      .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
-      .join(strategy, ({ to }) => to.After("joined"))
-
-  it.effect("a branch that succeeded is undone only once, before the catch handler runs", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const time = new Timeline()
-      const work = fanned(time).catch(function* ({ to }) {
-        yield* time.mark("caught")
-        return to.Recovered("caught")
-      })
-      expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
-      expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
-      expect(ledger.undone).toEqual(["before"])
-    })
-  )
-
-  it.effect("a branch that succeeded is undone before the split is retried", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const ledger = new Ledger()
-      const work = Round.split("Work", {
-        a: ({ attempt }) => Effect.andThen(time.mark(`attempt ${attempt}`), succeedAfter(10, "a")),
+describe.each(failing)(
+  "when too many branches fail for a join to succeed (join rule: $name)",
+  ({ failsAt, strategy }) => {
+    const fanned = (time: Timeline) =>
+      Round.split("Work", {
+        a: () => succeedAfter(10, "a"),
         b: () => failAfter(20, "b"),
         c: () => failAfter(30, "c")
       })
-        .compensate({ a: () => time.mark("a undone") })
+        .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
         .join(strategy, ({ to }) => to.After("joined"))
-        .retry({ times: 1 })
-        .catch(({ to }) => to.Recovered("given up"))
-      expect((yield* valueOf(round(ledger, work).run("x"))).payload).toBe("given up")
-      expect(time.entries).toEqual([
-        "0 attempt 1",
-        `${failsAt} a undone`,
-        `${failsAt} attempt 2`,
-        `${2 * failsAt} a undone`
-      ])
-      expect(ledger.undone).toEqual([])
-    })
-  )
 
-  it.effect("successful items are undone before earlier steps if the failure is not caught", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.forEach(
-        "Work",
-        () => [10, 20, 30],
-        ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
-      )
-        .compensate(({ value }) => ledger.undo(value))
-        .join(strategy, ({ to }) => to.After("joined"))
-      expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
-      expect(ledger.undone).toEqual(["item 10", "before"])
-    })
-  )
-})
+    it.effect(
+      "a successful branch is undone before the catch handler runs, and a later rollback does not undo it again",
+      () =>
+        Effect.gen(function* () {
+          const ledger = new Ledger()
+          const time = new Timeline()
+          const work = fanned(time).catch(function* ({ to }) {
+            yield* time.mark("caught")
+            return to.Recovered("caught")
+          })
+          expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
+          expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
+          expect(ledger.undone).toEqual(["before"])
+        })
+    )
+
+    it.effect("a branch that succeeded is undone before the split is retried", () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const ledger = new Ledger()
+        const work = Round.split("Work", {
+          a: ({ attempt }) => Effect.andThen(time.mark(`attempt ${attempt}`), succeedAfter(10, "a")),
+          b: () => failAfter(20, "b"),
+          c: () => failAfter(30, "c")
+        })
+          .compensate({ a: () => time.mark("a undone") })
+          .join(strategy, ({ to }) => to.After("joined"))
+          .retry({ times: 1 })
+          .catch(({ to }) => to.Recovered("given up"))
+        expect((yield* valueOf(round(ledger, work).run("x"))).payload).toBe("given up")
+        expect(time.entries).toEqual([
+          "0 attempt 1",
+          `${failsAt} a undone`,
+          `${failsAt} attempt 2`,
+          `${2 * failsAt} a undone`
+        ])
+        expect(ledger.undone).toEqual([])
+      })
+    )
+
+    it.effect(
+      "if the failure is not caught, the rollback undoes the successful `forEach` item first and the earlier steps afterwards",
+      () =>
+        Effect.gen(function* () {
+          const ledger = new Ledger()
+          const work = Round.forEach(
+            "Work",
+            () => [10, 20, 30],
+            ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
+          )
+            .compensate(({ value }) => ledger.undo(value))
+            .join(strategy, ({ to }) => to.After("joined"))
+          expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
+          expect(ledger.undone).toEqual(["item 10", "before"])
+        })
+    )
+  }
+)
 
 describe("compensations of branches and items", () => {
   it.effect(

@@ -20,24 +20,27 @@ describe("mutating a payload that a compensation needs", () => {
     ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
-  ])("a rollback warns only about payload values that were overwritten (field: %s)", async (field, change) => {
-    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
-    const received: Array<Paid> = []
-    const order = Order.implement({
-      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
-        Ship: ({ payload }) => void received.push(payload)
-      }),
-      Ship: ({ payload, to }) => {
-        change(payload)
-        return to.Cancelled()
-      }
-    })
-    const { warnings } = await play(order.run())
-    expect(warnings).toEqual(
-      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
-    )
-    expect(received[0]).toBe(paid)
-  })
+  ])(
+    "a rollback warns if a later step changed a value in the payload, but not if it only filled in empty fields (changed field: %s)",
+    async (field, change) => {
+      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+      const received: Array<Paid> = []
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+          Ship: ({ payload }) => void received.push(payload)
+        }),
+        Ship: ({ payload, to }) => {
+          change(payload)
+          return to.Cancelled()
+        }
+      })
+      const { warnings } = await play(order.run())
+      expect(warnings).toEqual(
+        field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+      )
+      expect(received[0]).toBe(paid)
+    }
+  )
 
   it.each<[number, (context: { readonly payload: Paid }) => string]>([
     [0, ({ payload }) => payload.receipt],
@@ -81,7 +84,7 @@ describe("mutating a payload that a compensation needs", () => {
 })
 
 describe("store updates that are not awaited", () => {
-  it("`store.update` takes effect immediately when an async handler calls it before its first await", async () => {
+  it("an async handler that calls `store.update` several times without `await` sees every update in its next `store.get`", async () => {
     const Work = Job.task("Work", async ({ store, to }) => {
       let cents = 0
       while (++cents <= 3) store.update("sum", (sum) => sum + cents)
@@ -101,7 +104,7 @@ describe("store updates that are not awaited", () => {
   })
 })
 
-it("a step that both fails and is interrupted is still compensated when the error is caught", async () => {
+it("if a step's cause contains both a failure and an interruption, its work is still compensated when the state's `catch` recovers", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -122,7 +125,7 @@ it("a step that both fails and is interrupted is still compensated when the erro
 })
 
 it.each([true, false])(
-  "a retried child warns if an uncompensated branch reuses an idempotency key (branch uses a key: %s)",
+  "when a retried child workflow repeats a never-undone branch with a new payload, a warning is logged only if the branch uses an idempotency key (uses one: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

@@ -189,7 +189,7 @@ describe("the `compensationTimeout` option", () => {
     })
   )
 
-  it.effect("the timeout limits the compensation of branches after a join fails", () =>
+  it.effect("the timeout also limits how long the successful branches' compensations may take after a join fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()

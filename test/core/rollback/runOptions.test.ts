@@ -68,32 +68,34 @@ describe("the `rollback` predicate", () => {
     })
   )
 
-  it.effect("branches that were not undone after a failed join are undone by a later rollback", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const asked: Array<unknown> = []
-      const workflow = Round.implement(
-        {
-          Before: ({ payload, to }) => to.Work(payload),
-          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-            .compensate({ a: ({ value }) => ledger.undo(value) })
-            .join(Join.all, ({ to }) => to.After("joined"))
-            .catch(({ to }) => to.Recovered([...ledger.undone])),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) =>
-            Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-        },
-        {
-          rollback: (cause) => {
-            asked.push(Cause.squash(cause))
-            return Cause.squash(cause) === boom
+  it.effect(
+    "if the predicate returns false for a join's caught failure but true for a later failure, the successful branch is undone only then",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const asked: Array<unknown> = []
+        const workflow = Round.implement(
+          {
+            Before: ({ payload, to }) => to.Work(payload),
+            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+              .compensate({ a: ({ value }) => ledger.undo(value) })
+              .join(Join.all, ({ to }) => to.After("joined"))
+              .catch(({ to }) => to.Recovered([...ledger.undone])),
+            After: ({ payload, to }) => to.Done(payload),
+            Recovered: ({ payload, to }) =>
+              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
+          },
+          {
+            rollback: (cause) => {
+              asked.push(Cause.squash(cause))
+              return Cause.squash(cause) === boom
+            }
           }
-        }
-      )
-      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-      expect(asked).toEqual([new Boom({ id: "b" }), boom])
-      expect(ledger.undone).toEqual(["a"])
-    })
+        )
+        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+        expect(asked).toEqual([new Boom({ id: "b" }), boom])
+        expect(ledger.undone).toEqual(["a"])
+      })
   )
 
   it.effect("the predicate receives the run's original failure even if a branch's compensation also fails", () =>
@@ -225,7 +227,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("a run without compensations times out while it waits for a delayed transition", () =>
+  it.effect("a run fails with `RunTimeout` if its time limit expires during the delay of `to.State.after`", () =>
     Effect.gen(function* () {
       class Slow extends Workflow.define("Slow")
         .state("Wait", Schema.Void, ["Done"])

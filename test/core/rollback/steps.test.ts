@@ -110,7 +110,7 @@ describe("interrupting a running compensation", () => {
   )
 })
 
-describe("compensations with `uninterruptible: true`", () => {
+describe("the `uninterruptible` option of `.compensate`", () => {
   /** The three forms of a step that takes 100 milliseconds. */
   const steps = (ledger: Ledger) => {
     const undo = { Review: () => ledger.undo("charge") }
@@ -127,7 +127,7 @@ describe("compensations with `uninterruptible: true`", () => {
     ].map((task) => task.compensate(undo, { uninterruptible: true }))
   }
 
-  it.effect("a step that is running when the run is interrupted finishes and is then undone", () =>
+  it.effect("with the option, a step that is running when the run is interrupted finishes and is then undone", () =>
     Effect.gen(function* () {
       for (const index of [0, 1, 2]) {
         const ledger = new Ledger()
@@ -142,7 +142,7 @@ describe("compensations with `uninterruptible: true`", () => {
     })
   )
 
-  it.effect("a step that is running when the run times out finishes and is then undone", () =>
+  it.effect("with the option, a step that is running when the run times out finishes and is then undone", () =>
     Effect.gen(function* () {
       for (const index of [0, 1, 2]) {
         const ledger = new Ledger()
@@ -153,7 +153,7 @@ describe("compensations with `uninterruptible: true`", () => {
     })
   )
 
-  it.effect("a step that exceeds its own timeout still finishes and is undone exactly once", () =>
+  it.effect("with the option, a step that exceeds its own timeout still finishes and is undone exactly once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = steps(ledger)[0]!
@@ -164,7 +164,7 @@ describe("compensations with `uninterruptible: true`", () => {
     })
   )
 
-  it.effect("without `uninterruptible: true`, an interrupted step stops immediately and is not compensated", () =>
+  it.effect("without the option, an interrupted step stops immediately and is not compensated", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) =>
@@ -188,18 +188,20 @@ describe("compensations with `uninterruptible: true`", () => {
 })
 
 describe("a state timeout around a step with a compensation", () => {
-  it.effect("a step is undone immediately if the timeout expires after the handler has returned", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
-        .compensate({ Review: () => ledger.undo("charge") })
-        .guard((effect) => Effect.tap(effect, () => Effect.sleep("1 minute")))
-        .timeout("1 second")
-        .catch(({ error, to }) => to.Refused(error._tag))
-        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge", "refusal of StateTimeout"])
-    })
+  it.effect(
+    "a step is undone if its handler has returned but a slow `.guard` wrapper around it then makes the state time out",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
+          .compensate({ Review: () => ledger.undo("charge") })
+          .guard((effect) => Effect.tap(effect, () => Effect.sleep("1 minute")))
+          .timeout("1 second")
+          .catch(({ error, to }) => to.Refused(error._tag))
+          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
+        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+        expect(ledger.undone).toEqual(["charge", "refusal of StateTimeout"])
+      })
   )
 
   it.effect("a step is not compensated if its state times out before the handler returns", () =>
@@ -241,32 +243,36 @@ describe("the position of `.compensate` among other policies", () => {
     })
   )
 
-  it.effect("`.compensate` after `.catch` undoes the catch handler's transition", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ payload, to }) =>
-        payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
-      )
-        .catch(({ error, to }) => to.Refused(error.id))
-        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-      yield* settle(pay(charge, later).run("x"))
-      yield* settle(pay(charge, later).run("y"))
-      expect(ledger.undone).toEqual(["refusal of no"])
-    })
+  it.effect(
+    "with `.catch(…).compensate(…)`, a rollback runs the compensation for a step that recovered through the catch handler",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const charge = Pay.task("Charge", ({ payload, to }) =>
+          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
+        )
+          .catch(({ error, to }) => to.Refused(error.id))
+          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
+        yield* settle(pay(charge, later).run("x"))
+        yield* settle(pay(charge, later).run("y"))
+        expect(ledger.undone).toEqual(["refusal of no"])
+      })
   )
 
-  it.effect("`.compensate` before `.catch` does not undo the catch handler's transition", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ payload, to }) =>
-        payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Refused(payload))
-      )
-        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-        .catch(({ error, payload, to }) => (payload === "" ? to.Review("") : to.Refused(error.id)))
-      yield* settle(pay(charge, later).run("x"))
-      yield* settle(pay(charge, later).run("y"))
-      expect(ledger.undone).toEqual(["refusal of y"])
-    })
+  it.effect(
+    "with `.compensate(…).catch(…)`, a rollback skips the compensation for a step that recovered through the catch handler",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const charge = Pay.task("Charge", ({ payload, to }) =>
+          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Refused(payload))
+        )
+          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
+          .catch(({ error, payload, to }) => (payload === "" ? to.Review("") : to.Refused(error.id)))
+        yield* settle(pay(charge, later).run("x"))
+        yield* settle(pay(charge, later).run("y"))
+        expect(ledger.undone).toEqual(["refusal of y"])
+      })
   )
 })
 
@@ -297,19 +303,21 @@ describe("compensating a retried step", () => {
     })
   )
 
-  it.effect("a successful attempt is undone if a `.guard` wrapper then fails it", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      let asked = 0
-      const reluctant: Guard<string, never> = (effect) =>
-        Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
-      const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
-        .guard(reluctant)
-        .retry({ times: 5 })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
-    })
+  it.effect(
+    "an attempt is undone if its handler succeeds but the `.guard` wrapper around it then returns an error",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        let asked = 0
+        const reluctant: Guard<string, never> = (effect) =>
+          Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
+        const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
+          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+          .guard(reluctant)
+          .retry({ times: 5 })
+        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+        expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
+      })
   )
 
   it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>

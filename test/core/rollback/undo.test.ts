@@ -131,19 +131,21 @@ describe("the `.undo` policy", () => {
     })
   )
 
-  it.effect("mutating the next state's payload does not log a warning", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = Order.task("Charge", ({ payload, to }) =>
-        payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
-      )
-      const order = Order.implement({
-        Charge: Charge.undo((context) => bank.refund(context)),
-        Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
+  it.effect(
+    "a rollback calls the undo function without a warning, even if a later step has mutated the payload that the undone step produced",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = Order.task("Charge", ({ payload, to }) =>
+          payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
+        )
+        const order = Order.implement({
+          Charge: Charge.undo((context) => bank.refund(context)),
+          Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
+        })
+        yield* bank.play(order.run(cart))
+        expect([bank.calls.length, bank.warnings]).toEqual([1, []])
       })
-      yield* bank.play(order.run(cart))
-      expect([bank.calls.length, bank.warnings]).toEqual([1, []])
-    })
   )
 
   it("`.undo` throws if it is in the wrong position, is used twice, or has an invalid `grace`", () => {
@@ -164,11 +166,11 @@ describe("the `.undo` policy", () => {
   })
 })
 
-describe("the grace period before an interrupted Effect is undone", () => {
+describe("`.undo` on a handler that returns an Effect", () => {
   const refundedAfterCharge = ["10s charge o/0", "10s refund o/0 as o/0/refund"]
 
   it.effect.each(["an interruption", "the run's timeout", "the state's timeout", "a signal", "a timer"] as const)(
-    "a charge that is in flight during %s completes before it is refunded",
+    "if a step is stopped while its charge is in flight, the refund waits until the charge completes (stopped by: %s)",
     (disturbance) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -187,7 +189,7 @@ describe("the grace period before an interrupted Effect is undone", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "a losing %s in `Join.any` is refunded only after its in-flight charge completes",
+    "if work loses `Join.any` while its charge is in flight, the refund waits until the charge completes (kind of work: %s)",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -216,19 +218,24 @@ describe("the grace period before an interrupted Effect is undone", () => {
       })
   )
 
-  it.effect("a timed-out attempt is retried with the same idempotency key, and its late result is ignored", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = Order.task("Charge", ({ attempt, run, to }) =>
-        Effect.as(
-          bank.charge(run.idempotencyKey, attempt === 1 ? 10 : 1),
-          attempt === 1 ? to.Declined() : to.Ship(receipt)
+  it.effect(
+    "if an attempt times out but finishes later, its result is ignored, and the retry reuses its idempotency key without a refund",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = Order.task("Charge", ({ attempt, run, to }) =>
+          Effect.as(
+            bank.charge(run.idempotencyKey, attempt === 1 ? 10 : 1),
+            attempt === 1 ? to.Declined() : to.Ship(receipt)
+          )
         )
-      )
-      const order = Order.implement({ Charge: Charge.timeout("2 seconds").retry({ times: 1 }).undo(bank.refund), Ship })
-      expect(yield* bank.play(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
-      expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
-    })
+        const order = Order.implement({
+          Charge: Charge.timeout("2 seconds").retry({ times: 1 }).undo(bank.refund),
+          Ship
+        })
+        expect(yield* bank.play(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
+        expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
+      })
   )
 
   it.effect.each([
@@ -236,7 +243,7 @@ describe("the grace period before an interrupted Effect is undone", () => {
     { grace: "5 seconds", refundAt: 6, warning: "its `grace` of 5s has expired" },
     { grace: 0, refundAt: 1, warning: undefined }
   ] as const)(
-    "with `grace` set to $grace, a charge that is still in flight is refunded at $refundAt seconds",
+    "with `grace` set to $grace, an interrupted charge that is still in flight is refunded at $refundAt seconds",
     ({ grace, refundAt, warning }) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -247,16 +254,18 @@ describe("the grace period before an interrupted Effect is undone", () => {
       })
   )
 
-  it.effect("`.compensate` refunds an interrupted charge immediately, without a grace period", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-      yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
-      expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
-    })
+  it.effect(
+    "unlike `.undo`, `.compensate` refunds an interrupted charge immediately, without waiting for the charge to complete",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+        yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
+        expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
+      })
   )
 
-  it.effect("a fiber forked by a handler with `.undo` keeps running until the run ends", () =>
+  it.effect("a fiber that the handler forks keeps running after the step completes, and stops when the run ends", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", function* ({ payload, to }) {
@@ -270,18 +279,20 @@ describe("the grace period before an interrupted Effect is undone", () => {
     })
   )
 
-  it.effect("`Testing.run` waits for the grace period before it undoes an interrupted stub", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
-      const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
-      yield* Effect.provide(testing, Logger.layer([]))
-      expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
-    })
+  it.effect(
+    "if `Testing.run` interrupts a stubbed handler that never finishes, the undo function runs only after the 30-second grace period",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
+        const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
+        yield* Effect.provide(testing, Logger.layer([]))
+        expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
+      })
   )
 })
 
-describe("the grace period before an interrupted async function is undone", () => {
+describe("`.undo` on an async handler", () => {
   /** Like `fetch`: an abort rejects the Promise, but does not recall the request. */
   const fetching = (bank: Bank, seconds: number, obeysAbort: boolean) =>
     Effect.map(Effect.context<never>(), (context) =>
@@ -332,7 +343,7 @@ describe("the grace period before an interrupted async function is undone", () =
       warning: "waits for the Promise"
     }
   ])(
-    "an interrupted charge is refunded on time (calls: $calls, charge duration: $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
+    "the refund waits until an interrupted charge completes, or until `grace` expires if the handler can be aborted (calls: $calls, charge duration: $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()
