@@ -181,7 +181,7 @@ describe("compensating a failed or interrupted branch with the `unfinished` opti
       { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
     )
 
-  it.effect("`Join.any` undoes only the losing branches before the join handler runs", () =>
+  it.effect("`Join.any` undoes the losing branches, but not the winner, before the join handler runs", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log).join(Join.any, ({ results, to }) => {

@@ -150,11 +150,14 @@ describe("invalid arguments to a join rule", () => {
     ["within is less than zero: -5", (within) => Join.allSettled({ within } as never), -5]
   ]
 
-  it.each(cases)("`implement` throws for an invalid constant: %s", (problem, make, value) => {
-    expect(() => joinedBy(make(value as never))).toThrow(
-      new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
-    )
-  })
+  it.each(cases)(
+    "implementing a workflow throws if its join rule is given an invalid literal argument (problem: %s)",
+    (problem, make, value) => {
+      expect(() => joinedBy(make(value as never))).toThrow(
+        new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
+      )
+    }
+  )
 
   it.effect.each(cases)(
     "an invalid computed value ends the run with an `InvalidLimit` defect: %s",

@@ -20,7 +20,7 @@ const failing = Quote.split("Ask", { a: () => Effect.andThen(Effect.yieldNow, Ef
 const book = ({ to }: Context) => to.Book()
 
 describe.each(["join", "catch", "catch of a join that fails later"] as const)(
-  "the Effect returned by the handler of a %s",
+  "a split's handler that returns an Effect (handler: %s)",
   (place) => {
     const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
       const then = ({ to }: Context) => Effect.as(effect, to.Book())
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("the printed cause of a defect names the failed state exactly once", () =>
+    it.effect("if the Effect dies, the run's printed error names the split's state exactly once", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))

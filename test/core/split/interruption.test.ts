@@ -233,13 +233,15 @@ describe("a branch that ends the split while another branch is starting", () => 
     })
   )
 
-  it.effect("a branch's error or defect ends the run even while another branch is still starting", () =>
-    Effect.gen(function* () {
-      const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
-      expect(yield* failureOf(implement(failing).run())).toBe("bad")
-      const dying = letGo(Effect.die(boom), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
-      expect(defectsOf(yield* settle(implement(dying).run()))).toEqual([boom])
-    })
+  it.effect(
+    "if the first branch fails or dies while the second is starting, the run fails with that error or defect",
+    () =>
+      Effect.gen(function* () {
+        const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
+        expect(yield* failureOf(implement(failing).run())).toBe("bad")
+        const dying = letGo(Effect.die(boom), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
+        expect(defectsOf(yield* settle(implement(dying).run()))).toEqual([boom])
+      })
   )
 
   it.effect("a `forEach` item that is just starting is stopped before the join handler runs", () =>
@@ -534,21 +536,23 @@ describe("interrupting a run during a split", () => {
     })
   )
 
-  it.effect("running branches are stopped if a newly started branch interrupts the run", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const interruptRun = Effect.sync(() => fiber.interruptUnsafe())
-      const workflow = implement(
-        Fan.split("Work", {
-          before: () => time.track("before", Effect.never, 10),
-          interrupting: () => Effect.andThen(interruptRun, Effect.never)
-        }).join(Join.all, ({ to }) => to.Done("never"))
-      )
-      const fiber: Fiber.Fiber<unknown> = yield* Effect.forkChild(workflow.run())
-      yield* TestClock.adjust(100)
-      expect(isInterrupted(ended(fiber))).toBe(true)
-      expect(time.entries).toEqual(["0 before starts", "10 before interrupted"])
-    })
+  it.effect(
+    "if one branch interrupts the whole run as it starts, a branch that is already running is interrupted too",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const interruptRun = Effect.sync(() => fiber.interruptUnsafe())
+        const workflow = implement(
+          Fan.split("Work", {
+            before: () => time.track("before", Effect.never, 10),
+            interrupting: () => Effect.andThen(interruptRun, Effect.never)
+          }).join(Join.all, ({ to }) => to.Done("never"))
+        )
+        const fiber: Fiber.Fiber<unknown> = yield* Effect.forkChild(workflow.run())
+        yield* TestClock.adjust(100)
+        expect(isInterrupted(ended(fiber))).toBe(true)
+        expect(time.entries).toEqual(["0 before starts", "10 before interrupted"])
+      })
   )
 
   it.effect("no branch is left running, no matter when the run is interrupted", () =>

@@ -34,21 +34,24 @@ describe("retrying a `forEach`", () => {
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])("a retry warns or fails if its source was already consumed (%s)", async (kind, open) => {
-    const reading = (items: () => Items) =>
-      Job.implement({
-        Work: Job.forEach("Work", items, ({ attempt, item }) =>
-          attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
-        )
-          .join(Join.all, done)
-          .retry({ times: 1 })
-      }).run(0)
-    const source = open()
-    const again = play(reading(() => source))
-    if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
-    else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
-  })
+  ])(
+    "reusing a consumed source of items logs a warning, except that a Node stream fails the run (source: %s)",
+    async (kind, open) => {
+      const reading = (items: () => Items) =>
+        Job.implement({
+          Work: Job.forEach("Work", items, ({ attempt, item }) =>
+            attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
+          )
+            .join(Join.all, done)
+            .retry({ times: 1 })
+        }).run(0)
+      const source = open()
+      const again = play(reading(() => source))
+      if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
+      else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
+      expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+    }
+  )
 
   it("retrying with a consumed iterator logs a warning under `Join.all`, but not under `Join.any`", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
@@ -71,7 +74,7 @@ describe("retrying a `forEach`", () => {
     expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
   })
 
-  it("a retry over a subscription continues from the redelivered message", async () => {
+  it("if the items come from a queue that redelivers a failed message, the second attempt starts with that message", async () => {
     const queue = ["a", "b", "c"]
     const subscription = Object.assign(queue.values(), { next: () => ({ done: queue.length === 0, value: queue[0] }) })
     const Work = Job.forEach(
@@ -85,7 +88,7 @@ describe("retrying a `forEach`", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
-  it("under `Join.atLeast`, a retry warns if its generator was already consumed", async () => {
+  it("under `Join.atLeast`, a warning is logged if the second attempt gets its items from a generator that the first attempt consumed", async () => {
     const source = numbers()
     const Work = Job.forEach(
       "Work",
@@ -98,7 +101,7 @@ describe("retrying a `forEach`", () => {
   })
 
   it.each(["up", "down"])(
-    "a retry warns about a missing item even if no idempotency key was used (missing item: '%s')",
+    "a warning is logged if the second attempt's list lacks an item from the first, even if no handler reads an idempotency key (item: '%s')",
     async (gone) => {
       const Work = Job.forEach(
         "Work",
@@ -111,7 +114,7 @@ describe("retrying a `forEach`", () => {
     }
   )
 
-  describe.each(["by itself", "by its parent"])("when the workflow is retried %s", (by) => {
+  describe.each(["by itself", "by its parent"])("when the second attempt is started %s", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -126,7 +129,7 @@ describe("retrying a `forEach`", () => {
         .warnings
     }
 
-    it("a warning about skipped work is logged if the source is empty on the retry", async () => {
+    it("a warning says that items may have been skipped if the first attempt used up the generator that supplies them", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -151,7 +154,7 @@ describe("retrying a `forEach`", () => {
       expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
-    it("two equal items keep distinct idempotency keys across a retry", async () => {
+    it("two equal items get different idempotency keys, although one succeeds in the first attempt and the other in the second", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -177,7 +180,7 @@ describe("retrying a `forEach`", () => {
   })
 })
 
-it("duplicate items get idempotency keys that do not collide with an item named like `a~2`", async () => {
+it("duplicate `forEach` items get unique idempotency keys, even if another item's name already ends in the suffix used for duplicates (`~2`)", async () => {
   const Work = Job.forEach(
     "Work",
     () => ["a", "a", "a~2", "b~2", "b", "b"],

@@ -474,7 +474,7 @@ describe("`Join.tolerate`", () => {
     })
   )
 
-  it.effect("with a rate of 1, the join continues even if every item fails", () =>
+  it.effect("with a tolerated failure rate of 1 (all items), the join handler runs even if every item fails", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.forEach(
@@ -564,21 +564,23 @@ describe("`Join.partialTimeout`", () => {
     })
   )
 
-  it.effect("one failed item is enough for the join to continue at the deadline", () =>
-    Effect.gen(function* () {
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => [10, 100],
-          ({ item }) => failAfter(item, `${item}`)
-        ).join(Join.partialTimeout("50 millis"), ({ results, to }) => to.Done(results))
-      )
-      expect(yield* results(workflow)).toEqual({
-        successes: [],
-        failures: [{ index: 0, item: 10, error: new Boom({ id: "10" }) }],
-        interrupted: [{ index: 1, item: 100 }]
+  it.effect(
+    "if the only item to finish by the deadline has failed, the join handler still runs and receives that failure",
+    () =>
+      Effect.gen(function* () {
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () => [10, 100],
+            ({ item }) => failAfter(item, `${item}`)
+          ).join(Join.partialTimeout("50 millis"), ({ results, to }) => to.Done(results))
+        )
+        expect(yield* results(workflow)).toEqual({
+          successes: [],
+          failures: [{ index: 0, item: 10, error: new Boom({ id: "10" }) }],
+          interrupted: [{ index: 1, item: 100 }]
+        })
       })
-    })
   )
 
   it.effect("the join continues before the deadline if every branch has already settled", () =>

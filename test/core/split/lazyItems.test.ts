@@ -80,7 +80,7 @@ const sources: ReadonlyArray<{ readonly name: string; readonly from: (numbers: N
 
 describe.each(sources)("`forEach` over $name", ({ from }) => {
   it.live.each(everyStrategy)(
-    "the result is the same as for an array of the same items (join rule $name)",
+    "the join gives the same result as it does for an array of the same items (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         for (const concurrency of [1, 2, "unbounded"] as const) {
@@ -284,30 +284,32 @@ describe("join rules that depend on the number of items", () => {
   )
 })
 
-describe("a join deadline with an infinite source", () => {
-  it.effect("`Join.allSettled({ within })` continues with the settled items at the deadline", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
-        Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
-      )
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => items,
-          ({ index }) => (index === 1 ? Effect.never : index)
-        ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
-          yield* time.mark("joined")
-          return to.Done(results)
+describe("a `forEach` over an endless stream of items", () => {
+  it.effect(
+    "when the time limit of `Join.allSettled({ within })` expires, the stream is closed and the join handler receives the results so far",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
+          Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
+        )
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () => items,
+            ({ index }) => (index === 1 ? Effect.never : index)
+          ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
+            yield* time.mark("joined")
+            return to.Done(results)
+          })
+        )
+        expect((yield* valueOf(workflow.run())).payload).toEqual({
+          successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
+          failures: [],
+          interrupted: [{ index: 1, item: "item" }]
         })
-      )
-      expect((yield* valueOf(workflow.run())).payload).toEqual({
-        successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
-        failures: [],
-        interrupted: [{ index: 1, item: "item" }]
+        expect(time.entries).toEqual(["42 stream ends", "42 joined"])
       })
-      expect(time.entries).toEqual(["42 stream ends", "42 joined"])
-    })
   )
 })
 

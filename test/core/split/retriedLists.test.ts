@@ -27,24 +27,27 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
   ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
   ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
   ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
-])("retrying a `forEach` with a new list pays and warns as expected: %s", async (_, first, later, payments, warns) => {
-  const keys = new Set<string>()
-  const Work = Job.forEach(
-    "Work",
-    ({ attempt }) => (attempt === 1 ? first : later),
-    function* ({ attempt, index, item, run }) {
-      if (attempt === 1 && index === 1) yield* Effect.fail("busy")
-      if (item !== paid) keys.add(run.idempotencyKey)
-    }
-  )
-    .join(Join.all, ({ to }) => to.Done("done"))
-    .retry({ times: 1 })
-  expect(await play(Job.implement({ Work }).run(0))).toEqual({
-    result: "done",
-    warnings: warns ? [expect.stringContaining(leftList)] : []
-  })
-  expect(keys.size).toBe(payments)
-})
+])(
+  "a `forEach` retried with a changed list reuses the idempotency keys of items it recognizes, and warns if an earlier item is missing (%s)",
+  async (_, first, later, payments, warns) => {
+    const keys = new Set<string>()
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => (attempt === 1 ? first : later),
+      function* ({ attempt, index, item, run }) {
+        if (attempt === 1 && index === 1) yield* Effect.fail("busy")
+        if (item !== paid) keys.add(run.idempotencyKey)
+      }
+    )
+      .join(Join.all, ({ to }) => to.Done("done"))
+      .retry({ times: 1 })
+    expect(await play(Job.implement({ Work }).run(0))).toEqual({
+      result: "done",
+      warnings: warns ? [expect.stringContaining(leftList)] : []
+    })
+    expect(keys.size).toBe(payments)
+  }
+)
 
 it("an item keeps its idempotency key on a retry even if its handler mutated the item", async () => {
   const keys = new Set<string>()
@@ -62,7 +65,7 @@ it("an item keeps its idempotency key on a retry even if its handler mutated the
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
-it("items with the same name can be retried with a shorter list", async () => {
+it("if a `forEach` gives all its items the same `name`, a retry with a shorter list still processes the remaining item", async () => {
   const sent = new Map<string, string>()
   const Work = Job.forEach(
     "Work",
@@ -78,7 +81,7 @@ it("items with the same name can be retried with a shorter list", async () => {
   expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
-it("unserializable items can be retried if the handler uses no idempotency key", async () => {
+it("a `forEach` over unserializable items retries without errors or warnings if its handler never reads an idempotency key", async () => {
   const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
   const Work = Job.forEach(
     "Work",

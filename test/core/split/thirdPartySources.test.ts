@@ -50,7 +50,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "items that differ only in a redacted field get distinct idempotency keys (first list: 'abc', retried list: '%s')",
+  "a retried `forEach` gives different idempotency keys to items that differ only in a redacted field (items: 'abc' at first, '%s' on retry)",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

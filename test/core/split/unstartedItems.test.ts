@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
 it.each(["in memory", "durable"])(
-  "`results.interrupted` includes items that were taken from a queue but never started (%s)",
+  "if a `forEach` has read items from a queue but ends before starting them, its join handler finds them in `results.interrupted` (run: %s)",
   async (how) => {
     const queue = Effect.runSync(Queue.unbounded<number>())
     Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])

@@ -37,7 +37,7 @@ it("the events reference documents every event type", () => {
   expect([...fields.keys()]).toEqual(Object.keys(tags))
 })
 
-it("every group of event sequences in the docs has tests", () => {
+it("every table of event sequences in `event-order.md` has a matching set of tests", () => {
   const tests = globSync("*.test.ts", { cwd: import.meta.dirname })
   const text = tests.map((file) => readFileSync(join(import.meta.dirname, file), "utf8")).join("\n")
   const held = [...text.matchAll(/^holdRows\("([^"]+)"/gm)].map(([, of]) => of)

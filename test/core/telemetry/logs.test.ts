@@ -158,7 +158,7 @@ const outside = (message: string) => ({ message, annotations: { request: "r1" } 
 
 describe("log annotations", () => {
   it.effect.each(watchers)(
-    "every kind of user function logs with workflow, run and state annotations (watched by $who)",
+    "logs from every kind of user function are annotated with the workflow, run and state (telemetry collected by: $who)",
     ({ context }) =>
       Effect.gen(function* () {
         const lines = yield* linesOf(Effect.provideContext(wholeRun, yield* context))

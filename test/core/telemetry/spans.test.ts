@@ -367,10 +367,12 @@ describe("runs with and without a tracer", () => {
     })
   )
 
-  it.effect("with a tracer, the handler's current span is the span of its attempt", () =>
-    Effect.gen(function* () {
-      const { tracer } = new Spans()
-      expect((yield* Effect.provideService(seeing.run(), Tracer.Tracer, tracer)).payload).toBe("attempt Work")
-    })
+  it.effect(
+    "with a tracer, `Effect.currentSpan` in a state's handler returns the span for the current attempt at that state",
+    () =>
+      Effect.gen(function* () {
+        const { tracer } = new Spans()
+        expect((yield* Effect.provideService(seeing.run(), Tracer.Tracer, tracer)).payload).toBe("attempt Work")
+      })
   )
 })

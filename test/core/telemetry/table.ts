@@ -67,7 +67,7 @@ export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
 
   const named = rows.map((row) => ({ ...row, name: row.by === undefined ? row.what : `${row.what}, by ${row.by}` }))
   it.effect.each(named)(
-    `${of}: the run emits the documented events (case: $name)`,
+    `a run emits the events that \`event-order.md\` lists, in that order (section: ${of}, case: $name)`,
     ({ run, told: expected, visit = "Work", what }) =>
       Effect.gen(function* () {
         const events = yield* eventsOf(Effect.scoped(run))

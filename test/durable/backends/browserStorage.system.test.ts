@@ -218,7 +218,7 @@ describe("the journal's entry in browser storage", () => {
       }).pipe(Effect.scoped)
   )
 
-  it.effect("Layers in the same page that open the same entry see the same runs", () =>
+  it.effect("two Layers in one browser tab see the same runs if they use the same storage key", () =>
     Effect.gen(function* () {
       const texts = new Map<string, string>()
       const storage: MemoryJournal.TextStorage = {
@@ -294,17 +294,19 @@ describe("several pages sharing storage without Web Locks", () => {
     })
   )
 
-  it.effect("runs do not reappear after the storage entry has been removed", () =>
-    Effect.gen(function* () {
-      const shared = new Shared()
-      const page = yield* shared.load()
-      yield* page(count("old"))
-      shared.text = null
-      yield* page(count())
-      yield* page(add)
-      assert.strictEqual(yield* page(total), 1)
-      assert.lengthOf(yield* page(Durable.list(Counter)), 1)
-    })
+  it.effect(
+    "if the journal is cleared from browser storage, a page that is still open does not write the old runs back",
+    () =>
+      Effect.gen(function* () {
+        const shared = new Shared()
+        const page = yield* shared.load()
+        yield* page(count("old"))
+        shared.text = null
+        yield* page(count())
+        yield* page(add)
+        assert.strictEqual(yield* page(total), 1)
+        assert.lengthOf(yield* page(Durable.list(Counter)), 1)
+      })
   )
 })
 
@@ -320,7 +322,7 @@ describe("running out of browser storage", () => {
     })
   )
 
-  it.effect("the `keep` option trims history even if pages stay open for only two seconds", () =>
+  it.effect("the `keep` option trims a run's history even if the browser tab is reloaded every two seconds", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       for (let n = 0; n < 5; n++) {
@@ -335,7 +337,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each([0, 4])(
-    "cancelling a run that has run out of space makes room for new runs (%i stored steps)",
+    "when a run cannot advance because storage is full, cancelling it frees enough space for a new run (steps already stored: %i)",
     (steps) =>
       Effect.gen(function* () {
         const shared = new Shared()
@@ -354,7 +356,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each(["room", "no compensation"])(
-    "a cancelled run with an oversized step result can still be ended (%s)",
+    "if a step's result is too large to store, cancelling the run succeeds once space is freed or compensation is skipped (remedy: %s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")
@@ -401,7 +403,7 @@ describe("running out of browser storage", () => {
 })
 
 layer(Chrome.layer, { excludeTestServices: true })("in a real browser", (it) => {
-  it.effect("a form's run keeps its state and payload after the page is reloaded", () =>
+  it.effect("a waiting run keeps its state and payload after the page is reloaded", () =>
     Effect.gen(function* () {
       const script = yield* Effect.promise(() => bundleForBrowser(fileURLToPath(new URL("tab.ts", import.meta.url))))
       assert.deepStrictEqual(script.imports, [])

@@ -153,7 +153,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
     { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
     { way: "Charge", end: "rollback", status: "done", balance: 1 }
   ] as const)(
-    "a finishing run waits for the outcome of an uncommitted cancellation (step: $way, transaction: $end, final status: $status)",
+    "a run does not finish until the transaction that cancels it commits or rolls back (state: $way, transaction: $end, final status: $status)",
     ({ balance, end, status, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -182,7 +182,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   )
 
   it.live.each(["Await", "Pack"] as const)(
-    "a signal sent before a timer fires wins even if it commits afterwards (state: %s)",
+    "a run handles a signal instead of its timer if the signal was sent first, even if the transaction commits after the timer is due (state: %s)",
     (way) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -218,7 +218,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
     { way: "Pack", by: "its deadline", state: "Expired" },
     { way: "Seal", by: "its work", state: "Shipped" }
   ] as const)(
-    "a constant stream of overlapping transactions does not stall a run (state $way, ended by $by)",
+    "a run still finishes while the application always has at least one transaction open (waiting in state: $way, waiting for: $by)",
     ({ by, state, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -235,18 +235,20 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
       )
   )
 
-  it.live("a run can be cancelled while an uncommitted signal keeps it from ending", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* shop.charging.await
-        const first = yield* leaveOpen(Order.signal("o", "Paid"))
-        yield* Effect.andThen(shop.charged.open, meanwhile)
-        const second = yield* leaveOpen(Durable.cancel(Order, "o"))
-        yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
-        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-      })
-    )
+  it.live(
+    "while a run waits for a signal's transaction to commit before finishing, a second transaction can still cancel the run",
+    () =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* shop.charging.await
+          const first = yield* leaveOpen(Order.signal("o", "Paid"))
+          yield* Effect.andThen(shop.charged.open, meanwhile)
+          const second = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+        })
+      )
   )
 
   const strict = [
@@ -319,7 +321,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
   )
 
   it.live.each(["Charge", "Seal"] as const)(
-    "an uncommitted cancellation still rolls the run back after a worker restart (step: %s)",
+    "a run is cancelled and compensated even if its worker restarts before the cancelling transaction commits (state: %s)",
     (way) =>
       withShop((shop, restart) =>
         Effect.gen(function* () {

@@ -111,21 +111,23 @@ it.live("a signal notifies all workers only if it wakes a waiting run", () =>
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
-] as const)("a rejected transition does not store the summary of its join (batch contains %s)", ([, store]) =>
-  Effect.gen(function* () {
-    const journal = yield* owning
-    const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
-    const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
-    // A run that parked during its split has already stored a summary for the same step.
-    yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
-    const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
-    const results = yield* Effect.forEach(
-      runs,
-      ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
-      concurrently
-    )
-    expect(results).toEqual(["Written", "Lost", "Written", "Written"])
-    const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
-    expect(stored).toEqual([cells[0], {}, {}, cells[3]])
-  })
+] as const)(
+  "if the journal rejects one transition in a batch as stale, it stores the join results of the other transitions only (batch contains %s)",
+  ([, store]) =>
+    Effect.gen(function* () {
+      const journal = yield* owning
+      const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
+      const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
+      // A run that parked during its split has already stored a summary for the same step.
+      yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
+      const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
+      const results = yield* Effect.forEach(
+        runs,
+        ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
+        concurrently
+      )
+      expect(results).toEqual(["Written", "Lost", "Written", "Written"])
+      const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
+      expect(stored).toEqual([cells[0], {}, {}, cells[3]])
+    })
 )

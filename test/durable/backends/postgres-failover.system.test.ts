@@ -157,7 +157,7 @@ describe("failover to a replica", () => {
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs that survive the failover finish correctly (connected ${route}, replica ${isBehind ? "was behind" : "has everything"}, old primary ${fate})`,
+      `every run that reached the replica finishes with the right outcome (connection: ${route}; the replica ${isBehind ? "was behind" : "has everything"}; the old primary ${fate})`,
       () => failOver(route, fate, isBehind)
     )
 })
@@ -188,30 +188,32 @@ if (isLong)
       )
   })
 
-describe("a worker that is unaware of data loss on the server", () => {
-  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])("the worker cannot %s a child run", (how) =>
-    Effect.gen(function* () {
-      const primary = yield* started(() => startServer())
-      // The long lease ensures that no heartbeat detects the loss first.
-      const journal = yield* openIn(primary.url, { lease: "1 hour" })
-      yield* journal.own(() => {})
-      const parent = yield* journal.create(newRun("caller"))
-      const { key } = yield* journal.create(newRun("callee"))
-      const status = how === "cancel" ? "waiting" : "done"
-      yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
-      const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
-        how === "cancel"
-          ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
-          : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
-      yield* journal.commit({ run: parent.key, seq: 0, standing: standing("undoing") })
-      // A missing receipt is the only sign that the process would get of a server that has lost writes.
-      yield* query(primary.url, "delete from sluice.sluice_receipt")
-      expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
-      expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
-      expect(yield* journal.inbox([key])).toEqual([])
-      // Afterwards, an operator can do the same in this process.
-      yield* undo
-    })
+describe("a worker that has not yet noticed that the server lost its recent writes", () => {
+  it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
+    "the worker's attempt to roll back a child run fails with an error about lost writes, and leaves the child unchanged (operation: %s)",
+    (how) =>
+      Effect.gen(function* () {
+        const primary = yield* started(() => startServer())
+        // The long lease ensures that no heartbeat detects the loss first.
+        const journal = yield* openIn(primary.url, { lease: "1 hour" })
+        yield* journal.own(() => {})
+        const parent = yield* journal.create(newRun("caller"))
+        const { key } = yield* journal.create(newRun("callee"))
+        const status = how === "cancel" ? "waiting" : "done"
+        yield* journal.commit({ run: key, seq: 0, standing: standing(status) })
+        const undo: Effect.Effect<unknown, Durable.JournalUnavailable> =
+          how === "cancel"
+            ? journal.send({ workflow: "Order", id: "callee" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
+            : journal.revise({ run: key, seq: 0, standing: standing("undoing") }, ["done"])
+        yield* journal.commit({ run: parent.key, seq: 0, standing: standing("undoing") })
+        // A missing receipt is the only sign that the process would get of a server that has lost writes.
+        yield* query(primary.url, "delete from sluice.sluice_receipt")
+        expect(yield* Effect.flip(undo)).toMatchObject({ reason: "The server has lost writes of this process" })
+        expect(yield* journal.find("Order", "callee")).toMatchObject({ status })
+        expect(yield* journal.inbox([key])).toEqual([])
+        // Afterwards, an operator can do the same in this process.
+        yield* undo
+      })
   )
 })
 

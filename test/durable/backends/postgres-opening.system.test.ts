@@ -52,7 +52,7 @@ describe("starting a process after another was killed", () => {
     })
   )
 
-  it.live("a long-lived process is notified when it can claim the orphaned runs", () =>
+  it.live("a new process that is marked as long-lived is notified when it can claim the killed process's runs", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       const changed = Latch.makeUnsafe(true)

@@ -280,7 +280,7 @@ describe("taking over another worker's runs", () => {
 
 if (isLong)
   it.live(
-    "three processes calling `Durable.work` charge each run only once, even if one process is killed and another is frozen",
+    "three processes calling `Durable.work` finish every run with one idempotency key per payment, even if one process is killed and another frozen",
     () =>
       Effect.gen(function* () {
         const schema = newSchema()

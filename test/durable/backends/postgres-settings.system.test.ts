@@ -75,184 +75,191 @@ const settings = {
 
 let databases = 0
 
-describe.each(["directly", "through a pooler"] as const)("PostgreSQL with unusual settings, connected %s", (route) => {
-  /** Creates a database. Returns its name, its URL over the route under test, and its direct URL. */
-  const database = Effect.fnUntraced(function* (own: ReadonlyArray<string>, options = "") {
-    const name = `shop_${++databases}`
-    const altering = own.map((setting) => `alter database ${name} set ${setting}`)
-    yield* query(server().url, `create database ${name} ${options}`, ...altering)
-    const at = (url: string) => Object.assign(new URL(url), { pathname: name }).href
-    return { name, url: at(route === "directly" ? server().url : pooler.url), direct: at(server().url) }
-  })
-
-  const all = Object.entries(settings)
-  const together = ["all settings at once", all.flatMap(([, own]) => own)] as const
-  it.live.each(isLong ? [...all, together] : [together])(
-    "runs under a concurrency limit finish with the correct data when the database uses %s",
-    ([, own]) =>
-      Effect.gen(function* () {
-        const { url } = yield* database(own)
-        const options = { schema: "back\\slash's" }
-        const working = program(Durable.layer(booking, { tags }), url, options)
-        const programs = [
-          yield* working,
-          yield* working,
-          yield* program(Durable.client(Booking, { tags }), url, options)
-        ]
-        const ids = idsOf("it's \\n", isLong ? 30 : 9)
-        const booked = Effect.forEach(ids, (id, n) => programs[n % 3]!.run(book(id, `account \\${n % 2}`, id)), {
-          concurrency: "unbounded"
-        })
-        expect(yield* booked).toEqual(ids.map((id) => `${id} ${id}`))
-
-        const { run } = programs[2]!
-        const at = DateTime.makeUnsafe("2100-01-02T03:04:05.678Z")
-        yield* run(Durable.start(Booking, { account: "Ada", text: "" }, { id: "planned", at }))
-        const found = yield* run(Durable.get(Booking, "planned"))
-        expect(found.wakeAt).toEqual(at)
-        expect(yield* run(Durable.list(Booking, { idPrefix: "it's \\", limit: 100 }))).toHaveLength(ids.length)
-        expect(programs.flatMap(({ problems }) => problems())).toEqual([])
-      })
-  )
-
-  it.live("a transaction is retried if the server's idle timeout ends it during setup", () =>
-    Effect.gen(function* () {
-      const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
-      const network = yield* forgetfulNetwork(url)
-      yield* network.delay("set_config(name, value, true)", 200)
-      const { run } = yield* client(network.url, { sessions: false })
-      yield* network.delay("set_config(name, value, true)", 200)
-      yield* run(start("late"))
-      expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
+describe.each(["directly", "through a pooler"] as const)(
+  "PostgreSQL with unusual settings (connection: %s)",
+  (route) => {
+    /** Creates a database. Returns its name, its URL over the route under test, and its direct URL. */
+    const database = Effect.fnUntraced(function* (own: ReadonlyArray<string>, options = "") {
+      const name = `shop_${++databases}`
+      const altering = own.map((setting) => `alter database ${name} set ${setting}`)
+      yield* query(server().url, `create database ${name} ${options}`, ...altering)
+      const at = (url: string) => Object.assign(new URL(url), { pathname: name }).href
+      return { name, url: at(route === "directly" ? server().url : pooler.url), direct: at(server().url) }
     })
-  )
 
-  it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
-    "a database with %s encoding stores payloads and error messages that contain any Unicode character",
-    (encoding) =>
-      Effect.gen(function* () {
-        const { url } = yield* database([], `encoding '${encoding}' template template0`)
-        const { run } = yield* program(Durable.layer(booking, { tags }), url)
-        expect(yield* run(book("Zoë", "Zoë", "5 € 🙂"))).toBe("5 € 🙂 5 € 🙂")
-        yield* run(Effect.exit(book("failing", "Ada", "error")))
-        expect(yield* run(Durable.get(Booking, "failing"))).toMatchObject({
-          status: "failed",
-          reason: expect.stringContaining("over 5 €")
-        })
-        if (encoding !== "LATIN1") return
-        for (const refused of [book("€", "Ada", ""), book("tagged", "€", "")])
-          expect(Cause.pretty(yield* run(Effect.flip(Effect.sandbox(refused))))).toContain("encoding LATIN1")
-        expect(yield* run(Effect.flip(Durable.get(Booking, "€")))).toMatchObject({ _tag: "RunNotFound" })
-        expect(yield* run(Durable.list(Booking, { tags: { account: "€" } }))).toEqual([])
-      })
-  )
-
-  it.live("starting a run with an id that the database cannot encode does not fail other concurrent starts", () =>
-    Effect.gen(function* () {
-      const { url } = yield* database([], "encoding 'LATIN1' template template0")
-      const { run } = yield* client(url)
-      const ids = ["a", "b", "€", "c", "d"]
-      const exits = yield* run(Effect.forEach(ids, (id) => Effect.exit(start(id)), { concurrency: "unbounded" }))
-      expect(ids.filter((_, n) => exits[n]!._tag === "Failure")).toEqual(["€"])
-    })
-  )
-
-  it.live("looking up an id that the database cannot encode does not affect other concurrent lookups", () =>
-    Effect.gen(function* () {
-      const { url } = yield* database([], "encoding 'LATIN1' template template0")
-      const { run } = yield* client(url)
-      yield* run(start("a"))
-      const found = Effect.forEach(["€", "a"], (id) => Effect.isSuccess(Durable.get(Parcel, id)), { concurrency: 2 })
-      expect(yield* run(found)).toEqual([false, true])
-    })
-  )
-
-  it.live("a read-only database can list runs, but starting a run fails with `JournalUnavailable`", () =>
-    Effect.gen(function* () {
-      const { direct, name, url } = yield* database([])
-      yield* Effect.scoped(Effect.flatMap(client(direct), ({ run }) => run(start("early"))))
-      yield* query(server().url, `alter database ${name} set default_transaction_read_only = on`)
-      const { run } = yield* client(url)
-      expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "early" }])
-      expect(yield* run(Effect.flip(start("late")))).toMatchObject({
-        _tag: "JournalUnavailable",
-        reason: expect.stringMatching(/read-only|only reads/)
-      })
-    })
-  )
-
-  it.live("starting a run waits for an open transaction that is starting the same id", () =>
-    Effect.gen(function* () {
-      const { direct, url } = yield* database(["lock_timeout = '20s'"])
-      const { run } = yield* worker(new Partner(), url)
-      const front = yield* program(Durable.client(Parcel), url, { prepare: false })
-      const [isStarted, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      const transaction = PgClient.PgClient.use((sql) =>
-        Effect.all([start("order"), isStarted.open, mayEnd.await]).pipe(
-          Effect.andThen(sql`show lock_timeout`),
-          sql.withTransaction
-        )
-      )
-      const open = yield* Effect.forkScoped(front.run(transaction))
-      yield* Effect.raceFirst(isStarted.await, Fiber.join(open))
-      const again = yield* Effect.forkScoped(run(start("order")))
-      yield* Effect.addFinalizer(() => mayEnd.open)
-      const waiting = query(direct, "select from pg_locks where not granted and locktype = 'transactionid'")
-      yield* until(waiting, ({ length }) => length > 0)
-      // Long enough for the journal's lock timeout to expire several times.
-      yield* Effect.sleep("400 millis")
-      yield* run(Effect.andThen(start("beside"), parked("beside")))
-      yield* mayEnd.open
-      expect(yield* Fiber.join(open)).toEqual([{ lock_timeout: "20s" }])
-      expect(yield* Fiber.join(again)).toBe("order")
-    })
-  )
-
-  it.live.each(["sluice_step", "sluice_run"])(
-    "starting a run waits instead of failing while the table %s is locked",
-    (table) =>
-      Effect.gen(function* () {
-        const { direct, url } = yield* database([])
-        const { run } = yield* worker(new Partner(), url)
-        const sql = yield* connect(direct)
-        const locking = Effect.gen(function* () {
-          yield* sql.unsafe(`lock table sluice.${table} in share mode`)
-          // The start does not join this transaction, because the transaction belongs to another client.
-          const starting = yield* Effect.forkScoped(run(start("order")))
-          yield* Effect.sleep(isLong ? "2 seconds" : "300 millis")
-          return starting
-        })
-        expect(yield* Fiber.join(yield* sql.withTransaction(locking))).toBe("order")
-      })
-  )
-
-  if (isLong || route === "directly")
-    it.live.each(isLong ? ["start", "signal", "transaction", "transition"] : ["start"])(
-      "an acknowledged %s survives a server crash even if `synchronous_commit` is off",
-      (last) =>
+    const all = Object.entries(settings)
+    const together = ["all settings at once", all.flatMap(([, own]) => own)] as const
+    it.live.each(isLong ? [...all, together] : [together])(
+      "runs under a concurrency limit finish with the correct data when the database uses %s",
+      ([, own]) =>
         Effect.gen(function* () {
-          // The long delay widens the window for losing writes. The default of 200 ms has the same risk.
-          const lazy = ["synchronous_commit=off", "wal_writer_delay=10s"]
-          const own = yield* started(() => startServer({ settings: lazy }))
-          const { url } = route === "directly" ? own : yield* started(() => startPooler(own.url))
-          const partner = new Partner()
-          const { run } = yield* program(Durable.client(Parcel), url, { prepare: false })
-          const starting = start("order")
-          yield* run(last === "transaction" ? PgClient.PgClient.use((sql) => sql.withTransaction(starting)) : starting)
-          if (last === "signal") yield* run(go("order"))
-          if (last === "transition") {
-            partner.hold("label order")
-            yield* worker(partner, url)
-            yield* partner.begun("label order")
-          }
-          yield* Effect.promise(own.crash)
-          yield* Effect.promise(own.start)
-          yield* run(insist(Durable.get(Parcel, "order")))
-          partner.releaseAll()
-          yield* worker(partner, url)
-          if (last !== "signal") yield* run(insist(go("order")))
-          expect(yield* run(insist(outcome("order")))).toBe(outcomeOf("order"))
-          expect(partner.count("pack order")).toBe(1)
+          const { url } = yield* database(own)
+          const options = { schema: "back\\slash's" }
+          const working = program(Durable.layer(booking, { tags }), url, options)
+          const programs = [
+            yield* working,
+            yield* working,
+            yield* program(Durable.client(Booking, { tags }), url, options)
+          ]
+          const ids = idsOf("it's \\n", isLong ? 30 : 9)
+          const booked = Effect.forEach(ids, (id, n) => programs[n % 3]!.run(book(id, `account \\${n % 2}`, id)), {
+            concurrency: "unbounded"
+          })
+          expect(yield* booked).toEqual(ids.map((id) => `${id} ${id}`))
+
+          const { run } = programs[2]!
+          const at = DateTime.makeUnsafe("2100-01-02T03:04:05.678Z")
+          yield* run(Durable.start(Booking, { account: "Ada", text: "" }, { id: "planned", at }))
+          const found = yield* run(Durable.get(Booking, "planned"))
+          expect(found.wakeAt).toEqual(at)
+          expect(yield* run(Durable.list(Booking, { idPrefix: "it's \\", limit: 100 }))).toHaveLength(ids.length)
+          expect(programs.flatMap(({ problems }) => problems())).toEqual([])
         })
     )
-})
+
+    it.live(
+      "starting a run succeeds even if the server's idle timeout ends the journal's transaction while the journal is still configuring it",
+      () =>
+        Effect.gen(function* () {
+          const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
+          const network = yield* forgetfulNetwork(url)
+          yield* network.delay("set_config(name, value, true)", 200)
+          const { run } = yield* client(network.url, { sessions: false })
+          yield* network.delay("set_config(name, value, true)", 200)
+          yield* run(start("late"))
+          expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
+        })
+    )
+
+    it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
+      "a database with %s encoding stores payloads and error messages that contain any Unicode character",
+      (encoding) =>
+        Effect.gen(function* () {
+          const { url } = yield* database([], `encoding '${encoding}' template template0`)
+          const { run } = yield* program(Durable.layer(booking, { tags }), url)
+          expect(yield* run(book("Zoë", "Zoë", "5 € 🙂"))).toBe("5 € 🙂 5 € 🙂")
+          yield* run(Effect.exit(book("failing", "Ada", "error")))
+          expect(yield* run(Durable.get(Booking, "failing"))).toMatchObject({
+            status: "failed",
+            reason: expect.stringContaining("over 5 €")
+          })
+          if (encoding !== "LATIN1") return
+          for (const refused of [book("€", "Ada", ""), book("tagged", "€", "")])
+            expect(Cause.pretty(yield* run(Effect.flip(Effect.sandbox(refused))))).toContain("encoding LATIN1")
+          expect(yield* run(Effect.flip(Durable.get(Booking, "€")))).toMatchObject({ _tag: "RunNotFound" })
+          expect(yield* run(Durable.list(Booking, { tags: { account: "€" } }))).toEqual([])
+        })
+    )
+
+    it.live("starting a run with an id that the database cannot encode does not fail other concurrent starts", () =>
+      Effect.gen(function* () {
+        const { url } = yield* database([], "encoding 'LATIN1' template template0")
+        const { run } = yield* client(url)
+        const ids = ["a", "b", "€", "c", "d"]
+        const exits = yield* run(Effect.forEach(ids, (id) => Effect.exit(start(id)), { concurrency: "unbounded" }))
+        expect(ids.filter((_, n) => exits[n]!._tag === "Failure")).toEqual(["€"])
+      })
+    )
+
+    it.live("looking up an id that the database cannot encode does not affect other concurrent lookups", () =>
+      Effect.gen(function* () {
+        const { url } = yield* database([], "encoding 'LATIN1' template template0")
+        const { run } = yield* client(url)
+        yield* run(start("a"))
+        const found = Effect.forEach(["€", "a"], (id) => Effect.isSuccess(Durable.get(Parcel, id)), { concurrency: 2 })
+        expect(yield* run(found)).toEqual([false, true])
+      })
+    )
+
+    it.live("a read-only database can list runs, but starting a run fails with `JournalUnavailable`", () =>
+      Effect.gen(function* () {
+        const { direct, name, url } = yield* database([])
+        yield* Effect.scoped(Effect.flatMap(client(direct), ({ run }) => run(start("early"))))
+        yield* query(server().url, `alter database ${name} set default_transaction_read_only = on`)
+        const { run } = yield* client(url)
+        expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "early" }])
+        expect(yield* run(Effect.flip(start("late")))).toMatchObject({
+          _tag: "JournalUnavailable",
+          reason: expect.stringMatching(/read-only|only reads/)
+        })
+      })
+    )
+
+    it.live("starting a run waits for an open transaction that is starting the same id", () =>
+      Effect.gen(function* () {
+        const { direct, url } = yield* database(["lock_timeout = '20s'"])
+        const { run } = yield* worker(new Partner(), url)
+        const front = yield* program(Durable.client(Parcel), url, { prepare: false })
+        const [isStarted, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const transaction = PgClient.PgClient.use((sql) =>
+          Effect.all([start("order"), isStarted.open, mayEnd.await]).pipe(
+            Effect.andThen(sql`show lock_timeout`),
+            sql.withTransaction
+          )
+        )
+        const open = yield* Effect.forkScoped(front.run(transaction))
+        yield* Effect.raceFirst(isStarted.await, Fiber.join(open))
+        const again = yield* Effect.forkScoped(run(start("order")))
+        yield* Effect.addFinalizer(() => mayEnd.open)
+        const waiting = query(direct, "select from pg_locks where not granted and locktype = 'transactionid'")
+        yield* until(waiting, ({ length }) => length > 0)
+        // Long enough for the journal's lock timeout to expire several times.
+        yield* Effect.sleep("400 millis")
+        yield* run(Effect.andThen(start("beside"), parked("beside")))
+        yield* mayEnd.open
+        expect(yield* Fiber.join(open)).toEqual([{ lock_timeout: "20s" }])
+        expect(yield* Fiber.join(again)).toBe("order")
+      })
+    )
+
+    it.live.each(["sluice_step", "sluice_run"])(
+      "starting a run waits instead of failing while the table %s is locked",
+      (table) =>
+        Effect.gen(function* () {
+          const { direct, url } = yield* database([])
+          const { run } = yield* worker(new Partner(), url)
+          const sql = yield* connect(direct)
+          const locking = Effect.gen(function* () {
+            yield* sql.unsafe(`lock table sluice.${table} in share mode`)
+            // The start does not join this transaction, because the transaction belongs to another client.
+            const starting = yield* Effect.forkScoped(run(start("order")))
+            yield* Effect.sleep(isLong ? "2 seconds" : "300 millis")
+            return starting
+          })
+          expect(yield* Fiber.join(yield* sql.withTransaction(locking))).toBe("order")
+        })
+    )
+
+    if (isLong || route === "directly")
+      it.live.each(isLong ? ["start", "signal", "transaction", "transition"] : ["start"])(
+        "a write that Sluice has confirmed survives a server crash, even if `synchronous_commit` is off (kind of write: %s)",
+        (last) =>
+          Effect.gen(function* () {
+            // The long delay widens the window for losing writes. The default of 200 ms has the same risk.
+            const lazy = ["synchronous_commit=off", "wal_writer_delay=10s"]
+            const own = yield* started(() => startServer({ settings: lazy }))
+            const { url } = route === "directly" ? own : yield* started(() => startPooler(own.url))
+            const partner = new Partner()
+            const { run } = yield* program(Durable.client(Parcel), url, { prepare: false })
+            const starting = start("order")
+            yield* run(
+              last === "transaction" ? PgClient.PgClient.use((sql) => sql.withTransaction(starting)) : starting
+            )
+            if (last === "signal") yield* run(go("order"))
+            if (last === "transition") {
+              partner.hold("label order")
+              yield* worker(partner, url)
+              yield* partner.begun("label order")
+            }
+            yield* Effect.promise(own.crash)
+            yield* Effect.promise(own.start)
+            yield* run(insist(Durable.get(Parcel, "order")))
+            partner.releaseAll()
+            yield* worker(partner, url)
+            if (last !== "signal") yield* run(insist(go("order")))
+            expect(yield* run(insist(outcome("order")))).toBe(outcomeOf("order"))
+            expect(partner.count("pack order")).toBe(1)
+          })
+      )
+  }
+)

@@ -56,7 +56,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "if the target run ends first, committed signals go to a new run (transaction outcome: %s)",
+    "if the target run ends before the transaction does, every signal that is committed goes to a new run (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -75,7 +75,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "a second such signal waits until the transaction ends (run id: '%s', transaction outcome: %s)",
+    "another signal with the `start` option, sent from outside the transaction, waits until the transaction ends (run id: '%s', transaction outcome: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -102,7 +102,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
   )
 })
 
-describe("lists in a run's store that contain characters the database cannot encode", () => {
+describe("storing characters that the database's encoding lacks", () => {
   class Chat extends Workflow.define("Chat")
     .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
     .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })
@@ -112,7 +112,7 @@ describe("lists in a run's store that contain characters the database cannot enc
   const lines = Array.from({ length: 6 }, (_, n) => `${n} \\u00e4 \ud83d ${"€🙂".repeat(400)}`)
 
   it.live.each(["append", "update"] as const)(
-    "a list keeps its order without duplicates when two processes extend it with `store.%s`",
+    "when two processes add such strings to a list in a run's store, each appears once and in order (method: `store.%s`)",
     (how) =>
       Effect.gen(function* () {
         const chat = Chat.implement({

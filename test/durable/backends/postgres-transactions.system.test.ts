@@ -201,7 +201,7 @@ const codec = {
 }
 
 describe.each(setups)(
-  "using Sluice in an application transaction (driver: $name, connected $way)",
+  "using Sluice in an application transaction (driver: $name, connection: $way)",
   ({ connect, way }) => {
     const schema = newSchema()
     let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
@@ -291,7 +291,7 @@ describe.each(setups)(
       expect(begun).not.toContain("chair")
     })
 
-    it("under repeatable read isolation, a conflict with a concurrent start is reported as `JournalUnavailable`", async () => {
+    it("under repeatable read isolation, starting a run fails with `JournalUnavailable` if another connection started the same run id after the transaction began", async () => {
       const conflicting = driver.transact(async (transaction, sql) => {
         await sql("set transaction isolation level repeatable read")
         const within = runs.with({ transaction })

@@ -478,34 +478,36 @@ describe("tables that a newer release has upgraded", () => {
     })
   )
 
-  it.live("a worker on an outdated release waits for write access without repeating a step", () =>
-    Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const schema = newSchema()
-      const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
-      const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      let steps = 0
-      const transfer = Transfer.implement({
-        Book: ({ payload, to }) => {
-          steps++
-          return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
-        }
+  it.live(
+    "a worker on an older release holds a step's result while the table format forbids its writes, then stores it without repeating the step once allowed",
+    () =>
+      Effect.gen(function* () {
+        const client = yield* connect(server().url)
+        const schema = newSchema()
+        const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
+        const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        let steps = 0
+        const transfer = Transfer.implement({
+          Book: ({ payload, to }) => {
+            steps++
+            return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
+          }
+        })
+        const logged: Array<unknown> = []
+        const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+        yield* Effect.gen(function* () {
+          const id = yield* Durable.start(Transfer, 7)
+          yield* hasBegun.await
+          const setOldest = yield* upgrade(client, schema)
+          yield* setOldest(99)
+          yield* mayEnd.open
+          yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
+          expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
+          yield* setOldest(1)
+          expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
+          expect(steps).toBe(1)
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
       })
-      const logged: Array<unknown> = []
-      const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
-      yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Transfer, 7)
-        yield* hasBegun.await
-        const setOldest = yield* upgrade(client, schema)
-        yield* setOldest(99)
-        yield* mayEnd.open
-        yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
-        expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
-        yield* setOldest(1)
-        expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
-        expect(steps).toBe(1)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
-    })
   )
 })
 
@@ -596,7 +598,7 @@ describe("sharing connections with the application", () => {
     })
 
   it.live(
-    "starting an existing run does not deadlock when transactions occupy every connection in the application's pool",
+    "starting a run with an id that already exists does not deadlock when transactions occupy every connection in the application's pool",
     () =>
       Effect.gen(function* () {
         const client = yield* connect(server().url)

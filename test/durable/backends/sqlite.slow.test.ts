@@ -312,31 +312,33 @@ describe("the journal's SQLite file", () => {
       })
   )
 
-  it.effect("paths that reach the same file through symbolic links share one journal and one owner", () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const links = `${filename}-links`
-      mkdirSync(links)
-      symlinkSync("../missing/orders.db", `${links}/nowhere.db`)
-      symlinkSync(filename, `${links}/orders.db`)
-      symlinkSync(links, `${filename}-folder`)
-      const paths = [`${links}/orders.db`, `${filename}-folder/orders.db`]
-      const layers = () => new Set([filename, ...paths].map((filename) => SqliteJournal.layer({ filename })))
-      // The file does not exist yet.
-      expect(layers().size).toBe(1)
-      const owner = yield* open({ filename: paths[0]! })
-      expect(layers().size).toBe(1)
-      const notified = yield* Latch.make()
-      yield* owner.own(() => notified.openUnsafe())
-      yield* owner.create(newRun("o-1"))
-      const other = yield* begin({ filename: paths[1]! })
-      yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
-      yield* notified.await
-      // The journal's auxiliary files are next to the real file, not next to the link.
-      expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
-      const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
-      expect(reason).toContain("missing' does not exist: create it")
-    })
+  it.effect(
+    "opening one file through different symbolic links gives the same journal, and a signal sent through one link notifies a worker using another",
+    () =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        const links = `${filename}-links`
+        mkdirSync(links)
+        symlinkSync("../missing/orders.db", `${links}/nowhere.db`)
+        symlinkSync(filename, `${links}/orders.db`)
+        symlinkSync(links, `${filename}-folder`)
+        const paths = [`${links}/orders.db`, `${filename}-folder/orders.db`]
+        const layers = () => new Set([filename, ...paths].map((filename) => SqliteJournal.layer({ filename })))
+        // The file does not exist yet.
+        expect(layers().size).toBe(1)
+        const owner = yield* open({ filename: paths[0]! })
+        expect(layers().size).toBe(1)
+        const notified = yield* Latch.make()
+        yield* owner.own(() => notified.openUnsafe())
+        yield* owner.create(newRun("o-1"))
+        const other = yield* begin({ filename: paths[1]! })
+        yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
+        yield* notified.await
+        // The journal's auxiliary files are next to the real file, not next to the link.
+        expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
+        const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
+        expect(reason).toContain("missing' does not exist: create it")
+      })
   )
 
   it.effect("a file upgraded by a newer release stays usable unless it is marked as incompatible", () =>
@@ -421,7 +423,7 @@ describe("opening the same SQLite file twice in one process", () => {
   })
   const [old, fresh] = [codecWith("old"), codecWith("fresh", "2")]
 
-  it.effect("a second Layer with the same codec, or none, reuses the first journal", () =>
+  it.effect("a second Layer reuses the first Layer's journal if it specifies the same codec or no codec", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const first = SqliteJournal.layer({ filename, codec: old })
@@ -452,15 +454,17 @@ describe("opening the same SQLite file twice in one process", () => {
     ["a codec with a different secret", codecWith("older")],
     ["a codec with a different key name", codecWith("old", "1")],
     ["an additional codec", [old, fresh]]
-  ] as const)("a second Layer with a codec is rejected if the first Layer has %s", ([, codec]) =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      yield* open({ filename, codec })
-      expect(String(yield* Effect.exit(open({ filename, codec: old })))).toMatch(
-        /InvalidOptions.*runs.db' is open in this process with another `codec`, or without one/s
-      )
-      yield* open({ filename })
-    })
+  ] as const)(
+    "a second Layer is rejected if it specifies a codec that differs from the first Layer's (the first Layer has %s)",
+    ([, codec]) =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        yield* open({ filename, codec })
+        expect(String(yield* Effect.exit(open({ filename, codec: old })))).toMatch(
+          /InvalidOptions.*runs.db' is open in this process with another `codec`, or without one/s
+        )
+        yield* open({ filename })
+      })
   )
 })
 

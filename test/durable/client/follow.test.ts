@@ -44,7 +44,7 @@ const followed = (looks: Layer.Layer<Count>) =>
 
 describe("`Durable.follow`", () => {
   it.effect.each(["works", "looks"] as const)(
-    "every step is delivered once and in order, to a worker or a client (Layer: %s)",
+    "the stream reports each of a run's steps once and in order, whether the caller is the worker or a separate client (caller's Layer: %s)",
     (who) => {
       const layers = memory()
       return Effect.gen(function* () {

@@ -50,9 +50,12 @@ it.each<[string, number, () => Promise<unknown>]>([
   ["the dashboard's workflow page", 0, page("/Chat")],
   ["the dashboard's run page", 1, page("/Chat/c")],
   ["`list`", 1, () => chats.list()]
-])("a long stored list is loaded only when it is needed (%s, loads: %i)", async (_, expected, use) => {
-  await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
-  reads = 0
-  await use()
-  expect(reads).toBe(expected)
-})
+])(
+  "a long list in a run's store is read from the journal only by operations that show the store (operation: %s, expected reads: %i)",
+  async (_, expected, use) => {
+    await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
+    reads = 0
+    await use()
+    expect(reads).toBe(expected)
+  }
+)

@@ -16,7 +16,7 @@ it.effect.each([
   [{ customer: "c" }, 1],
   [{}, 2]
 ] as const)(
-  "with `latest: true`, a new run replaces a queued run only if both have a value for the tag (input: %j)",
+  "for a tag with `latest: true`, a new run replaces a queued run with the same tag value, but not if both lack a value (input: %j)",
   ([webhook, runs]) =>
     Effect.gen(function* () {
       for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))

@@ -88,7 +88,7 @@ const isRefused = Effect.gen(function* () {
   assert.include(message, "run 'o' of workflow 'Order' has repeated")
 })
 
-describe.each(durableHosts)("a parent run that was cancelled without compensation (in %s)", (host) => {
+describe.each(durableHosts)("a parent run that was cancelled without compensation (deployment: %s)", (host) => {
   it.effect.each(calls)("retrying the parent resumes its child without repeating a payment (%s)", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       bank.isDown = false
@@ -102,13 +102,15 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
     })
   )
 
-  it.effect.each(calls)("if the parent fails after a retry, its child is compensated too (%s)", ([, Ship]) =>
-    play(host, Ship, function* (bank) {
-      yield* terminated
-      yield* Durable.retry(Order, "o", { visit: 1 })
-      yield* ended
-      bank.check()
-    })
+  it.effect.each(calls)(
+    "if an operator restarts the parent with `retry({ visit })` and it then fails, both its payment and its child's are refunded (%s)",
+    ([, Ship]) =>
+      play(host, Ship, function* (bank) {
+        yield* terminated
+        yield* Durable.retry(Order, "o", { visit: 1 })
+        yield* ended
+        bank.check()
+      })
   )
 
   it.effect("retrying the parent does not resume a child that an operator cancelled directly", () =>
@@ -137,7 +139,7 @@ describe.each(calls)("an operator's retry of a child run (%s)", (_, Ship, twice)
     })
   )
 
-  it.effect("the child cannot be retried once its parent has begun another automatic attempt", () =>
+  it.effect("the child cannot be retried once its parent's retry policy has called the child workflow again", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -174,12 +176,14 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])("a retry or fork warns only when it skips a compensated step (%s)", ([, operation, warns]) =>
-  play("one process", call, function* (_, logs) {
-    yield* ended
-    yield* operation
-    assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
-  })
+])(
+  "retrying or forking a run logs a warning only if the run would continue after a step that a rollback has undone (%s)",
+  ([, operation, warns]) =>
+    play("one process", call, function* (_, logs) {
+      yield* ended
+      yield* operation
+      assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
+    })
 )
 
 it.effect.each(calls)("retrying a child and then its parent does not repeat a payment (%s)", ([, Ship]) =>
@@ -198,35 +202,39 @@ const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
 const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
-describe.each(durableHosts)("rolling back a run that has forks or children (in %s)", (host) => {
-  it.effect("a step needed by a fork is not compensated until an operator calls `undoAgain`", () =>
-    play(host, call, function* (bank) {
-      bank.isDown = false
-      yield* Durable.pause(Order, "o")
-      const fork = yield* Durable.fork(Order, "o", { from: 1 })
-      yield* Durable.wait(Order, fork)
-      yield* cancelled
-      bank.check("goods", "postage")
-      assert.include((yield* Durable.get(Order, "o")).reason, `The fork '${fork}' needs`)
-      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-      bank.check("postage")
-    })
+describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
+  it.effect(
+    "a step that a successful fork of the run relies on is left in effect until an operator forces its compensation with `undoAgain`",
+    () =>
+      play(host, call, function* (bank) {
+        bank.isDown = false
+        yield* Durable.pause(Order, "o")
+        const fork = yield* Durable.fork(Order, "o", { from: 1 })
+        yield* Durable.wait(Order, fork)
+        yield* cancelled
+        bank.check("goods", "postage")
+        assert.include((yield* Durable.get(Order, "o")).reason, `The fork '${fork}' needs`)
+        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+        bank.check("postage")
+      })
   )
 
-  it.effect("a step needed by a fork of a fork is not compensated", () =>
-    play(host, call, function* (bank) {
-      yield* Durable.pause(Order, "o")
-      const fork = yield* Durable.fork(Order, "o", { from: 1 })
-      yield* Durable.cancel(Order, fork)
-      yield* Effect.exit(Durable.wait(Order, fork))
-      bank.isDown = false
-      yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
-      yield* cancelled
-      bank.check("goods", "postage")
-    })
+  it.effect(
+    "the run's payment is not refunded if the run was forked after paying and a fork of that fork has succeeded",
+    () =>
+      play(host, call, function* (bank) {
+        yield* Durable.pause(Order, "o")
+        const fork = yield* Durable.fork(Order, "o", { from: 1 })
+        yield* Durable.cancel(Order, fork)
+        yield* Effect.exit(Durable.wait(Order, fork))
+        bank.isDown = false
+        yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
+        yield* cancelled
+        bank.check("goods", "postage")
+      })
   )
 
-  it.effect("a rollback compensates every step if the run's only fork was cancelled", () =>
+  it.effect("a run that was forked after a payment still refunds that payment if the fork has been cancelled", () =>
     play(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
       yield* ended
@@ -240,21 +248,23 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
     ["child of a `forEach` item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
-  ] as const)("cancelling a parent compensates its manually retried child exactly once (%s)", ([, Ship, later]) =>
-    play(host, Ship, function* (bank) {
-      yield* Effect.sleep("2 hours")
-      bank.isDown = false
-      yield* Durable.retry(Parcel, yield* firstParcel)
-      yield* Effect.delay(cancelled, later)
-      bank.check()
-      yield* retried
-      assert.strictEqual(yield* orderStatus, "done")
-      bank.check("goods", "postage")
-    })
+  ] as const)(
+    "cancelling a parent compensates a child that an operator had retried, exactly once (case: %s)",
+    ([, Ship, later]) =>
+      play(host, Ship, function* (bank) {
+        yield* Effect.sleep("2 hours")
+        bank.isDown = false
+        yield* Durable.retry(Parcel, yield* firstParcel)
+        yield* Effect.delay(cancelled, later)
+        bank.check()
+        yield* retried
+        assert.strictEqual(yield* orderStatus, "done")
+        bank.check("goods", "postage")
+      })
   )
 
   it.effect.each(calls)(
-    "cancelling a parent stops its child without compensation if `rollback` returns false (%s)",
+    "if a parent's `rollback` option returns false, cancelling the parent cancels its child without compensating it (child: %s)",
     ([, Ship]) =>
       play(
         host,
@@ -274,37 +284,40 @@ describe.each(durableHosts)("rolling back a run that has forks or children (in %
   )
 })
 
-it.effect("a step shared with a fork is not compensated once the fork reaches a `final` state", () => {
-  class Sale extends Workflow.define("Sale")
-    .failure(Schema.Unknown)
-    .state("Pay", Schema.Void, ["Ship"])
-    .state("Ship", Schema.Void, ["Thank"])
-    .state("Thank", Schema.Void, ["Done"], { final: true })
-    .exit("Done")
-    .start("Pay") {}
-  const bank = new Bank()
-  const sale = Sale.implement({
-    Pay: Sale.task("Pay", (context) =>
-      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-    ).compensate({
-      Ship: bank.refund
-    }),
-    Ship: ({ to }) => to.Thank(),
-    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-  })
-  return Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-    bank.check("goods")
-  }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-    passing
-  )
-})
+it.effect(
+  "cancelling a run does not refund its payment if a fork made after the payment has reached a `final` state",
+  () => {
+    class Sale extends Workflow.define("Sale")
+      .failure(Schema.Unknown)
+      .state("Pay", Schema.Void, ["Ship"])
+      .state("Ship", Schema.Void, ["Thank"])
+      .state("Thank", Schema.Void, ["Done"], { final: true })
+      .exit("Done")
+      .start("Pay") {}
+    const bank = new Bank()
+    const sale = Sale.implement({
+      Pay: Sale.task("Pay", (context) =>
+        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+      ).compensate({
+        Ship: bank.refund
+      }),
+      Ship: ({ to }) => to.Thank(),
+      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+    })
+    return Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+      bank.check("goods")
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+      passing
+    )
+  }
+)
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "`undoAgain` on the top-level run repeats a grandchild's failed compensation (failure schema number %#)",
+  "`undoAgain` on the top-level run repeats a grandchild's failed compensation, even if the grandchild's failure schema accepts any value (case %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -351,16 +364,18 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
   ["`visit`", terminated, Durable.retry(Order, "o", { visit: 1 }), "'Ship'"],
   ["a plain retry", ended, retried, undefined],
   ["`from` past the last step", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
-])("`Durable.retry` warns about exactly the states that may take effect twice (%s)", ([, before, operation, states]) =>
-  play("one process", call, function* (_, logs) {
-    yield* before
-    yield* operation
-    assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
-  })
+])(
+  "`Durable.retry` logs a warning that lists exactly the states whose side effects may be repeated (%s)",
+  ([, before, operation, states]) =>
+    play("one process", call, function* (_, logs) {
+      yield* before
+      yield* operation
+      assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
+    })
 )
 
 it.effect.each([0, 1])(
-  "forking warns about a skipped step that the original run may still compensate (from step %i)",
+  "forking a run after a completed step logs a warning, because the original run may still undo that step (fork starts at step %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -368,37 +383,42 @@ it.effect.each([0, 1])(
     })
 )
 
-it.effect("a child's manually compensated step gets a new idempotency key when the parent is retried", () =>
-  play(
-    "one process",
-    call,
-    function* (bank, _, [workKey]) {
-      yield* ended
-      yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
-      yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
-      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-      bank.isDown = false
-      yield* retried
-      bank.check("goods", "postage")
-    },
-    false
-  )
+it.effect(
+  "if an operator refunds a child's payment by hand and calls `Durable.resolve`, retrying the parent pays again with a new idempotency key",
+  () =>
+    play(
+      "one process",
+      call,
+      function* (bank, _, [workKey]) {
+        yield* ended
+        yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
+        yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
+        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+        bank.isDown = false
+        yield* retried
+        bank.check("goods", "postage")
+      },
+      false
+    )
 )
 
-it.effect("a step that finishes despite `compensate: false` is still undone by a later rollback", () => {
-  const bank = new Bank()
-  const Ship = Order.task("Ship", (context) =>
-    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-  ).compensate({ Done: bank.refund }, { uninterruptible: true })
-  bank.isDown = false
-  return play("one process", Ship, function* () {
-    yield* terminated
-    bank.check("van")
-    bank.isDown = true
-    yield* retried
-    bank.check()
-  })
-})
+it.effect(
+  "if an uninterruptible step finishes after its run is cancelled with `compensate: false`, the step is undone when the run is retried and fails",
+  () => {
+    const bank = new Bank()
+    const Ship = Order.task("Ship", (context) =>
+      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+    ).compensate({ Done: bank.refund }, { uninterruptible: true })
+    bank.isDown = false
+    return play("one process", Ship, function* () {
+      yield* terminated
+      bank.check("van")
+      bank.isDown = true
+      yield* retried
+      bank.check()
+    })
+  }
+)
 
 it.effect("retrying a cancelled parent resumes a child whose payload was temporarily undecodable", () => {
   const memory = new MemoryDatabase()

@@ -33,7 +33,7 @@ const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
 const confirm = (token: string, id?: string) =>
   Durable.signal(Onboarding, "ada", { signal: "Confirm", payload: { token }, id })
 
-describe("requests to a durable run", () => {
+describe("requests (signals that expect a reply) to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
     "repeating a request id returns the same reply, even after the run has ended (Layer: %s)",
     (who) => {
@@ -103,43 +103,48 @@ describe("requests to a durable run", () => {
     )
   })
 
-  it.effect("concurrent requests fail with `NotWaiting` once an earlier one has caused a transition", () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
-        concurrency: "unbounded"
-      })
-      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
-    }).pipe(Effect.provide(layers().works))
+  it.effect(
+    "of several concurrent requests, those handled before the run leaves its waiting state get replies, and the next fails with `NotWaiting`",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        yield* TestClock.adjust("1 minute")
+        const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+          concurrency: "unbounded"
+        })
+        assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+      }).pipe(Effect.provide(layers().works))
   )
 
-  it.effect("a request whose handler fails gets `NotWaiting` instead of waiting for the retry", () => {
-    const flaky = Onboarding.implement({
-      Send,
-      Confirm: Onboarding.wait("Confirm", {
-        Confirm: ({ attempt, to }) =>
-          attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
-        Resend: ({ payload, to }) => to.Send(payload).reply(),
-        Withdraw: ({ to }) => to.Expired()
+  it.effect(
+    "if the request's handler fails, the sender gets `NotWaiting` right away, even though the state will be retried later",
+    () => {
+      const flaky = Onboarding.implement({
+        Send,
+        Confirm: Onboarding.wait("Confirm", {
+          Confirm: ({ attempt, to }) =>
+            attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
+          Resend: ({ payload, to }) => to.Send(payload).reply(),
+          Withdraw: ({ to }) => to.Expired()
+        })
+          .retry(Schedule.spaced("1 minute"))
+          .catch(({ to }) => to.Expired()),
+        Create
       })
-        .retry(Schedule.spaced("1 minute"))
-        .catch(({ to }) => to.Expired()),
-      Create
-    })
-    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-    return Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
-      yield* TestClock.adjust("1 hour")
-      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
-      assert.strictEqual(yield* soon(confirm("t")), "welcome")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
-  })
+      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+      return Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        yield* TestClock.adjust("1 minute")
+        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+        yield* TestClock.adjust("1 hour")
+        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+        assert.strictEqual(yield* soon(confirm("t")), "welcome")
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
+    }
+  )
 
   it.effect.each(["works", "looks"] as const)(
-    "if a request's handler dies, the sender gets `NotWaiting` without waiting for the rollback (Layer: %s)",
+    "if the handler throws a defect, the sender gets `NotWaiting` while the failed run is still rolling back (sender's Layer: %s)",
     (who) => {
       class Order extends Workflow.define("Order")
         .failure(CompensationFailed)
@@ -181,7 +186,7 @@ describe("requests to a durable run", () => {
   )
 
   it.effect(
-    "a request whose payload the worker cannot decode fails with `NotWaiting`, and the worker keeps serving runs",
+    "if the worker cannot decode a request's payload, the sender is rejected with `NotWaiting` and the worker goes on handling other messages",
     () => {
       class Later extends Workflow.define("Onboarding")
         .signal("Confirm", Schema.Int, { reply: Schema.Void })
@@ -204,22 +209,24 @@ describe("requests to a durable run", () => {
     }
   )
 
-  it.effect("a request id always gets the same reply, even if the worker crashes at every write", () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
-      const replies = yield* passing(
-        Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(onboarding), undefined, everywhere())
-          yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-          yield* Effect.sleep("1 minute")
-          const wrong = yield* confirm("?", "one")
-          const right = yield* confirm("t", "two")
-          yield* Effect.sleep("1 minute")
-          return [wrong, right, yield* confirm("?", "one"), yield* confirm("t", "two")]
-        }).pipe(Effect.provide(client))
-      )
-      assert.deepStrictEqual(replies, ["wrong token", "welcome", "wrong token", "welcome"])
-    })
+  it.effect(
+    "repeating a request with the same id returns the original reply, even if the worker crashes at every journal write",
+    () =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
+        const replies = yield* passing(
+          Effect.gen(function* () {
+            yield* keepUp(memory, Durable.layer(onboarding), undefined, everywhere())
+            yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+            yield* Effect.sleep("1 minute")
+            const wrong = yield* confirm("?", "one")
+            const right = yield* confirm("t", "two")
+            yield* Effect.sleep("1 minute")
+            return [wrong, right, yield* confirm("?", "one"), yield* confirm("t", "two")]
+          }).pipe(Effect.provide(client))
+        )
+        assert.deepStrictEqual(replies, ["wrong token", "welcome", "wrong token", "welcome"])
+      })
   )
 })

@@ -48,32 +48,35 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("retrying a child run after its parent has made a second attempt (journal: %s)", (_, kind) => {
-  it.live.each(families)("the first attempt's child can be forked but not retried (%s)", ([, parents]) => {
-    let isDown = true
-    const logs: Array<string> = []
-    const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
-    const live = parents.pipe(
-      Layer.provideMerge(Durable.layer(parcel)),
-      Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
-      Layer.provideMerge(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))]))
-    )
-    return Effect.gen(function* () {
-      yield* Effect.flip(Order.run(undefined))
-      const [latest, first] = yield* Durable.list(Parcel)
-      assert.include((yield* Effect.flip(Durable.retry(Parcel, first!.id))).message, "would do its work twice")
-      assert.strictEqual(yield* Effect.flip(Durable.wait(Parcel, first!.id)), "down")
-      yield* Durable.fork(Parcel, first!.id, { from: 0, id: "fork" })
-      yield* Effect.flip(Durable.wait(Parcel, "fork"))
-      isDown = false
-      for (const id of [latest!.id, "fork"]) {
-        yield* Durable.retry(Parcel, id)
-        assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
-        assert.strictEqual(
-          logs.join().includes(`Run '${id}' of workflow 'Parcel' continues without its parent`),
-          id !== "fork"
-        )
-      }
-    }).pipe(Effect.provide(live))
-  })
+] as const)("a parent that has called a failing child workflow twice (journal: %s)", (_, kind) => {
+  it.live.each(families)(
+    "the child run from the first call can be forked, but `Durable.retry` rejects it (case: %s)",
+    ([, parents]) => {
+      let isDown = true
+      const logs: Array<string> = []
+      const parcel = Parcel.implement({ Ship: ({ to }) => (isDown ? Effect.fail("down") : Effect.succeed(to.Done())) })
+      const live = parents.pipe(
+        Layer.provideMerge(Durable.layer(parcel)),
+        Layer.provide(Layer.effect(Durable.Journal, Effect.flatten(kind))),
+        Layer.provideMerge(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))]))
+      )
+      return Effect.gen(function* () {
+        yield* Effect.flip(Order.run(undefined))
+        const [latest, first] = yield* Durable.list(Parcel)
+        assert.include((yield* Effect.flip(Durable.retry(Parcel, first!.id))).message, "would do its work twice")
+        assert.strictEqual(yield* Effect.flip(Durable.wait(Parcel, first!.id)), "down")
+        yield* Durable.fork(Parcel, first!.id, { from: 0, id: "fork" })
+        yield* Effect.flip(Durable.wait(Parcel, "fork"))
+        isDown = false
+        for (const id of [latest!.id, "fork"]) {
+          yield* Durable.retry(Parcel, id)
+          assert.strictEqual((yield* Durable.wait(Parcel, id))._tag, "Done")
+          assert.strictEqual(
+            logs.join().includes(`Run '${id}' of workflow 'Parcel' continues without its parent`),
+            id !== "fork"
+          )
+        }
+      }).pipe(Effect.provide(live))
+    }
+  )
 })

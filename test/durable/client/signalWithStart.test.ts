@@ -5,10 +5,10 @@ import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 import { say, Talk, testStarts } from "./talk.ts"
 
-describe("sending a signal with `start` (memory journal)", () => testStarts(memoryJournal))
-describe("sending a signal with `start` (SQLite journal)", () => testStarts(sqliteJournal))
+describe("sending a signal with the `start` option (memory journal)", () => testStarts(memoryJournal))
+describe("sending a signal with the `start` option (SQLite journal)", () => testStarts(sqliteJournal))
 
-it.effect("an invalid signal with `start` is rejected without creating a run", () =>
+it.effect("`Durable.signal` with the `start` option creates no run if it rejects the call as invalid", () =>
   Effect.gen(function* () {
     const journal = make()
     const refusal = (sending: ReturnType<typeof say>, given = journal) =>

@@ -91,17 +91,19 @@ it.effect("1,000 readers of one stream share their journal queries, and a stuck 
   )
 )
 
-it.effect("a reader gets an event within 75 ms of a signal from the same process", () =>
-  inClient(() =>
-    Effect.gen(function* () {
-      yield* begin
-      const first = yield* Effect.forkChild(Stream.runHead(Durable.stream(Chat, "c", { from: 1 })))
-      yield* TestClock.setTime(20 * 512 + 1)
-      yield* Chat.signal("c", "Say", "c")
-      yield* TestClock.adjust(75)
-      expect(first.pollUnsafe()?._tag).toBe("Success")
-    })
-  )
+it.effect(
+  "when a client signals a run while reading its `Durable.stream`, the event that the run then emits arrives within 75 ms",
+  () =>
+    inClient(() =>
+      Effect.gen(function* () {
+        yield* begin
+        const first = yield* Effect.forkChild(Stream.runHead(Durable.stream(Chat, "c", { from: 1 })))
+        yield* TestClock.setTime(20 * 512 + 1)
+        yield* Chat.signal("c", "Say", "c")
+        yield* TestClock.adjust(75)
+        expect(first.pollUnsafe()?._tag).toBe("Success")
+      })
+    )
 )
 
 it.effect("an event that the current schema cannot decode is delivered in its raw stored form", () =>

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { expect, it, vi } from "vitest"
 import { startShop } from "./withShop.ts"
 
-it("a cancelled `Workflow.durable` run in a Durable Object refunds a charge that completes late", async () => {
+it("a `Workflow.durable` run in a Durable Object refunds a charge that completes after the run was cancelled", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "durable.ts"), objects: { ORDERS: "Orders" } })
   const { call } = shop
   const refunded = ["0: 40", "0/refund: -40"]

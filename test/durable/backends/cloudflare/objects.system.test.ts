@@ -44,7 +44,7 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
     })
 
-    it("concurrent signals with the `start` option each start a new run under the same id", async () => {
+    it("if each run ends after one signal, three concurrent signals with the `start` option create three successive runs under one id", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -84,7 +84,7 @@ if (isLong)
       expect(keys("refund")).toEqual([...keys("charge"), ...keys("charge")])
     })
 
-    it("a step that spans several alarms is recovered after the object is killed", async () => {
+    it("a long step executes once while the object's alarm keeps firing, and is repeated with the same idempotency key after a restart", async () => {
       await using shop = await startShop()
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge")

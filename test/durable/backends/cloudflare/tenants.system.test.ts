@@ -15,7 +15,7 @@ const go = { signal: "Go" }
 const held = { until: "Hold" }
 const done = { _tag: "Done" }
 
-it("a cached client can be shared by concurrent requests and survives storage deletion", async () => {
+it("a Worker's cached client for a Durable Object serves concurrent requests, and still works after the object's storage is deleted", async () => {
   await using shop = await start()
   const { call, keys, workerd } = shop
   const ids = ["a", "b", "c"]
@@ -91,7 +91,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "an open dashboard reads few database rows while no run changes (page 'runs%s')",
+      "an open dashboard page reads fewer than 40 database rows to check for updates when all runs are idle (URL path: '/runs%s')",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -132,7 +132,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "deleted storage stays empty even if work was running during the deletion (input '%s')",
+      "an object's storage stays empty if it is deleted while a run is still executing a step (step behaviour: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop
@@ -148,7 +148,7 @@ if (isLong)
     )
 
     it.each(["spin", "hang"])(
-      "a deleted run that is still executing cannot overwrite a new run's data (input '%s')",
+      "if an object's storage is deleted while a run is executing, a run started afterwards finishes with its history intact (old run's behaviour: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, workerd } = shop

@@ -77,7 +77,7 @@ it.each([
   }
 )
 
-it("an HTTP client that resumes a stream after its Durable Object restarts gets the exact text", async () => {
+it("if a Durable Object restarts while a run is streaming text, an HTTP client that reconnects gets the whole text without gaps or duplicates", async () => {
   const entry = join(import.meta.dirname, "object.ts")
   await using workerd = await startWorkerd({ entry, objects: { CHATS: "Chats" }, variables: { ENDLESS: "true" } })
   const body = JSON.stringify({ id: "c", input: answer })
