@@ -27,41 +27,37 @@ const ownedCore = Effect.gen(function* () {
   return core
 })
 
-it.effect("`makeJournal` uses the backend's own implementation of an optional member instead of the default", () =>
+it.effect("`makeJournal` prefers a backend's own implementation of an optional method to the default", () =>
   Effect.gen(function* () {
     const journal = makeJournal({ ...(yield* ownedCore), lastMessage: Effect.succeed(7) })
     expect(yield* journal.lastMessage).toBe(7)
   })
 )
 
-it.effect(
-  "the fallbacks that `makeJournal` provides for `counts` and `firstVisit` read beyond the backend's first page of results",
-  () =>
-    Effect.gen(function* () {
-      const journal = makeJournal(yield* ownedCore)
-      const { key } = yield* journal.create(newRun("long"))
-      for (let seq = 0; seq < pageSize; seq++) {
-        yield* journal.create(newRun(`o-${seq}`))
-        yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
-      }
-      expect(yield* journal.counts("Order", ["running"])).toEqual({ running: pageSize + 1 })
-      expect(yield* journal.firstVisit(key, [`P${pageSize}`], 0)).toMatchObject({ seq: pageSize })
-      expect(yield* journal.firstVisit(key, ["Reserve"], 1)).toBeUndefined()
-    })
+it.effect("the default `counts` and `firstVisit` methods look beyond the first page of results", () =>
+  Effect.gen(function* () {
+    const journal = makeJournal(yield* ownedCore)
+    const { key } = yield* journal.create(newRun("long"))
+    for (let seq = 0; seq < pageSize; seq++) {
+      yield* journal.create(newRun(`o-${seq}`))
+      yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
+    }
+    expect(yield* journal.counts("Order", ["running"])).toEqual({ running: pageSize + 1 })
+    expect(yield* journal.firstVisit(key, [`P${pageSize}`], 0)).toMatchObject({ seq: pageSize })
+    expect(yield* journal.firstVisit(key, ["Reserve"], 1)).toBeUndefined()
+  })
 )
 
-it.effect(
-  "the fallback that `makeJournal` provides for `wakeWaiting` keeps a checkpoint that a run writes while the fallback is looking for runs to wake",
-  () =>
-    Effect.gen(function* () {
-      const core = yield* ownedCore
-      const { key } = yield* core.create(newRun("o-1"))
-      const park = (notes: string) =>
-        core.commit({ run: key, seq: 0, standing: standing("waiting", { notes, wakeAt: 5000 }) })
-      yield* park("old")
-      const parkAgain = Effect.andThen(core.take({ Order: [1] }, 5000, 1), park("new"))
-      const journal = makeJournal({ ...core, list: (...given) => Effect.tap(core.list(...given), parkAgain) })
-      yield* journal.wakeWaiting({ workflow: "Order", signals: [], states: ["Reserve"] }, 3000, 0, 9)
-      expect(yield* journal.find("Order", "o-1")).toMatchObject({ notes: "new", wakeAt: 3000 })
-    })
+it.effect("the default `wakeWaiting` method does not overwrite a checkpoint that is written concurrently", () =>
+  Effect.gen(function* () {
+    const core = yield* ownedCore
+    const { key } = yield* core.create(newRun("o-1"))
+    const park = (notes: string) =>
+      core.commit({ run: key, seq: 0, standing: standing("waiting", { notes, wakeAt: 5000 }) })
+    yield* park("old")
+    const parkAgain = Effect.andThen(core.take({ Order: [1] }, 5000, 1), park("new"))
+    const journal = makeJournal({ ...core, list: (...given) => Effect.tap(core.list(...given), parkAgain) })
+    yield* journal.wakeWaiting({ workflow: "Order", signals: [], states: ["Reserve"] }, 3000, 0, 9)
+    expect(yield* journal.find("Order", "o-1")).toMatchObject({ notes: "new", wakeAt: 3000 })
+  })
 )

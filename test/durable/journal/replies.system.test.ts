@@ -82,7 +82,7 @@ it.live("SQLite looks up a request and its reply by full index keys instead of s
   })
 )
 
-it("the two numbers that identify a reply's row each fit in a 32-bit column, even if the request's sequence number is `Number.MAX_SAFE_INTEGER`", () => {
+it("a stored reply fits the journal's 32-bit columns, even with the largest sequence number", () => {
   const name = String(Number.MAX_SAFE_INTEGER)
   const { n, seq } = toStoredPart({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
@@ -106,31 +106,29 @@ const account = Account.implement({
   })
 })
 
-it.live(
-  "browser storage keeps a reply only if the request has an id, so requests without an id do not fill it up",
-  () => {
-    let text: string | null = null
-    const storage = {
-      getItem: () => text,
-      setItem: (_: string, written: string) => {
-        text = written
-      }
+// A reply is kept only for a signal with an id, so that a repeat of the signal gets the same reply.
+it.live("browser storage does not accumulate replies to signals that were sent without an id", () => {
+  let text: string | null = null
+  const storage = {
+    getItem: () => text,
+    setItem: (_: string, written: string) => {
+      text = written
     }
-    const waits = until(Durable.get(Account, "a"), ({ status }) => status === "waiting")
-    const sizeAfter = (requests: number) =>
-      Effect.gen(function* () {
-        for (let n = 0; n < requests; n++) yield* Account.signal("a", "Count")
-        yield* waits
-        return text!.length
-      })
-    return Effect.gen(function* () {
-      yield* Durable.start(Account, undefined, { id: "a" })
-      const again = Account.signal("a", "Count", undefined, { id: "first" })
-      assert.strictEqual(yield* again, 1)
-      const early = yield* sizeAfter(10)
-      // The last request may still be there. Each earlier one would add more than 200 characters.
-      assert.isBelow(yield* sizeAfter(100), early + 400)
-      assert.strictEqual(yield* again, 1)
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(account), MemoryJournal.inStorage(storage, "runs"))))
   }
-)
+  const waits = until(Durable.get(Account, "a"), ({ status }) => status === "waiting")
+  const sizeAfter = (requests: number) =>
+    Effect.gen(function* () {
+      for (let n = 0; n < requests; n++) yield* Account.signal("a", "Count")
+      yield* waits
+      return text!.length
+    })
+  return Effect.gen(function* () {
+    yield* Durable.start(Account, undefined, { id: "a" })
+    const again = Account.signal("a", "Count", undefined, { id: "first" })
+    assert.strictEqual(yield* again, 1)
+    const early = yield* sizeAfter(10)
+    // The last request may still be there. Each earlier one would add more than 200 characters.
+    assert.isBelow(yield* sizeAfter(100), early + 400)
+    assert.strictEqual(yield* again, 1)
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(account), MemoryJournal.inStorage(storage, "runs"))))
+})

@@ -76,7 +76,7 @@ it.live(
     )
 )
 
-it.live("runs complete while the application runs its own transactions on the same file", () =>
+it.live("runs complete while the application makes its own transactions on the journal's SQLite file", () =>
   overFile(
     Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient
@@ -137,25 +137,24 @@ it.live("`Durable.once` commits a step's SQL once per run, and rolls the SQL bac
   )
 )
 
-it.live(
-  "starting runs inside a transaction on a database other than the journal's logs one warning that they are not part of the transaction",
-  () =>
-    withFile((filename) => {
-      const log: Array<string> = []
-      const start = Durable.start(Order, "lamp")
-      return Effect.gen(function* () {
-        yield* start
-        assert.deepStrictEqual(log, [])
-        yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
-        assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
-      }).pipe(
-        Effect.provide([
-          Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
-          SqliteJournal.sqlClient({ filename: `${filename}.other` }),
-          Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
-        ])
-      )
-    })
+// The warning says that the runs are not part of the transaction.
+it.live("`start` warns once if it is called inside a transaction on another database", () =>
+  withFile((filename) => {
+    const log: Array<string> = []
+    const start = Durable.start(Order, "lamp")
+    return Effect.gen(function* () {
+      yield* start
+      assert.deepStrictEqual(log, [])
+      yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
+      assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
+    }).pipe(
+      Effect.provide([
+        Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
+        SqliteJournal.sqlClient({ filename: `${filename}.other` }),
+        Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
+      ])
+    )
+  })
 )
 
 it.live("within one transaction, reusing a run id fails only if the input differs", () =>

@@ -106,6 +106,7 @@ const toCents = {
   cells: { items: ({ value }: { value: Array<Item> }) => value.map(({ sum }) => ({ sum: sum * 100 })) }
 }
 
+// The run is still in the state in which it was migrated.
 it.effect.each([
   {
     what: "an extra field",
@@ -113,14 +114,12 @@ it.effect.each([
     added: { sum: 2, off: 1 }
   },
   { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
-])(
-  "while still in the state where it was migrated, a run can store a value that only the new schema allows (difference: $what)",
-  ({ added, item }) =>
-    Effect.gen(function* () {
-      const { present, seen } = yield* deploy(item, {})
-      yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
-      expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
-    })
+])("a newly migrated run can save a value that only the new schema allows (difference: $what)", ({ added, item }) =>
+  Effect.gen(function* () {
+    const { present, seen } = yield* deploy(item, {})
+    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+  })
 )
 
 it.effect.each(
@@ -160,7 +159,7 @@ it.effect("when a client forks a migrated run, the migration is applied to the f
   })
 )
 
-it.effect("an old signal with a renamed field is converted, even though the new schema would accept it as it is", () =>
+it.effect("a migration converts an old signal even if the new schema would accept it unchanged", () =>
   Effect.gen(function* () {
     const signals = { Add: ({ payload }: { payload: Item }) => ({ cents: payload.sum * 100 }) }
     const item = Schema.Struct({ cents: Schema.optionalKey(Schema.Int) })
@@ -171,7 +170,7 @@ it.effect("an old signal with a renamed field is converted, even though the new 
   })
 )
 
-it.effect("a compensation that needs a deleted migration can run only after the migration is restored", () =>
+it.effect("a rollback cannot undo an old step until the deleted migration for its payload is restored", () =>
   Effect.gen(function* () {
     const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
     yield* present(go)
@@ -185,17 +184,16 @@ it.effect("a compensation that needs a deleted migration can run only after the 
   })
 )
 
-it.effect(
-  "a compensation still runs after its migration is deleted, if that migration did not change the payload",
-  () =>
-    Effect.gen(function* () {
-      const { present, seen, withoutMigration } = yield* deploy(Item, {})
-      yield* present(go)
-      yield* withoutMigration(cancel)
-      expect(seen.refunded).toBe(12)
-    })
+it.effect("deleting a migration that changed no payload does not prevent a rollback", () =>
+  Effect.gen(function* () {
+    const { present, seen, withoutMigration } = yield* deploy(Item, {})
+    yield* present(go)
+    yield* withoutMigration(cancel)
+    expect(seen.refunded).toBe(12)
+  })
 )
 
+// The migration has no conversion function, and has only the stored form of the old schema.
 it.each<[string, unknown, unknown]>([
   ["a JSON string", Schema.fromJsonString(Schema.Unknown), { a: 1 }],
   [
@@ -205,7 +203,7 @@ it.each<[string, unknown, unknown]>([
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
 ])(
-  "a migration without a conversion function preserves a value, even if the old schema is known only without its custom transformations (schema with %s)",
+  "a migration preserves a value even if the old schema's transformations are unavailable (schema with %s)",
   (_, given, value) => {
     const schema = untyped<Schema.Top>(toEffectSchema(given))
     const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
@@ -225,31 +223,26 @@ it.each<[string, Schema.Top]>([
     "a custom refinement on another field",
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
-])(
-  "if a new version adds a scaling codec to a numeric field, a migrated run reads the same number as before (old schema had %s)",
-  (_, old) => {
-    const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
-    expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
-      sum: 1200,
-      tax: 1
-    })
-  }
-)
+])("a migrated number keeps its value if the new schema adds a unit conversion (old schema had %s)", (_, old) => {
+  const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
+  expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
+    sum: 1200,
+    tax: 1
+  })
+})
 
+// The new schema's codec scales the number, and the migration cannot tell whether the stored number is already scaled.
 it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])(
-  "a migration throws if it cannot tell whether a stored number has already been scaled by the new schema's codec (schema: %s)",
-  (_, given) => {
-    const schema = untyped<Schema.Top>(toEffectSchema(given))
-    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-    const text = codec.encode({ sum: 1200, at })
-    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-  }
-)
+])("a migration throws if the unit of a stored number is ambiguous (schema: %s)", (_, given) => {
+  const schema = untyped<Schema.Top>(toEffectSchema(given))
+  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+  const text = codec.encode({ sum: 1200, at })
+  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+})

@@ -244,38 +244,34 @@ const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 describe.each(Object.entries(changes))(
   "deploying while runs are in progress (change: %s)",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
-    it.effect(
-      "if the version number stays the same, runs that the new code cannot continue wait until the old code is restored",
-      () =>
-        Effect.gen(function* () {
-          const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
-          expect(said).toEqual(problems)
-          expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
-          expect(atLast).toEqual(done)
-        })
+    it.effect("without a new version number, incompatible runs wait until the old code is restored", () =>
+      Effect.gen(function* () {
+        const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
+        expect(said).toEqual(problems)
+        expect(after).toEqual({ ...done, ...problems, ...(withoutSignal && { "has a signal": withoutSignal }) })
+        expect(atLast).toEqual(done)
+      })
     )
 
-    it.effect(
-      "if the version is raised without a migration, no run continues until a worker with the old version returns",
-      () =>
-        Effect.gen(function* () {
-          const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
-          expect(problems).toEqual(
-            Object.fromEntries(
-              stands.map((stand) => [
-                stand,
-                "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"
-              ])
-            )
+    it.effect("a new version without a migration leaves all runs waiting for an old worker", () =>
+      Effect.gen(function* () {
+        const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
+        expect(problems).toEqual(
+          Object.fromEntries(
+            stands.map((stand) => [
+              stand,
+              "No migration from version 1 to 2: add one to `migrations` of `Durable.layer`"
+            ])
           )
-          expect(after).toEqual({
-            "at work": "running",
-            "waits for a signal": "waiting",
-            "has a signal": "waiting",
-            "waits for a time": "waiting"
-          })
-          expect(atLast).toEqual(done)
+        )
+        expect(after).toEqual({
+          "at work": "running",
+          "waits for a signal": "waiting",
+          "has a signal": "waiting",
+          "waits for a time": "waiting"
         })
+        expect(atLast).toEqual(done)
+      })
     )
 
     it.effect("if the version is raised with a migration, all runs complete", () =>
@@ -287,7 +283,7 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("if the version is raised with a migration, runs cancelled before the deploy are rolled back", () =>
+    it.effect("a new version with a migration rolls back runs that were cancelled before the deploy", () =>
       Effect.gen(function* () {
         const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
         expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))

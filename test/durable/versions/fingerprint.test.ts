@@ -34,7 +34,7 @@ describe("the fingerprint of a definition", () => {
     ).toEqual([])
   })
 
-  it("`describeChanges` lists each change to the start, states, targets, signals, store keys and failures", () => {
+  it("`describeChanges` lists every difference between two definitions", () => {
     const before = storedFingerprint(order(charged).start("Charge"))
     const sent = order(Schema.Struct({ sum: Schema.String, at: Schema.Date })).state("Send", Schema.Void, ["Charge"])
     expect(describeChanges(before, fingerprint(sent.start("Send").graph))).toEqual([
@@ -60,7 +60,8 @@ describe("the fingerprint of a definition", () => {
     ])
   })
 
-  it("a signal's `early` option is not reported as a change if the stored fingerprint predates that option", () => {
+  // Earlier releases did not record the option.
+  it("`describeChanges` ignores a signal's `early` option if the stored fingerprint lacks that option", () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
     expect(describeChanges(storedFingerprint({ graph: older }), fingerprint(graph))).toEqual([])
@@ -97,7 +98,7 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it("`describeChanges` reports a changed schema for a branch's result only if both the old and the new fingerprint record that schema", () => {
+  it("`describeChanges` compares only the branch result schemas that both fingerprints include", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])

@@ -21,6 +21,7 @@ const old = Old.implement({
   Report: ({ to }) => to.Done()
 })
 
+// The migration has no conversion function.
 it.effect.each([
   [
     "one that the new schema rejects is replaced by the new initial value",
@@ -35,20 +36,22 @@ it.effect.each([
     5,
     { status: "blocked" }
   ]
-] as const)("migrating a store key's initial value without a conversion function: %s", ([, least, input, expected]) =>
-  Effect.gen(function* () {
-    const Next = Workflow.define("Job", { version: 2 })
-      .store({ batch: z.int().min(least) }, { batch: 50 })
-      .state("Begin", z.int().nullable(), ["Report"])
-      .state("Report", z.void(), ["Done"])
-      .exit("Done")
-      .start("Begin")
-    const next = Next.implement({ Begin: ({ to }) => to.Report(), Report: ({ to }) => to.Done() })
-    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-    const starting = Effect.andThen(Durable.start(Old, input, { id: "j" }), Effect.sleep("1 second"))
-    yield* Effect.provide(starting, Layer.provide(Durable.layer(old), journal))
-    const layer = Durable.layer(next, { migrations: [Durable.migrate(Old, Next, {})] })
-    const reading = Effect.delay(Durable.get(Next, "j"), "1 minute")
-    expect(yield* Effect.provide(reading, Layer.provide(layer, journal))).toMatchObject(expected)
-  }).pipe(Effect.provide(Logger.layer([])), passing)
+] as const)(
+  "a migration checks a store key's initial value against the new schema (case: %s)",
+  ([, least, input, expected]) =>
+    Effect.gen(function* () {
+      const Next = Workflow.define("Job", { version: 2 })
+        .store({ batch: z.int().min(least) }, { batch: 50 })
+        .state("Begin", z.int().nullable(), ["Report"])
+        .state("Report", z.void(), ["Done"])
+        .exit("Done")
+        .start("Begin")
+      const next = Next.implement({ Begin: ({ to }) => to.Report(), Report: ({ to }) => to.Done() })
+      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+      const starting = Effect.andThen(Durable.start(Old, input, { id: "j" }), Effect.sleep("1 second"))
+      yield* Effect.provide(starting, Layer.provide(Durable.layer(old), journal))
+      const layer = Durable.layer(next, { migrations: [Durable.migrate(Old, Next, {})] })
+      const reading = Effect.delay(Durable.get(Next, "j"), "1 minute")
+      expect(yield* Effect.provide(reading, Layer.provide(layer, journal))).toMatchObject(expected)
+    }).pipe(Effect.provide(Logger.layer([])), passing)
 )

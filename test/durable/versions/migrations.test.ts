@@ -156,7 +156,7 @@ describe("migrating a step that was completed in an older version", () => {
   const step = { seq: 1, n: 0, kind: "target", undo: true } as const
   const visitIn = (version: number) => ({ seq: 1, place: "Charge", payload: "{}", at: 0, version })
 
-  it("the step's target and payload are converted to the current version", () => {
+  it("a migration converts the step's next state and payload to the current version", () => {
     const paid = { ...step, state: "Pay", name: "Pack", value: JSON.stringify(at) }
     expect(migrations.migrateStep(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
   })
@@ -174,7 +174,7 @@ describe("migrating a step that was completed in an older version", () => {
   )
 })
 
-describe("a branch that completed in version 1, in a state that version 3 has removed", () => {
+describe("migrating branches of a removed state", () => {
   const cents = Schema.Struct({ cents: Schema.Number })
   const euros = Schema.Struct({ euros: Schema.Number })
   class TripV1 extends Workflow.define("Trip")
@@ -205,8 +205,9 @@ describe("a branch that completed in version 1, in a state that version 3 has re
   })
   const trips = new Migrations(Trip.graph, [toV2, toV3], codecsOf(Trip.graph))
 
+  // The branch completed in version 1, and version 3 removed its state. The payload is converted for version 2.
   it.each(["Book", "Rent"])(
-    "the branch's compensation receives the payload as converted for version 2, the last version with that state (state: %s)",
+    "the compensation receives the payload in the last version that had the state (state: %s)",
     (state) => {
       const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
       const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }

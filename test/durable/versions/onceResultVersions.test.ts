@@ -157,8 +157,9 @@ it.effect(
     }).pipe(database)
 )
 
+// The operator skips the step by calling `retry` with `from`.
 it.effect.each([true, false])(
-  "`retry` with `from` moves a run past a step whose `Durable.once` result was stored without a workflow version (step has a compensation: %s)",
+  "an operator can skip a step whose `Durable.once` result has no recorded version (step has a compensation: %s)",
   (hasRefund) =>
     Effect.gen(function* () {
       const { booked, process } = shop(hasRefund)
@@ -168,14 +169,12 @@ it.effect.each([true, false])(
     }).pipe(database)
 )
 
-it.effect(
-  "if a migration throws on a `Durable.once` result and is then fixed, the step's compensation receives the migrated result",
-  () =>
-    Effect.gen(function* () {
-      const { booked, process } = shop(true)
-      yield* process(V1, { end: "crashes" }, "start", "go")
-      assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
-      expect([booked, toUndo]).toEqual([[-1200], []])
-    }).pipe(database)
+it.effect("a compensation receives the migrated `Durable.once` result after a broken migration is fixed", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop(true)
+    yield* process(V1, { end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+    expect([booked, toUndo]).toEqual([[-1200], []])
+  }).pipe(database)
 )

@@ -18,7 +18,7 @@ it.effect.each(
     { version, payload: 0, state: "Refused", status: "undone" }
   ])
 )(
-  "if a run ended at an exit that has since been renamed, `wait` fails with an error that gives the old name (version: $version, exit: $state)",
+  "`wait` fails with the old exit name if a finished run's exit has been renamed (version: $version, exit: $state)",
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()

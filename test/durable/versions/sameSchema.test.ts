@@ -73,9 +73,6 @@ it.each<readonly [string, Given, Given]>([
   ],
   ["a literal", Schema.Literals(["a", "b"]), Union([annotated(Literal("a")), Literal("c")])],
   ["a schema that contains itself", tree("One", Int), tree("One", Schema.String)]
-])(
-  "`describeChanges` reports a schema change that goes beyond annotations once for each use of the schema (changed: %s)",
-  (_, before, now) => {
-    expect(changesOf(before, now)).toHaveLength(4)
-  }
-)
+])("`describeChanges` lists a changed schema once for each place that uses it (changed: %s)", (_, before, now) => {
+  expect(changesOf(before, now)).toHaveLength(4)
+})

@@ -25,6 +25,7 @@ const within = ({ expire, remind }: { readonly remind?: number; readonly expire?
     : reminding.timeout(expire * 1000).catchTags({ StateTimeout: ({ to }) => to.Expired() })
 }
 
+// If several timeouts of the state change in one deploy, they start again and the worker warns.
 it.effect.each([
   ["an inner timeout is added", { expire: 6 }, { remind: 3, expire: 6 }, "Expired", 6],
   ["an outer timeout is added", { remind: 6 }, { remind: 6, expire: 8 }, "Remind", 6],
@@ -41,7 +42,7 @@ it.effect.each([
   ],
   ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
 ] as const)(
-  "a waiting run keeps its deadline across a deploy, unless the deploy changes more than one timeout of its state (change: %s)",
+  "a waiting run keeps its deadline if a deploy changes only one timeout (change: %s)",
   ([, before, after, exit, seconds]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

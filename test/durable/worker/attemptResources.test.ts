@@ -145,7 +145,7 @@ describe.each([
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
-] as const)("when a step's scoped resources are released (the run executes %s)", (_, run) => {
+] as const)("the lifetime of a step's resources (running %s)", (_, run) => {
   it.live.each(programs)("%s", ([, expected, make]) =>
     Effect.gen(function* () {
       const log: Log = []

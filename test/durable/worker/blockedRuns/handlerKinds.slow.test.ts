@@ -90,6 +90,7 @@ const beside = Job.task("Work", ({ to }) => Effect.delay(Effect.succeed(to.Count
   Pay: (c) => Effect.as(work(c, c.signal), c.stay())
 })
 
+// The payment step fails and blocks its run twice, while the process keeps crashing.
 describe.each<[string, Work, string?]>([
   ["a task", task.compensate(...undo)],
   [
@@ -115,20 +116,17 @@ describe.each<[string, Work, string?]>([
       Workflow.call(Child, () => undefined, { Paid: (c) => count(c) })
     )
   ]
-])(
-  "a payment step fails and blocks its run twice, while the process keeps crashing (the step is %s)",
-  (_, Work, signal) => {
-    const signals = signal === undefined ? [] : [signal]
+])("a blocked run under repeated crashes (step: %s)", (_, Work, signal) => {
+  const signals = signal === undefined ? [] : [signal]
 
-    it.live("retrying the run completes it, with the payment made once and the store changed once", () =>
-      Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
-    )
+  it.live("retrying the run completes it without repeating a side effect or a store change", () =>
+    Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
+  )
 
-    it.live("cancelling the run refunds the payment", () =>
-      Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
-    )
-  }
-)
+  it.live("cancelling the run refunds the payment", () =>
+    Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
+  )
+})
 
 it.live("retrying a blocked `split` does not repeat the effects of a successful branch", () => {
   const split = Job.split("Work", {

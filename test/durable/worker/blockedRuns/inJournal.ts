@@ -56,7 +56,8 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  it("when two blocked runs with the same rate limit are retried, the first waits for the limit, but the last one still blocked bypasses it", async () => {
+  // Only blocked runs with the same tag value count. Here 'a' is queued, and 'b' proceeds.
+  it("a retried run waits for its rate limit again, unless it is the last blocked run", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)

@@ -49,7 +49,7 @@ class Bank {
   readonly recover = Effect.sync(() => this.down.clear())
 }
 
-describe("`retry` with `from` on a run that is blocked in a payment step", () => {
+describe("retrying a blocked run with `from`", () => {
   class Sale extends Workflow.define("Sale")
     .failure(Failure)
     .state("Charge", Schema.Void, ["Ship", "Downloaded", "Declined", "Void"])
@@ -67,7 +67,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "moving to another state logs a warning only if the failed payment may stay in effect unnoticed (target: $to, simulated bank fault: $trouble, warns: $warns)",
+    "skipping a failed step warns if its work may stay in effect unnoticed (target: $to, simulated bank fault: $trouble, warns: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -88,7 +88,7 @@ describe("`retry` with `from` on a run that is blocked in a payment step", () =>
   )
 
   it.live.each([1, 2])(
-    "in a workflow that charges in a loop, the run can move past the failed step but cannot restart it (failing iteration: %i)",
+    "an operator can skip a failed step in a loop, but cannot restart the step (failing iteration: %i)",
     (month) =>
       Effect.gen(function* () {
         class Plan extends Workflow.define("Plan")
@@ -124,12 +124,12 @@ class Batch extends Workflow.define("Batch")
   .exit("Done")
   .start("All") {}
 
-describe("a `forEach` item fails and blocks the run, and an operator calls `retry` with a different list of items", () => {
+describe("retrying a blocked `forEach`", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
   ])(
-    "the run processes every item of the new list, and logs a warning that work may be repeated (new list: $list)",
+    "retrying with a different list processes every item and warns that work may be repeated (new list: $list)",
     ({ kept, list }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -196,21 +196,20 @@ describe("a blocked parent whose children have failed", () => {
     })
   )
 
-  it.live(
-    "retrying the parent does not rerun a child that failed after a `final: true` state had made its earlier steps permanent",
-    () =>
-      Effect.gen(function* () {
-        const { attempts, bank, orders } = setUp()
-        const workers = Layer.provide(Durable.layer(batch), orders)
-        expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
-          status: "blocked"
-        })
-        expect(attempts.filter((row) => row === "final")).toHaveLength(1)
+  it.live("retrying the parent does not rerun a child that has passed a `final` state", () =>
+    Effect.gen(function* () {
+      const { attempts, bank, orders } = setUp()
+      const workers = Layer.provide(Durable.layer(batch), orders)
+      expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
+        status: "blocked"
       })
+      expect(attempts.filter((row) => row === "final")).toHaveLength(1)
+    })
   )
 
+  // The failure of the other branch, 'invoice', is what blocks the parent.
   it.live.each(["a", "final"])(
-    "retrying the parent does not call child '%s' again if a `catch` handles the child's failure",
+    "retrying the parent does not rerun a child whose failure the parent caught (child: %s)",
     (row) =>
       Effect.gen(function* () {
         const { attempts, bank, orders } = setUp()

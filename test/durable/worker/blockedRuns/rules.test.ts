@@ -86,7 +86,7 @@ it.effect("the SQL of a `Durable.once` step is committed only once after the run
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a blocked run keeps its failed step's idempotency key across a migration (the operator then calls `%s`)",
+  "a blocked run keeps its idempotency key across a migration (operator's next action: `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -128,7 +128,7 @@ it.effect("a scheduled job keeps starting new runs while an earlier run is block
   )
 })
 
-it.effect("`wait` with `unlessBlocked` fails when a grandchild of the run becomes blocked", () => {
+it.effect("`wait` with `unlessBlocked` fails if a grandchild workflow becomes blocked", () => {
   class Middle extends Workflow.define("Middle")
     .failure(Schema.Unknown)
     .state("Call", Schema.Void, ["Done"])

@@ -41,7 +41,7 @@ for (const [kind, newJournal] of Object.entries({
   "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
 }))
   it.live(
-    `every stream reader with \`unlessBlocked\` fails within seconds when the run's child is blocked (journal ${kind})`,
+    `reading a run's stream with \`unlessBlocked\` fails promptly if a child workflow is blocked (journal ${kind})`,
     () => {
       const read = Effect.gen(function* () {
         const tags: Array<string> = []
@@ -55,7 +55,7 @@ for (const [kind, newJournal] of Object.entries({
     }
   )
 
-it.live("a stream reader without `unlessBlocked` keeps waiting while the run's child is blocked", () =>
+it.live("by default, a run's stream stays open while a child workflow is blocked", () =>
   play(
     make(new MemoryDatabase()),
     Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>

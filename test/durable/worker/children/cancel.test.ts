@@ -123,7 +123,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
   ]
 ]
 
-describe.each(durableHosts)("an operator cancels a child workflow (workflows run in: %s)", (host) => {
+describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)", (host) => {
   it.effect.each(cases)("%s", ([, pay, result, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -133,7 +133,7 @@ describe.each(durableHosts)("an operator cancels a child workflow (workflows run
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "the other children keep their payments if the cancelled child's own compensation is skipped or fails (%o)",
+    "a child's siblings are not undone if its own compensation is skipped or fails (case: %o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -193,27 +193,22 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
   )
 ]
 
-describe.each(durableHosts)(
-  "retrying a parent or grandparent after an operator has cancelled a child workflow (workflows run in: %s)",
-  (host) => {
-    it.effect.each(stories)("%s", ([, story, status, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const [run] = (yield* play(host, bank, story))!
-        bank.check(...kept)
-        assert.strictEqual(run.status, status)
-      })
-    )
+describe.each(durableHosts)("retries after cancelling a child workflow (workflows run in: %s)", (host) => {
+  it.effect.each(stories)("%s", ([, story, status, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const [run] = (yield* play(host, bank, story))!
+      bank.check(...kept)
+      assert.strictEqual(run.status, status)
+    })
+  )
 
-    it.effect(
-      "the parent is blocked if an operator retries the grandparent, which then passes the parent a different input",
-      () =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!
-          assert.strictEqual(batch!.status, "blocked")
-          assert.include(batch!.reason, "is about to call a child workflow whose earlier run")
-        })
-    )
-  }
-)
+  it.effect("the parent is blocked if a retried grandparent passes it a different input", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!
+      assert.strictEqual(batch!.status, "blocked")
+      assert.include(batch!.reason, "is about to call a child workflow whose earlier run")
+    })
+  )
+})

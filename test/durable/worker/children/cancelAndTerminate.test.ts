@@ -59,30 +59,25 @@ const terminatedAfter = (
     bank.check()
   }).pipe(passing)
 
-describe("an operator terminates a parent before its cancelled child has been rolled back", () => {
+// An operator cancels the child, and then terminates the parent before the child has been rolled back.
+describe("terminating a cancelled child's parent", () => {
   it.effect("retrying the parent runs the child's pending compensation", () =>
     terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  it.effect(
-    "if retrying the parent makes the child's compensation run and fail, `undoAgain` on the parent completes that compensation",
-    () =>
-      terminatedAfter(2, (id, _, partner) =>
-        Effect.gen(function* () {
-          partner.isRefusing = true
-          yield* Durable.retry(Batch, id)
-          yield* minute
-          partner.isRefusing = false
-          yield* Durable.undoAgain(Batch, id)
-        })
-      )
+  it.effect("`undoAgain` on the parent completes a child's compensation that failed during a retry", () =>
+    terminatedAfter(2, (id, _, partner) =>
+      Effect.gen(function* () {
+        partner.isRefusing = true
+        yield* Durable.retry(Batch, id)
+        yield* minute
+        partner.isRefusing = false
+        yield* Durable.undoAgain(Batch, id)
+      })
+    )
   )
 
-  it.effect(
-    "if the operator finishes the child's rollback and then retries the parent, the parent fails with `RunCancelled`",
-    () =>
-      terminatedAfter(12, (id, child) =>
-        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
-      )
+  it.effect("the retried parent fails with `RunCancelled` if the child has already been rolled back", () =>
+    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
   )
 })

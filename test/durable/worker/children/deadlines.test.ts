@@ -33,11 +33,12 @@ const order = Order.implement({
 
 const work = Durable.work(Layer.provide(Durable.layer(order), Durable.layer(payment)))
 
+// The child waits for one day. No worker is running when the signal is sent or when the deadline passes.
 it.effect.each([
   ["23 hours", "Shipped"],
   ["25 hours", "Expired"]
 ] as const)(
-  "a child that waits one day for a signal accepts it only if sent in time, even while no worker runs (sent after: %s, parent ends as: %s)",
+  "a child accepts a signal only if it was sent before the deadline (sent after: %s, parent ends as: %s)",
   ([after, exit]) =>
     Effect.gen(function* () {
       yield* Durable.start(Order, undefined, { id: "o" })

@@ -10,7 +10,8 @@ class Card extends define("Card") {}
 class Order extends define("Order") {}
 class Declined extends Error {}
 
-it.effect("a retry's `while` predicate receives the original error from a child in the same process", () =>
+// The child executes in the same process as its parent.
+it.effect("a retry's `while` predicate receives the same error that a child workflow threw", () =>
   Effect.gen(function* () {
     let charges = 0
     const card = Card.implement({

@@ -117,6 +117,7 @@ const textOf = (exit: Exit.Exit<{ readonly payload: string }, unknown> | undefin
 
 const rejection = /has final steps, which a new run would execute again/
 
+// The child takes a payment and then reaches a state or exit marked `final`, which makes the payment permanent.
 describe.each([
   ["call", "early", 1, /down/],
   ["call", "fails", 1, rejection],
@@ -127,35 +128,32 @@ describe.each([
   ["join", "succeeds", 1, rejection],
   ["join", "exits", 1, /down/],
   ["branch", "fails", 1, rejection]
-] as const)(
-  "a parent retries its call to a child that takes a payment before a state or exit marked `final` (parent's step: %s, child: %s)",
-  (place, way, charges, end) => {
-    it.effect("under a non-durable parent, the child's payment uses only one idempotency key", () =>
+] as const)("retrying a child with permanent work (parent's step: %s, child: %s)", (place, way, charges, end) => {
+  it.effect("a non-durable parent does not repeat the child's work under a new idempotency key", () =>
+    Effect.gen(function* () {
+      const { inMemory, keys } = setUp()
+      const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
+      assert.match(textOf(exit)!, end)
+      assert.strictEqual(keys.size, charges)
+    })
+  )
+
+  it.effect.each([false, true])(
+    "a durable parent does not repeat the child's work under a new idempotency key (with crashes: %s)",
+    (hasCrashes) =>
       Effect.gen(function* () {
-        const { inMemory, keys } = setUp()
-        const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
+        const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+        const exit = yield* Effect.gen(function* () {
+          yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
+          yield* Durable.start(Order, [place, way], { id: "o" })
+          yield* Effect.sleep("10 days")
+          return yield* Effect.exit(Durable.wait(Order, "o"))
+        }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
         assert.match(textOf(exit)!, end)
         assert.strictEqual(keys.size, charges)
       })
-    )
-
-    it.effect.each([false, true])(
-      "under a durable parent, the child's payment uses only one idempotency key (with crashes: %s)",
-      (hasCrashes) =>
-        Effect.gen(function* () {
-          const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-          const exit = yield* Effect.gen(function* () {
-            yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
-            yield* Durable.start(Order, [place, way], { id: "o" })
-            yield* Effect.sleep("10 days")
-            return yield* Effect.exit(Durable.wait(Order, "o"))
-          }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
-          assert.match(textOf(exit)!, end)
-          assert.strictEqual(keys.size, charges)
-        })
-    )
-  }
-)
+  )
+})
 
 it.effect.each([
   ["ship", "exits", false],
@@ -185,21 +183,19 @@ it.effect.each([
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)(
-  "a child that has passed its point of no return runs again only if an operator rewinds its parent with `retry`'s `visit` option (journal: %s)",
-  ([, kind]) =>
-    Effect.gen(function* () {
-      const { durable, keys } = setUp()
-      const journal = yield* yield* kind
-      const ended = Effect.exit(Durable.wait(Order, "o"))
-      yield* Effect.gen(function* () {
-        yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
-        assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
-        yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
-        yield* Effect.andThen(Durable.retry(Order, "o"), ended)
-        assert.strictEqual(keys.size, 1)
-        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
-        assert.strictEqual(keys.size, 2)
-      }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
-    })
+] as const)("only `retry` with `visit` can rerun a child that has passed a `final` state (journal: %s)", ([, kind]) =>
+  Effect.gen(function* () {
+    const { durable, keys } = setUp()
+    const journal = yield* yield* kind
+    const ended = Effect.exit(Durable.wait(Order, "o"))
+    yield* Effect.gen(function* () {
+      yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
+      assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
+      yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
+      yield* Effect.andThen(Durable.retry(Order, "o"), ended)
+      assert.strictEqual(keys.size, 1)
+      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
+      assert.strictEqual(keys.size, 2)
+    }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
+  })
 )

@@ -81,7 +81,8 @@ const killed = <E>(
   )
 }
 
-describe("a durable parent's process stops while its non-durable child is running", () => {
+// The parent is durable. Its process stops while the child is running.
+describe("restarts during a non-durable child workflow", () => {
   const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
     Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
@@ -91,25 +92,23 @@ describe("a durable parent's process stops while its non-durable child is runnin
       ...slowly
     })
 
-  it.effect(
-    "cancelling the parent after a crash passes the child's original input, payload and store to the child's compensation",
-    () =>
-      Effect.gen(function* () {
-        const seen: Array<unknown> = []
-        const payment = Payment.implement({
-          Charge: Payment.task("Charge", ({ run, store, to }) =>
-            Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
-          ).compensate({
-            Confirm: function* ({ input, payload, run, store }) {
-              seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
-            }
-          }),
-          ...slowly
-        })
-        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-        expect(ended).toMatchObject({ status: "cancelled", left: 0 })
-        expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
+  it.effect("the child's compensation receives the original input, payload and store after a crash", () =>
+    Effect.gen(function* () {
+      const seen: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", ({ run, store, to }) =>
+          Effect.as(store.set("receipt", run.idempotencyKey), next({ to }))
+        ).compensate({
+          Confirm: function* ({ input, payload, run, store }) {
+            seen.push(input, DateTime.formatIso(payload), (yield* store.get("receipt")) === run.workKey)
+          }
+        }),
+        ...slowly
       })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "cancelled", left: 0 })
+      expect(seen).toEqual([25, "1970-01-01T00:00:00.000Z", true])
+    })
   )
 
   it.effect("resuming the parent neither repeats nor refunds the child's payment", () =>
@@ -124,88 +123,79 @@ describe("a durable parent's process stops while its non-durable child is runnin
     })
   )
 
-  it.effect(
-    "if the next process reruns the child as a durable workflow and it fails, the payment from before the crash is refunded",
-    () =>
-      Effect.gen(function* () {
-        const bank = partner()
-        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-        expect(
-          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
-        ).toMatchObject({
-          status: "failed",
-          left: 0
-        })
-        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+  it.effect("a rollback undoes the child's earlier work even if the child restarts as a durable workflow", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
+        status: "failed",
+        left: 0
       })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
   )
 
-  it.effect.each(["shutdown", "termination"])(
-    "the child's payment is not refunded after a graceful shutdown, whether the parent then completes or is terminated (case: %s)",
-    (end) =>
-      Effect.gen(function* () {
-        const bank = partner()
-        const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
-        const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Order, undefined)
-            yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
-            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-            if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
-            yield* Effect.exit(Durable.wait(Order, id))
-            return (yield* Durable.get(Order, id)).status
-          })
+  // After the restart, the parent either completes or is terminated.
+  it.effect.each(["shutdown", "termination"])("a graceful shutdown does not undo the child's work (case: %s)", (end) =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
+      const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
+          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+          if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
+          yield* Effect.exit(Durable.wait(Order, id))
+          return (yield* Durable.get(Order, id)).status
+        })
+      )
+      expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+    })
+  )
+
+  it.effect("cancelling after a crash undoes nothing if the child has reached a `final` state", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
+      expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
+      expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+    })
+  )
+
+  it.effect("a `forEach` item is undone if a restarted grandchild no longer lists it", () =>
+    Effect.gen(function* () {
+      const { charge, charges, refund } = partner()
+      const lists = [
+        ["lamp", "desk"],
+        ["desk", "chair"]
+      ]
+      const undone: Array<unknown> = []
+      const payment = Payment.implement({
+        Charge: Payment.forEach(
+          "Charge",
+          () => lists.shift()!,
+          (context) => Effect.as(charge(context), { price: 5 })
         )
-        expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+          .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
+          .join(Join.all, (context) => next(context)),
+        ...slowly
       })
-  )
-
-  it.effect(
-    "cancelling the parent after a crash does not refund the child's payment if the child had reached a state marked `final`",
-    () =>
-      Effect.gen(function* () {
-        const bank = partner()
-        const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
-        expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
-        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      const checkout = Checkout.implement({
+        Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
       })
-  )
-
-  it.effect(
-    "if the child's own child reruns a `forEach` with a different list after a crash, items missing from the new list are compensated",
-    () =>
-      Effect.gen(function* () {
-        const { charge, charges, refund } = partner()
-        const lists = [
-          ["lamp", "desk"],
-          ["desk", "chair"]
-        ]
-        const undone: Array<unknown> = []
-        const payment = Payment.implement({
-          Charge: Payment.forEach(
-            "Charge",
-            () => lists.shift()!,
-            (context) => Effect.as(charge(context), { price: 5 })
-          )
-            .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
-            .join(Join.all, (context) => next(context)),
-          ...slowly
-        })
-        const checkout = Checkout.implement({
-          Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
-        })
-        const outer = Order.implement({
-          Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
-        })
-        const layer = Layer.provide(
-          Durable.layer(outer),
-          Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
-        )
-        expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
-        expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
-        expect(undone).toEqual(["lamp", { price: 5 }])
+      const outer = Order.implement({
+        Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
       })
+      const layer = Layer.provide(
+        Durable.layer(outer),
+        Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
+      )
+      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
+      expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
+      expect(undone).toEqual(["lamp", { price: 5 }])
+    })
   )
 
   it.effect("cancelling the parent also undoes a durable grandchild", () =>
@@ -225,21 +215,19 @@ describe("a durable parent's process stops while its non-durable child is runnin
     })
   )
 
-  it.effect(
-    "cancelling the parent after a crash fails with an 'undo by hand' error if the child's `split` branch returned a result that cannot be stored",
-    () =>
-      Effect.gen(function* () {
-        const { charge, charges } = partner()
-        const payment = Payment.implement({
-          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-            .compensate({ card: ({ value }) => value.cancel() })
-            .join(Join.all, (context) => next(context)),
-          ...slowly
-        })
-        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-        expect(ended).toMatchObject({ status: "failed", left: 1 })
-        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+  it.effect("a rollback asks an operator to undo a branch whose result could not be stored", () =>
+    Effect.gen(function* () {
+      const { charge, charges } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+          .compensate({ card: ({ value }) => value.cancel() })
+          .join(Join.all, (context) => next(context)),
+        ...slowly
       })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "failed", left: 1 })
+      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
   )
 
   it.effect("compensations never reuse an idempotency key from before the crash", () =>
@@ -260,33 +248,30 @@ describe("a durable parent's process stops while its non-durable child is runnin
     })
   )
 
-  it.effect(
-    "the parent is blocked once its crashes exceed `maxRecoveries`, even if the child makes progress before each crash",
-    () => {
-      const { charge, refund } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
-          { Confirm: refund },
-          { unfinished: refund }
-        ),
-        ...slowly
+  it.effect("the parent is blocked after too many crashes, even if the child keeps making progress", () => {
+    const { charge, refund } = partner()
+    const payment = Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+        { Confirm: refund },
+        { unfinished: refund }
+      ),
+      ...slowly
+    })
+    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
       })
-      const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
-      return beside(Durable.client(Order), layer, (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
-          expect((yield* Durable.get(Order, id)).status).toBe("blocked")
-        })
-      )
-    }
-  )
+    )
+  })
 })
 
 describe.each([
   ["an in-memory", Workflow.layer as unknown as typeof Durable.layer],
   ["a durable", Durable.layer]
-])("a parent fails because the compensation of %s child has failed", (_, provide) => {
+])("a failed compensation (in %s child)", (_, provide) => {
   const call = Order.task(
     "Pay",
     Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
@@ -300,7 +285,7 @@ describe.each([
       Effect.never
     ]
   ] as const)(
-    "`undoAgain` on the parent runs the compensation again and refunds the child's payment (parent failed after: %s)",
+    "`undoAgain` on the parent retries the child's compensation (parent failed after: %s)",
     ([, Pay, confirm]) =>
       Effect.gen(function* () {
         const { charge, charges, refund } = partner()

@@ -68,33 +68,31 @@ const restarted = (
     return keys.map((key) => names.get(key)).sort()
   })
 
-describe.each(["state", "item"] as const)(
-  "a new process reruns a durable parent's non-durable child from the start (child called from: %s)",
-  (callSite) => {
-    it.effect.each(ends)(
-      "payments for items that are no longer in the child's `forEach` list are refunded and named in a warning (restart after: %s)",
-      (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
-          assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
-          office.bank.check("b", "report")
-        })
-    )
+// The parent is durable, so a new process reruns the child from the start.
+describe.each(["state", "item"] as const)("restarting a non-durable child workflow (called from: %s)", (callSite) => {
+  it.effect.each(ends)(
+    "`forEach` items are undone with a warning if the child no longer lists them (restart after: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
+        assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
+        office.bank.check("b", "report")
+      })
+  )
 
-    it.effect.each(ends)(
-      "if the child's `forEach` list is unchanged, each payment takes effect once and no warning about undone work is logged (restart after: %s)",
-      (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
-          office.bank.check("a", "b", "report")
-        })
-    )
-  }
-)
+  it.effect.each(ends)(
+    "no work is repeated or undone if the child's `forEach` list is unchanged (restart after: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
+        office.bank.check("a", "b", "report")
+      })
+  )
+})
 
-it.effect("a durable grandchild is undone if a restarted non-durable child no longer calls it", () =>
+it.effect("a durable workflow is undone if its non-durable caller no longer calls it after a restart", () =>
   Effect.gen(function* () {
     const office = new Office()
     const payroll = Payroll.implement({

@@ -52,12 +52,12 @@ it.live.each([
   [["Order"], "Durable workflow 'Order' calls 'Payment'"],
   [["Order", "Payment"], "Durable workflow 'Order' calls 'Checkout'"]
 ] as const)(
-  "a durable parent warns once before calling a non-durable child that has compensations (durable workflows: %s)",
+  "a durable parent warns once about a non-durable child that has compensations (workflows that are durable: %s)",
   ([durable, warning]) =>
     Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
 )
 
-it.live("no warning is logged unless a durable parent calls a non-durable child with compensations", () =>
+it.live("the warning about non-durable children applies only to a durable parent whose child has compensations", () =>
   Effect.gen(function* () {
     for (const log of yield* Effect.all([twice(["Order", "Checkout", "Payment"]), twice([]), twice(["Order"], false)]))
       assert.deepStrictEqual(log, ["charge", "charge"])
@@ -78,23 +78,22 @@ class Bill extends Workflow.define("Bill")
   .exit("Paid")
   .start("Charge") {}
 
-it.live(
-  "a non-durable child's compensation does not run when its parent makes a delayed transition to a state marked `final` and then completes",
-  () =>
-    Effect.gen(function* () {
-      let refunds = 0
-      const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
-      const plan = Plan.implement({
-        Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
-        Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
-      })
-      const layer = Durable.layer(plan).pipe(
-        Layer.provide([
-          Workflow.layer(Bill.implement({ Charge })),
-          Layer.succeed(Durable.Journal, make()),
-          Logger.layer([])
-        ])
-      )
-      assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+// The parent's transition leads to a state marked `final`.
+it.live("a delayed transition does not trigger the compensation of a completed non-durable child", () =>
+  Effect.gen(function* () {
+    let refunds = 0
+    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+    const plan = Plan.implement({
+      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
     })
+    const layer = Durable.layer(plan).pipe(
+      Layer.provide([
+        Workflow.layer(Bill.implement({ Charge })),
+        Layer.succeed(Durable.Journal, make()),
+        Logger.layer([])
+      ])
+    )
+    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
+  })
 )

@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a durable parent completes if a restart reruns its non-durable child with a different payload and no idempotency key was used (step: %s)",
+  "a non-durable child may restart with a different payload if it has used no idempotency key (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0
@@ -72,8 +72,9 @@ it.effect.each(Object.entries(calls))(
     })
 )
 
+// The parent is durable, and the child is not.
 it.effect.each(Object.entries(calls))(
-  "a durable parent is blocked if a restart reruns its non-durable child with a different payload after an idempotency key was used (step: %s)",
+  "a parent is blocked if its restarted child would reuse an idempotency key for another payload (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -83,28 +84,27 @@ it.effect.each(Object.entries(calls))(
     })
 )
 
-it.effect(
-  "the engine does not call the getters of a non-durable child's `forEach` items if the item handler has no access to an idempotency key",
-  () =>
-    Effect.gen(function* () {
-      let reads = 0
-      const item = {
-        get content() {
-          return ++reads
-        }
+// The items belong to a non-durable child, and their handler has no access to an idempotency key.
+it.effect("the engine does not read the properties of `forEach` items that need no idempotency key", () =>
+  Effect.gen(function* () {
+    let reads = 0
+    const item = {
+      get content() {
+        return ++reads
       }
-      const quote = Quote.implement({
-        Rate: ({ to }) => to.AddTax(1),
-        AddTax: Quote.forEach(
-          "AddTax",
-          () => [item],
-          ({ index }) => index
-        ).join(Join.all, ({ to }) => to.Ok())
-      })
-      const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
-      const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
-      const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
-      yield* new Office().process(layer, run)
-      assert.strictEqual(reads, 0)
+    }
+    const quote = Quote.implement({
+      Rate: ({ to }) => to.AddTax(1),
+      AddTax: Quote.forEach(
+        "AddTax",
+        () => [item],
+        ({ index }) => index
+      ).join(Join.all, ({ to }) => to.Ok())
     })
+    const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+    const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
+    const run = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Durable.wait(Order, "o"))
+    yield* new Office().process(layer, run)
+    assert.strictEqual(reads, 0)
+  })
 )

@@ -25,8 +25,9 @@ class Plan extends Workflow.define("Plan")
   .failure(CompensationFailed)
   .start("Reserve") {}
 
+// The parent calls the child from a loop, and an operator retries the parent.
 it.live.each([0, 1, 2])(
-  "a child is blocked instead of charging twice if its retried parent calls it from a loop with a changed payload (charging iteration: %i)",
+  "a child is blocked if a retry would repeat its work with a different payload (iteration that does the work: %i)",
   (paidMonth) => {
     const keys: Array<string> = []
     let holds = 0

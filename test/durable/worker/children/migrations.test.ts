@@ -44,7 +44,8 @@ const second = Layer.provideMerge(
 const start = Durable.start(V1, undefined, { id: "o" })
 const after = (minutes: number) => Effect.andThen(Effect.replicateEffect(minute, minutes), Durable.get(V2, "o"))
 
-it.effect("a parent that is migrated to an exit ends only after its running child has ended", () =>
+// The migration moves the parent to an exit.
+it.effect("a migration cannot end a parent run while its child is still running", () =>
   Effect.gen(function* () {
     const office = new Office()
     yield* office.process(first("1 hour"), start)
@@ -53,16 +54,12 @@ it.effect("a parent that is migrated to an exit ends only after its running chil
   })
 )
 
-it.effect(
-  "a parent that a migration moves to an exit state is blocked if its child is still running when the calling state's timeout expires",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* office.process(first("5 minutes"), start)
-      assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
-      assert.strictEqual(
-        (yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status,
-        "done"
-      )
-    })
+// The migration moves the parent to an exit while the child is still running.
+it.effect("a migrated parent is blocked if its child outlasts the calling state's timeout", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    yield* office.process(first("5 minutes"), start)
+    assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
+    assert.strictEqual((yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status, "done")
+  })
 )

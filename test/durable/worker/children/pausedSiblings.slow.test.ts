@@ -50,7 +50,7 @@ it.live.each([
     outcome: "done: kept wins, shipped wins"
   }
 ])(
-  "children that their parent is about to undo start no new step, even if the process crashes at any write (undone because $when)",
+  "children start no new step before they are undone, even if the process crashes (trigger: $when)",
   ({ All, last, outcome }) =>
     Effect.gen(function* () {
       const shop = makeShop()

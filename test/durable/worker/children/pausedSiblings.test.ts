@@ -55,7 +55,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("a parent with several running children (runs executed by %s)", (_, host) => {
+describe.each(Object.entries(hosts))("a parent with several running children (executed by: %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -66,7 +66,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ru
     { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
   ])(
-    "the children that are still running start no new step, and their payments are refunded (trigger: $when)",
+    "the children are undone without starting another step (trigger: $when)",
     ({ All, cancels, end, extra, timeout }) =>
       play(function* () {
         const shop = new Shop()
@@ -80,17 +80,15 @@ describe.each(Object.entries(hosts))("a parent with several running children (ru
       })
   )
 
-  it.live(
-    "cancelling the parent while the children wait for a signal runs their compensations one at a time, in reverse order",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        shop.refundTime = "10 minutes"
-        yield* Durable.start(Batch, rows, { id: "batch" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-        yield* cancelAfter(20)
-        expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
-      })
+  it.live("cancelling the parent undoes waiting children one at a time, in reverse order", () =>
+    play(function* () {
+      const shop = new Shop()
+      shop.refundTime = "10 minutes"
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(20)
+      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+    })
   )
 
   /** Each child of the batch only calls an order, so the orders are its grandchildren. */
@@ -116,7 +114,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ru
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
   ])(
-    "cancelling the parent runs the compensations of its children's children one at a time, in reverse order (when cancelled, they $when)",
+    "cancelling the parent undoes its grandchildren one at a time, in reverse order (the grandchildren $when)",
     ({ seconds, shipped }) =>
       play(function* () {
         const shop = new Shop()
@@ -127,63 +125,57 @@ describe.each(Object.entries(hosts))("a parent with several running children (ru
       })
   )
 
-  it.live(
-    "if the parent's rollback exceeds `compensationTimeout`, all of its children's children end up cancelled rather than paused",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-        yield* host(withAgents(shop))
-        yield* cancelAfter(20)
-        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-        yield* Durable.undoAgain(Batch, "batch")
-        yield* endOfBatch
-        expect(shop.refunded).toEqual(rows.toReversed())
-      })
+  // A rollback pauses the runs that it is about to undo. None of them may stay paused.
+  it.live("every grandchild ends up cancelled even if the parent's rollback exceeds `compensationTimeout`", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(withAgents(shop))
+      yield* cancelAfter(20)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect(shop.refunded).toEqual(rows.toReversed())
+    })
   )
 
-  it.live(
-    "if the parent's rollback exceeds `compensationTimeout`, `undoAgain` runs the children's compensations that were left over",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-        yield* cancelAfter(2)
-        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-        yield* Durable.undoAgain(Batch, "batch")
-        yield* endOfBatch
-        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-      })
+  it.live("`undoAgain` on the parent finishes a rollback that exceeded `compensationTimeout`", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(2)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+    })
   )
 
+  // The parent pauses its children before it undoes them.
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])(
-    "children that the parent paused in order to undo them do not stay paused if one child's compensation fails (parent's status: $end)",
-    ({ batch, end }) =>
-      play(function* () {
-        const shop = new Shop()
-        shop.unrefundable.add("d")
-        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-        yield* host(shop.layerOf(batch))
-        expect(yield* endOfBatch).toBe(end)
-        expect(yield* statusesOfOrders).not.toContain("paused")
-        expect([...shop.shipped]).toEqual(["wins"])
-      })
+  ])("no child stays paused after a sibling's compensation fails (parent's status: $end)", ({ batch, end }) =>
+    play(function* () {
+      const shop = new Shop()
+      shop.unrefundable.add("d")
+      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+      yield* host(shop.layerOf(batch))
+      expect(yield* endOfBatch).toBe(end)
+      expect(yield* statusesOfOrders).not.toContain("paused")
+      expect([...shop.shipped]).toEqual(["wins"])
+    })
   )
 
-  it.live(
-    "if one child fails and the parent's `rollback` option returns false, the other children continue with their next step",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
-        yield* Effect.andThen(endOfBatch, statusesOfOrders)
-        expect([...shop.shipped]).toEqual(["a", "b"])
-      })
+  it.live("a failed child's siblings continue if the parent's `rollback` option returns false", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
+      yield* Effect.andThen(endOfBatch, statusesOfOrders)
+      expect([...shop.shipped]).toEqual(["a", "b"])
+    })
   )
 
   /** Each order takes a shared lock in `Charge`, and releases it in `Ship` or in the compensation. */
@@ -227,7 +219,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ru
     ["its compensation", true],
     ["its current step", false]
   ] as const)(
-    "cancelling the parent undoes every child even if one child holds a lock that a sibling needs for %s",
+    "cancelling the parent undoes every child even if the children share a lock (a sibling needs the lock for: %s)",
     ([, refundNeedsLock]) =>
       play(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)

@@ -134,9 +134,9 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
 
 const once = (n: number) => ["mail", "hold", "fee", "tip", "send"].map((name) => `${name} ${n}`)
 
-describe.each(kinds)("idempotency keys of a child that is called again (setup: %s)", (kind) => {
+describe.each(kinds)("idempotency keys of a retried child (setup: %s)", (kind) => {
   describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)("call site: %s", (place) => {
-    it.effect.each(troubles)("every payment takes effect exactly once across the retries (failure: %s)", (trouble) =>
+    it.effect.each(troubles)("every side effect happens exactly once (failure: %s)", (trouble) =>
       Effect.map(play({ kind, place, trouble }), (bank) =>
         bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
       )
@@ -158,40 +158,36 @@ describe.each(kinds)("idempotency keys of a child that is called again (setup: %
       )
     })
 
-  it.effect(
-    "the child gets new idempotency keys if the parent ran its `unfinished` compensation for the failed call before retrying",
-    () =>
-      Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
-        const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
-        bank.check(...once(1), ...earlier, ...earlier, "receipt")
-      })
+  // The parent undoes the call with its `unfinished` compensation before retrying.
+  it.effect("the child gets new idempotency keys after the parent undoes the failed call", () =>
+    Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
+      const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
+      bank.check(...once(1), ...earlier, ...earlier, "receipt")
+    })
   )
 })
 
-it.effect(
-  "a parent's `unfinished` compensation refunds a payment that the parent made while handling its child's outcome, before the step failed",
-  () => {
-    const bank = new Bank()
-    let calls = 0
-    const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
-    const flaky = Flaky.implement({
-      Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
-    })
-    const order = Order.implement({
-      Reserve: ({ to }) => to.Pay(),
-      Pay: Order.task(
-        "Pay",
-        Workflow.call(Flaky, () => undefined, {
-          Tried: (context) =>
-            Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
-        })
-      )
-        .retry({ times: 2 })
-        .compensate({}, { unfinished: bank.refund })
-    })
-    return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
-  }
-)
+it.effect("the `unfinished` compensation undoes work that a parent did while handling its child's result", () => {
+  const bank = new Bank()
+  let calls = 0
+  const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
+  const flaky = Flaky.implement({
+    Try: ({ to }) => (calls++ === 0 ? Effect.fail("down") : Effect.succeed(to.Tried()))
+  })
+  const order = Order.implement({
+    Reserve: ({ to }) => to.Pay(),
+    Pay: Order.task(
+      "Pay",
+      Workflow.call(Flaky, () => undefined, {
+        Tried: (context) =>
+          Effect.as(Effect.andThen(bank.pay("receipt", context), Effect.fail("lost")), context.to.Done())
+      })
+    )
+      .retry({ times: 2 })
+      .compensate({}, { unfinished: bank.refund })
+  })
+  return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
+})
 
 it.effect(
   "when a parent's retries call a non-durable child three times, the child's signal handler gets a new idempotency key each time",

@@ -48,7 +48,8 @@ const clients = Layer.merge(Durable.client(Hotel), Durable.client(Trip))
 /** The child of the run `t`. */
 const hotel = called(Hotel, "t/0/1")
 
-it.effect("a crash during a completed child's rollback neither skips nor repeats the compensation", () => {
+// The child has already completed when its parent is rolled back.
+it.effect("a child's compensation takes effect exactly once if the process crashes during the rollback", () => {
   const memory = new MemoryDatabase()
   const deeds = new Deeds()
   return Effect.gen(function* () {

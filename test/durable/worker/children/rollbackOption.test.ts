@@ -101,29 +101,26 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept:
 
 const ending = Effect.map(Effect.exit(Order.run()), (exit) => (Exit.isSuccess(exit) ? exit.value._tag : "failed"))
 
-it.effect.each(cases)(
-  "when an in-memory parent's child fails and the child's `rollback` option returns false, %s",
-  ([, Pay, exit, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
-      assert.strictEqual(yield* passing(Effect.provide(ending, live)), exit)
-      bank.check(...kept)
-    })
+// The child fails, and its `rollback` option returns false.
+it.effect.each(cases)("under an in-memory parent, %s", ([, Pay, exit, kept]) =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
+    assert.strictEqual(yield* passing(Effect.provide(ending, live)), exit)
+    bank.check(...kept)
+  })
 )
 
-describe.each(durableHosts)(
-  "a durable parent's child fails, and the child's `rollback` option returns false (workflows run in: %s)",
-  (host) => {
-    it.effect.each(cases)("%s", ([, pay, exit, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual(yield* durably(host, "durable", bank, [pay], ending), exit)
-        bank.check(...kept)
-      })
-    )
-  }
-)
+// The parent is durable. The child fails, and its `rollback` option returns false.
+describe.each(durableHosts)("a failed child without automatic rollback (workflows run in: %s)", (host) => {
+  it.effect.each(cases)("%s", ([, pay, exit, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* durably(host, "durable", bank, [pay], ending), exit)
+      bank.check(...kept)
+    })
+  )
+})
 
 it.effect.each(children)(
   "cancelling a parent undoes the steps that a failed child did not roll back (child: %s)",
@@ -153,36 +150,34 @@ const actions = {
   visit: (id: string) => Durable.retry(Order, id, { visit: 0 })
 }
 
-describe.each(children)(
-  "a parent fails because its child took a payment and then failed without rolling back (child: %s)",
-  (child) => {
-    describe.each([undefined, never])("with the parent's options set to %o", (options) => {
-      it.effect.each([
-        ["retry", "done", ["card"]],
-        ["undoAgain", "failed", []],
-        ["from", "RunNotReady", ["card"]],
-        ["visit", "RunNotReady", ["card"]]
-      ] as const)(
-        "an operator's attempt to repair the parent does not duplicate the payment (action: `%s`)",
-        ([action, result, kept]) =>
-          Effect.gen(function* () {
-            const bank = new Bank()
-            const operate = Effect.gen(function* () {
-              const id = yield* Durable.start(Order, undefined)
-              yield* Effect.sleep("1 hour")
-              bank.check("card")
-              assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
-              yield* actions[action](id)
-              yield* Effect.sleep("1 minute")
-              return (yield* Durable.get(Order, id)).status
-            }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
-            assert.strictEqual(
-              yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
-              result
-            )
-            bank.check(...kept)
-          })
-      )
-    })
-  }
-)
+// The child takes a payment and then fails without rolling back, which makes the parent fail.
+describe.each(children)("work left by a failed child (child: %s)", (child) => {
+  describe.each([undefined, never])("parent's options: %o", (options) => {
+    it.effect.each([
+      ["retry", "done", ["card"]],
+      ["undoAgain", "failed", []],
+      ["from", "RunNotReady", ["card"]],
+      ["visit", "RunNotReady", ["card"]]
+    ] as const)(
+      "an operator's action on the parent never duplicates the child's work (action: `%s`)",
+      ([action, result, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const operate = Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.sleep("1 hour")
+            bank.check("card")
+            assert.lengthOf(yield* Durable.toUndo(Order, id), 1)
+            yield* actions[action](id)
+            yield* Effect.sleep("1 minute")
+            return (yield* Durable.get(Order, id)).status
+          }).pipe(Effect.catchTag("RunNotReady", ({ _tag }) => Effect.succeed(_tag)))
+          assert.strictEqual(
+            yield* durably("one process", child, bank, options ? [call, options] : [call], operate),
+            result
+          )
+          bank.check(...kept)
+        })
+    )
+  })
+})

@@ -123,40 +123,34 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
   ]
 ]
 
-describe.each(["durable", "in memory"] as const)(
-  "the process restarts after a parent has stored the result of a branch that called a child workflow (child: %s)",
-  (child) => {
-    it.effect.each(cases)("%s", ([, book, exit, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual(yield* booked(child, bank, book), exit)
-        bank.check(...kept)
-      })
-    )
-
-    it.effect(
-      "the parent's rollback refunds a completed child's payment, unless that child ended in an exit marked `final`",
-      () =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const book = Trip.split("Book", {
-            a: Workflow.call(Booking, () => "a"),
-            final: Workflow.call(Booking, () => "final"),
-            other: () => until(100)
-          }).journal({ a: Schema.Any, final: Schema.Any })
-          assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
-          bank.check("final")
-        })
-    )
-  }
-)
-
-it.effect(
-  "a payment that a non-durable child made before a restart is refunded if the rerun child takes a path without that payment",
-  () =>
+// The process restarts after the parent has stored the result of a branch that called a child workflow.
+describe.each(["durable", "in memory"] as const)("restarts after a branch's child completes (child: %s)", (child) => {
+  it.effect.each(cases)("%s", ([, book, exit, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
-      assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
-      bank.check()
+      assert.strictEqual(yield* booked(child, bank, book), exit)
+      bank.check(...kept)
     })
+  )
+
+  it.effect("a rollback undoes a completed child, unless the child ended at a `final` exit", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const book = Trip.split("Book", {
+        a: Workflow.call(Booking, () => "a"),
+        final: Workflow.call(Booking, () => "final"),
+        other: () => until(100)
+      }).journal({ a: Schema.Any, final: Schema.Any })
+      assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
+      bank.check("final")
+    })
+  )
+})
+
+it.effect("a non-durable child's step is undone if the child takes another path after a restart", () =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
+    bank.check()
+  })
 )

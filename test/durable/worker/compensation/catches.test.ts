@@ -11,26 +11,24 @@ const failing = Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()),
 const recover = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
   to.Approve({ cents: 0 })
 
-it.effect(
-  "a `.catch` placed before `.compensate` keeps the `unfinished` compensation from running for a failed task, and one warning says so",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const options = { unfinished: () => void log.push("undone") }
-      const logger = Logger.layer([Logger.make(({ message }) => void log.push(String(message)))])
-      const handlers = [
-        failing.catch(recover).compensate({}, options),
-        failing.catch(recover).compensate({ Approve: () => {} }, options),
-        failing.compensate({}, options).catch(recover)
-      ]
-      for (const Pay of handlers) {
-        const order = Order.implement({ Pay, Approve: ({ to }) => to.Done() })
-        yield* Effect.provide(Effect.andThen(order.run(1, { id: "a" }), order.run(1, { id: "b" })), logger)
-      }
-      assert.deepStrictEqual(log, [
-        "A catch of state 'Pay' in workflow 'Order' has chosen 'Approve' for run 'a', so `unfinished` does not undo the work that has failed. To undo it, put the catch after `.compensate`",
-        "undone",
-        "undone"
-      ])
-    })
+it.effect("placing `.catch` before `.compensate` skips the `unfinished` compensation, with one warning", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const options = { unfinished: () => void log.push("undone") }
+    const logger = Logger.layer([Logger.make(({ message }) => void log.push(String(message)))])
+    const handlers = [
+      failing.catch(recover).compensate({}, options),
+      failing.catch(recover).compensate({ Approve: () => {} }, options),
+      failing.compensate({}, options).catch(recover)
+    ]
+    for (const Pay of handlers) {
+      const order = Order.implement({ Pay, Approve: ({ to }) => to.Done() })
+      yield* Effect.provide(Effect.andThen(order.run(1, { id: "a" }), order.run(1, { id: "b" })), logger)
+    }
+    assert.deepStrictEqual(log, [
+      "A catch of state 'Pay' in workflow 'Order' has chosen 'Approve' for run 'a', so `unfinished` does not undo the work that has failed. To undo it, put the catch after `.compensate`",
+      "undone",
+      "undone"
+    ])
+  })
 )

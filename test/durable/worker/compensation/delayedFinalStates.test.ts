@@ -65,7 +65,7 @@ const cases = [
 ] as const
 
 describe.each(["memory", ...durableHosts] as const)(
-  "a run waits out a delay before it enters a state marked `final` (workflow runs in: %s)",
+  "delayed transitions to a `final` state (workflow runs in: %s)",
   (host) => {
     it.effect.each(cases)("%s", ([, act, kept]) =>
       Effect.gen(function* () {
@@ -85,13 +85,14 @@ describe.each(["memory", ...durableHosts] as const)(
   }
 )
 
+// No worker is running when the request is sent.
 it.effect.each([
   ["a signal during", after(1, cancel()), []],
   ["a cancellation during", after(1, Durable.cancel(Order, id)), []],
   ["a signal after", after(15, cancel()), ["charge"]],
   ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "a request to cancel, sent while no worker runs, undoes earlier steps only if sent before the delay ahead of a `final` state ends (case: %s the delay)",
+  "cancelling undoes earlier steps only if requested during the delay before a `final` state (request: %s the delay)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -113,6 +114,7 @@ it.effect.each([
     })
 )
 
+// The run waits in the journal for 14 days before it enters the state.
 describe.each([
   ["has `.on` handlers", orderOf],
   [
@@ -128,39 +130,36 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)(
-  "a run waits 14 days in the journal before it enters a state marked `final` (that state %s)",
-  (_, implement) => {
-    it.effect.each([
-      ["cancellation", 13, []],
-      ["cancellation", 15, ["charge"]],
-      ["deadline", 13, []],
-      ["deadline", 15, ["charge"]]
-    ] as const)(
-      "earlier steps are undone if the run is stopped before day 14, and kept if it is stopped later (stopped by: %s, day: %d)",
-      ([end, day, kept]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const journal = Layer.succeed(Durable.Journal, make())
-          const process = Layer.provide(Durable.layer(implement(bank)), journal)
-          const left = Effect.gen(function* () {
-            yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
-            yield* Effect.sleep("1 day")
-            if (end === "cancellation") yield* Durable.pause(Order, id)
-            yield* Effect.sleep("1 minute")
-          })
-          const ended = Effect.gen(function* () {
-            if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
-            if (end === "cancellation") yield* Durable.cancel(Order, id)
-            return yield* Effect.exit(Durable.wait(Order, id))
-          })
-          const scenario = Effect.andThen(
-            Effect.provide(left, process),
-            Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
-          )
-          assert.isDefined(yield* passing(scenario))
-          bank.check(...kept)
+] as const)("long delays before a `final` state (the state %s)", (_, implement) => {
+  it.effect.each([
+    ["cancellation", 13, []],
+    ["cancellation", 15, ["charge"]],
+    ["deadline", 13, []],
+    ["deadline", 15, ["charge"]]
+  ] as const)(
+    "stopping a run undoes earlier steps only if the delay has not ended (stopped by: %s, day: %d)",
+    ([end, day, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const journal = Layer.succeed(Durable.Journal, make())
+        const process = Layer.provide(Durable.layer(implement(bank)), journal)
+        const left = Effect.gen(function* () {
+          yield* Durable.start(Order, undefined, end === "deadline" ? { id, timeout: `${day} days` } : { id })
+          yield* Effect.sleep("1 day")
+          if (end === "cancellation") yield* Durable.pause(Order, id)
+          yield* Effect.sleep("1 minute")
         })
-    )
-  }
-)
+        const ended = Effect.gen(function* () {
+          if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+          if (end === "cancellation") yield* Durable.cancel(Order, id)
+          return yield* Effect.exit(Durable.wait(Order, id))
+        })
+        const scenario = Effect.andThen(
+          Effect.provide(left, process),
+          Effect.delay(Effect.provide(ended, process), `${day - 1} days`)
+        )
+        assert.isDefined(yield* passing(scenario))
+        bank.check(...kept)
+      })
+  )
+})

@@ -49,12 +49,13 @@ const cancel = (id = "b") => Effect.andThen(Durable.cancel(Billing, id), reaches
 
 const toUndo = Effect.map(Durable.toUndo(Billing, "b"), (steps) => steps.map(({ seq }) => seq))
 
+// A state marked `final` is a point of no return: the steps before it are never undone.
 describe.each([
   ["memory", memoryJournal],
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("a state marked `final` as a durable run's point of no return (journal: %s)", (_, kind) => {
+] as const)("`final` states in durable runs (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -65,44 +66,42 @@ describe.each([
     return { journal, undone, note, over, deployed }
   })
 
-  it.live(
-    "steps before the `final` state are not undone by a later failure, retry, cancellation or rollback exit",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, journal, undone } = yield* setUp
-        yield* Effect.gen(function* () {
-          yield* settle(1, "bug")
-          yield* Billing.signal("bug", "Break")
-          yield* reaches("failed", 4, "bug")
-          assert.deepStrictEqual(undone.splice(0), refundsOf(2))
+  it.live("no later rollback undoes the steps before a `final` state", () =>
+    Effect.gen(function* () {
+      const { deployed, journal, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        yield* settle(1, "bug")
+        yield* Billing.signal("bug", "Break")
+        yield* reaches("failed", 4, "bug")
+        assert.deepStrictEqual(undone.splice(0), refundsOf(2))
 
-          yield* settle(2)
-          assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
-          yield* cancel()
-          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+        yield* settle(2)
+        assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
+        yield* cancel()
+        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
 
-          yield* Durable.retry(Billing, "b")
-          assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
-          yield* cancel()
-          assert.deepStrictEqual(undone, [])
+        yield* Durable.retry(Billing, "b")
+        assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
+        yield* cancel()
+        assert.deepStrictEqual(undone, [])
 
-          // An operator may go back to before a final state. The months that were settled by then are still not undone.
-          yield* Durable.retry(Billing, "b", { visit: 3 })
-          yield* Billing.signal("b", "Refuse")
-          yield* reaches("undone")
-          assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
+        // An operator may go back to before a final state. The months that were settled by then are still not undone.
+        yield* Durable.retry(Billing, "b", { visit: 3 })
+        yield* Billing.signal("b", "Refuse")
+        yield* reaches("undone")
+        assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
 
-          const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
-          if (past !== undefined)
-            assert.deepStrictEqual(
-              past.parts.map(({ value }) => value),
-              ["1", "2"]
-            )
-        }).pipe(deployed())
-      })
+        const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
+        if (past !== undefined)
+          assert.deepStrictEqual(
+            past.parts.map(({ value }) => value),
+            ["1", "2"]
+          )
+      }).pipe(deployed())
+    })
   )
 
-  it.live("a cancellation that arrives just before the run enters a final state still undoes the earlier steps", () =>
+  it.live("cancelling just before a `final` state still undoes the earlier steps", () =>
     Effect.gen(function* () {
       const { deployed, journal, undone } = yield* setUp
       const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
@@ -119,7 +118,7 @@ describe.each([
     })
   )
 
-  it.live("a deploy that marks a state `final` does not affect runs that have already left that state", () =>
+  it.live("marking a state `final` does not affect runs that have already left that state", () =>
     Effect.gen(function* () {
       const { deployed, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -145,42 +144,38 @@ describe.each([
     })
   )
 
-  it.live(
-    "cancelling a run created by `Durable.fork` undoes only the steps since that run last passed a `final` state",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, undone } = yield* setUp
-        yield* Effect.gen(function* () {
-          yield* settle(2)
-          yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
-          yield* Billing.signal("fork", "Settle")
-          yield* reaches("waiting", 2, "fork")
-          yield* Billing.signal("fork", "Renew")
-          yield* reaches("waiting", 4, "fork")
-          yield* cancel("fork")
-        }).pipe(deployed())
-        assert.deepStrictEqual(undone, refundsOf(4))
-      })
+  it.live("cancelling a forked run undoes only the steps since its last `final` state", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        yield* settle(2)
+        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+        yield* Billing.signal("fork", "Settle")
+        yield* reaches("waiting", 2, "fork")
+        yield* Billing.signal("fork", "Renew")
+        yield* reaches("waiting", 4, "fork")
+        yield* cancel("fork")
+      }).pipe(deployed())
+      assert.deepStrictEqual(undone, refundsOf(4))
+    })
   )
 
-  it.live(
-    "a run that passes a `final` state in every iteration of a loop reads only the current iteration's steps from the journal",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, journal } = yield* setUp
-        const searched: Array<readonly [visits: number, steps: number]> = []
-        const toUndo: Journal["toUndo"] = (run, before, limit, from = 0) =>
-          Effect.tap(journal.toUndo(run, before, limit, from), ({ length }) =>
-            Effect.sync(() => searched.push([before!.seq - from, length]))
-          )
-        yield* deployed(true, { ...journal, toUndo })(settle(10))
-        assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
-        assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
-      })
+  it.live("entering a `final` state reads only the steps since the previous one from the journal", () =>
+    Effect.gen(function* () {
+      const { deployed, journal } = yield* setUp
+      const searched: Array<readonly [visits: number, steps: number]> = []
+      const toUndo: Journal["toUndo"] = (run, before, limit, from = 0) =>
+        Effect.tap(journal.toUndo(run, before, limit, from), ({ length }) =>
+          Effect.sync(() => searched.push([before!.seq - from, length]))
+        )
+      yield* deployed(true, { ...journal, toUndo })(settle(10))
+      assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
+      assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
+    })
   )
 
   it.live.each(basketCases)(
-    "a parent's rollback skips the steps that a child completed before the child's point of no return (case: %s)",
+    "a parent's rollback skips the steps before a child's `final` state or exit (case: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const { journal, note, over, undone } = yield* setUp
@@ -198,7 +193,8 @@ describe.each([
   )
 })
 
-describe("a state marked `final` as a point of no return, when the process crashes at every journal write", () => {
+// The process crashes at every journal write.
+describe("`final` states under repeated crashes", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -214,7 +210,7 @@ describe("a state marked `final` as a point of no return, when the process crash
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)(
-    "cancelling a run undoes only the steps since it last passed a `final` state (signals sent first: %j)",
+    "cancelling a run undoes only the steps since its last `final` state (signals before cancelling: %j)",
     ([signals, hours, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -233,7 +229,7 @@ describe("a state marked `final` as a point of no return, when the process crash
   )
 
   it.effect.each(basketCases)(
-    "a parent's rollback skips the steps that a child completed before the child's point of no return (case: %s)",
+    "a parent's rollback skips the steps before a child's `final` state or exit (case: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -268,7 +264,7 @@ it.live(
 )
 
 it.live.each(basketCases)(
-  "an in-memory parent's rollback skips the steps that a durable child completed before reaching a state or exit marked `final` (case: %s)",
+  "an in-memory parent's rollback skips the steps before a durable child's `final` state or exit (case: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
@@ -278,7 +274,7 @@ it.live.each(basketCases)(
     })
 )
 
-it.live("cancelling a run that a migration has moved into a final state undoes nothing", () =>
+it.live("cancelling undoes nothing after a migration moves the run to a state marked `final`", () =>
   Effect.gen(function* () {
     const Next = Workflow.define("Billing", { version: 2 })
       .signal("Renew")

@@ -108,7 +108,7 @@ describe.each([
   ["SQLite", sqliteJournal]
 ] as const)("a compensation added by a deploy (journal: %s)", (_, journal) => {
   it.live.each(Object.entries(undone))(
-    "cancelling a run refunds a payment from before the deploy exactly once (paid by %s)",
+    "cancelling a run undoes work from before the deploy exactly once (work done by: %s)",
     ([, [deploy, ...seen]]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
@@ -147,85 +147,79 @@ it.live("a compensation added by a deploy still runs if an operator asked to can
   })
 )
 
-it.live(
-  "a compensation added by a deploy does not run for a task that never completed because a `catch`, timer or operator moved the run on",
-  () =>
-    Effect.gen(function* () {
-      const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
-      const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
-      const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
-      yield* shops[0].process(layerOf(failing().catch(join)), paid)
-      yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
-      yield* shops[2].process(layerOf(failing()), moved)
-      for (const shop of shops) {
-        const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
-        assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
-        assert.deepStrictEqual(shop.seen, [])
-      }
-    })
+// A `catch`, a timer or an operator moved the run past the task.
+it.live("a newly deployed compensation does not apply to a task that never completed", () =>
+  Effect.gen(function* () {
+    const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
+    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+    const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
+    yield* shops[0].process(layerOf(failing().catch(join)), paid)
+    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+    yield* shops[2].process(layerOf(failing()), moved)
+    for (const shop of shops) {
+      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+      assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
+      assert.deepStrictEqual(shop.seen, [])
+    }
+  })
 )
 
-describe("cancelling a run after a deploy has added a compensation to a step that already ran", () => {
+// The run is cancelled after a deploy has added a compensation to a step that already ran.
+// In each case, the run fails and leaves the step for an operator to undo.
+describe("limits of a newly deployed compensation", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live(
-    "the run fails and leaves the step for an operator to undo if the step's `forEach` items were not stored",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
-        const Pay = items(shop)
-          .journal(Schema.Void)
-          .compensate((c) => shop.refund(c))
-          .join(Join.all, join)
-        yield* shop.process(layerOf(Pay), asking)
-      })
+  it.live("an operator must undo a `forEach` whose items were not stored", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+      const Pay = items(shop)
+        .journal(Schema.Void)
+        .compensate((c) => shop.refund(c))
+        .join(Join.all, join)
+      yield* shop.process(layerOf(Pay), asking)
+    })
   )
 
-  it.live(
-    "the run fails and leaves the step for an operator to undo if a timer handler, rather than the task, did the step's work",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
-          Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
-        )
-        yield* shop.process(layerOf(Pay), paid)
-        yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
-      })
+  it.live("an operator must undo a step whose work was done by a timer handler", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
+        Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
+      )
+      yield* shop.process(layerOf(Pay), paid)
+      yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
+    })
   )
 
-  it.live(
-    "the run fails and leaves the step for an operator to undo if the step's record has been deleted from the journal",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        const [before, after] = undone["a task"]![0](shop)
-        const trim = Effect.gen(function* () {
-          const journal = yield* Durable.Journal
-          assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
-        })
-        yield* shop.process(before, Effect.andThen(paid, trim))
-        yield* shop.process(after, asking)
+  it.live("an operator must undo a step that has been deleted from the journal", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task"]![0](shop)
+      const trim = Effect.gen(function* () {
+        const journal = yield* Durable.Journal
+        assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
       })
+      yield* shop.process(before, Effect.andThen(paid, trim))
+      yield* shop.process(after, asking)
+    })
   )
 
-  it.live(
-    "the run fails and leaves the step for an operator to undo if the journal does not show whether the task succeeded or its error was caught",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        const [before, after] = undone["a task with a catch"]![0](shop)
-        const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
-          journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
-        )
-        yield* shop.process(before, Effect.andThen(paid, unmarked))
-        yield* shop.process(after, asking)
-      })
+  // The task may have succeeded, or its error may have been caught.
+  it.live("an operator must undo a step if the journal does not show whether it succeeded", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task with a catch"]![0](shop)
+      const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
+        journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
+      )
+      yield* shop.process(before, Effect.andThen(paid, unmarked))
+      yield* shop.process(after, asking)
+    })
   )
 })
 

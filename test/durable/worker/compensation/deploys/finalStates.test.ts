@@ -61,7 +61,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "after a deploy adds a compensation, cancelling refunds only payments made since the run was last in a `final` state (`final` before the deploy: %s, paid by: %s, `final` state's handler: %s)",
+  "a newly deployed compensation undoes only the work since the last `final` state (marked `final` before the deploy: %s, work done by: %s, `final` state's handler: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -76,7 +76,7 @@ it.effect.each([
 )
 
 it.effect.each(["signal", "cancellation"])(
-  "a compensation added by a deploy runs if the run is rolled back during a delayed transition to a state marked `final` (trigger: %s)",
+  "a newly deployed compensation still applies during the delay before a `final` state (rollback caused by: %s)",
   (how) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -92,36 +92,35 @@ it.effect.each(["signal", "cancellation"])(
     })
 )
 
-it.effect(
-  "a rollback fails if a deploy removed the compensation for the transition that a step took, even if the state's other transition still has one",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const calls: Array<string> = []
-      const base = Workflow.define("Order")
-        .failure(Failure)
-        .state("Paid", Schema.Void, ["Held"])
-        .state("Held", Schema.Void, ["Done"])
-        .exit("Done")
-      const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
-      const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
-      const Paid = () => void calls.push("refund")
-      const before = Before.implement({
-        Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
-          Paid,
-          Held: () => void calls.push("release")
-        }),
-        Paid: ({ to }) => to.Held(),
-        Held: ({ to }) => to.Done.after("1 day")
-      })
-      const after = After.implement({
-        Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
-        Paid: ({ to }) => to.Held(),
-        Held: ({ to }) => to.Done.after("1 day")
-      })
-      yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
-      const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
-      const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
-      expect([run.status, calls]).toEqual(["failed", []])
+// The state still has a compensation for its other transition, which must not be used instead.
+it.effect("a rollback fails if a deploy removed the compensation for a step's outcome", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const calls: Array<string> = []
+    const base = Workflow.define("Order")
+      .failure(Failure)
+      .state("Paid", Schema.Void, ["Held"])
+      .state("Held", Schema.Void, ["Done"])
+      .exit("Done")
+    const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
+    const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
+    const Paid = () => void calls.push("refund")
+    const before = Before.implement({
+      Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
+        Paid,
+        Held: () => void calls.push("release")
+      }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
     })
+    const after = After.implement({
+      Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
+    })
+    yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
+    const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
+    const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
+    expect([run.status, calls]).toEqual(["failed", []])
+  })
 )

@@ -27,37 +27,39 @@ class Order extends Workflow.define("Order", { version: 2 })
   .failure(CompensationFailed)
   .start("Pay") {}
 
-it.effect("a compensation receives the migrated payload of a step that succeeded during shutdown", () =>
-  Effect.gen(function* () {
-    const refunds: Array<unknown> = []
-    const refund = ({ payload }: { readonly payload: unknown }) => void refunds.push(payload)
-    const old = Old.implement({
-      Ship: ({ to }) => to.Done(),
-      Pay: Old.task("Pay", async ({ abortSignal, to }) => {
-        await new Promise((resolve) => abortSignal.addEventListener("abort", resolve))
-        return to.Ship(500)
+it.effect(
+  "a compensation receives the migrated payload of a step that succeeded during the old worker's shutdown",
+  () =>
+    Effect.gen(function* () {
+      const refunds: Array<unknown> = []
+      const refund = ({ payload }: { readonly payload: unknown }) => void refunds.push(payload)
+      const old = Old.implement({
+        Ship: ({ to }) => to.Done(),
+        Pay: Old.task("Pay", async ({ abortSignal, to }) => {
+          await new Promise((resolve) => abortSignal.addEventListener("abort", resolve))
+          return to.Ship(500)
+        })
+          .compensate({ Ship: refund })
+          .timeout("1 minute")
       })
-        .compensate({ Ship: refund })
-        .timeout("1 minute")
-    })
-    const order = Order.implement({
-      Ship: ({ to }) => to.Done(),
-      Pay: Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Ship({ cents: 0 })))
-        .compensate({ Ship: refund })
-        .timeout("1 minute")
-    })
-    const migrations = [
-      Durable.migrate(Old, Order, { states: { Ship: ({ payload, to }) => to.Ship({ cents: payload }) } })
-    ]
-    const memory = new MemoryDatabase()
-    const journal = Layer.merge(
-      Layer.sync(Durable.Journal, () => make(memory)),
-      Logger.layer([])
-    )
-    const start = Effect.andThen(Durable.start(Old, undefined, { id: "o-1" }), Effect.sleep("1 second"))
-    yield* Effect.provide(start, Layer.provide(Durable.layer(old, { shutdownTimeout: 0 }), journal))
-    const next = Layer.provide(Durable.layer(order, { migrations }), journal)
-    const error = yield* Effect.provide(Effect.flip(Durable.wait(Order, "o-1")), next)
-    assert.deepStrictEqual([error._tag, refunds], ["StateTimeout", [{ cents: 500 }]])
-  }).pipe(passing)
+      const order = Order.implement({
+        Ship: ({ to }) => to.Done(),
+        Pay: Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Ship({ cents: 0 })))
+          .compensate({ Ship: refund })
+          .timeout("1 minute")
+      })
+      const migrations = [
+        Durable.migrate(Old, Order, { states: { Ship: ({ payload, to }) => to.Ship({ cents: payload }) } })
+      ]
+      const memory = new MemoryDatabase()
+      const journal = Layer.merge(
+        Layer.sync(Durable.Journal, () => make(memory)),
+        Logger.layer([])
+      )
+      const start = Effect.andThen(Durable.start(Old, undefined, { id: "o-1" }), Effect.sleep("1 second"))
+      yield* Effect.provide(start, Layer.provide(Durable.layer(old, { shutdownTimeout: 0 }), journal))
+      const next = Layer.provide(Durable.layer(order, { migrations }), journal)
+      const error = yield* Effect.provide(Effect.flip(Durable.wait(Order, "o-1")), next)
+      assert.deepStrictEqual([error._tag, refunds], ["StateTimeout", [{ cents: 500 }]])
+    }).pipe(passing)
 )

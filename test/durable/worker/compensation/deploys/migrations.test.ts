@@ -32,13 +32,14 @@ const cancelled = Effect.gen(function* () {
   return [(yield* Durable.get(Order2, "o")).status, (yield* Durable.toUndo(Order2, "o")).length]
 })
 
-describe("rolling back after a migration has moved the run to another state", () => {
+// The migration has moved the run to another state.
+describe("rollbacks after a migration", () => {
   it.live.each([
     [["Approve"], { cents: 5 }],
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a step is undone by the compensation for the state it originally went to, or otherwise by the one for the new state (compensations exist for: %s)",
+    "a rollback prefers the compensation for a step's original next state to the migrated one (compensations exist for: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()
@@ -58,7 +59,7 @@ describe("rolling back after a migration has moved the run to another state", ()
       })
   )
 
-  it.live("a branch's compensation receives the payload of the state in which the branch ran", () =>
+  it.live("a branch's compensation receives the payload that the branch originally had", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const before = Order.split("Pay", { card: (c) => shop.bank.pay("card", c) })

@@ -22,6 +22,7 @@ const startedEarlier = Layer.effect(
   Durable.Journal.useSync((journal): Durable.Journal => ({ ...journal, note: (name) => journal.note(name) }))
 )
 
+// During a rolling deploy, a worker with the old code may still execute the items.
 it.effect.each([
   ["old", ["a", "b"], "failed"],
   ["old", ["a", "refused"], "failed"],
@@ -29,7 +30,7 @@ it.effect.each([
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
 ] as const)(
-  "when a rolling deploy adds a `forEach` compensation, a later rollback succeeds only if the new code ran the items (code: %s, items: %j, status: %s)",
+  "a newly deployed compensation can undo only the `forEach` items that the new code executed (code: %s, items: %j, status: %s)",
   ([code, items, status]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -58,31 +58,30 @@ const retried = Effect.andThen(Durable.retry(Sale, "s"), owed)
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("an operator retries a failed run after a deploy adds a compensation (journal: %s)", (_, journal) => {
-  describe.each(kinds)("added for %s", (kind) => {
+] as const)("retries after deploying a compensation (journal: %s)", (_, journal) => {
+  describe.each(kinds)("compensation for: %s", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
-    it.live(
-      "if the run fails again before repeating a payment from before the deploy, `toUndo` lists that payment and further retries are rejected",
-      () =>
-        Effect.gen(function* () {
-          for (const failing of kind === "unfinished work"
-            ? ["Reserve" as const]
-            : (["Reserve", "before Pay"] as const)) {
-            const shop = yield* openShop(journal)
-            yield* shop.process(sale(shop, kind, false, first), started)
-            const asking = Effect.gen(function* () {
-              assert.deepStrictEqual(yield* retried, ["Pay"])
-              assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
-              assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
-              yield* Durable.resolve(Sale, "s", "refunded by hand")
-            })
-            yield* shop.process(sale(shop, kind, true, failing), asking)
-          }
-        })
+    // `toUndo` lists the work, and further retries are rejected.
+    it.live("an operator must undo work from before the deploy if a retry fails before repeating it", () =>
+      Effect.gen(function* () {
+        for (const failing of kind === "unfinished work"
+          ? ["Reserve" as const]
+          : (["Reserve", "before Pay"] as const)) {
+          const shop = yield* openShop(journal)
+          yield* shop.process(sale(shop, kind, false, first), started)
+          const asking = Effect.gen(function* () {
+            assert.deepStrictEqual(yield* retried, ["Pay"])
+            assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
+            assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
+            yield* Durable.resolve(Sale, "s", "refunded by hand")
+          })
+          yield* shop.process(sale(shop, kind, true, failing), asking)
+        }
+      })
     )
 
-    it.live("a payment is refunded only once, however often the run is retried", () =>
+    it.live("work is undone only once, however often the run is retried", () =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         yield* shop.process(sale(shop, kind, false, first), Effect.andThen(started, retried))
@@ -96,7 +95,7 @@ describe.each([
   })
 })
 
-describe("a `forEach` ran without storing its items, and later deploys add a compensation for them", () => {
+describe("`forEach` items that were never stored", () => {
   class Renamed extends Workflow.define("Order", { version: 2 })
     .signal("Approval")
     .store({ total: Schema.Int })
@@ -137,7 +136,7 @@ describe("a `forEach` ran without storing its items, and later deploys add a com
     ["added", "renamed"],
     ["stored", "added"]
   ] as const)(
-    "cancelling the run fails with one step left to undo (first deploy: %s, second deploy: %s)",
+    "a rollback fails if later deploys add a compensation for the items (first deploy: %s, second deploy: %s)",
     ([between, last]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

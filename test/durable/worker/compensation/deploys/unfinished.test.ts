@@ -56,84 +56,79 @@ const owed = Effect.gen(function* () {
 
 const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
 
-describe.each(kinds)(
-  "the `unfinished` compensation, for payments that started but gave no result (paid by: %s)",
-  (kind) => {
-    /** Ends the first process while payment B is in flight. */
-    const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
-      office.hanging.add("B")
-      return office.process(sale(office, kind, unfinished), start, end)
-    }
-    const cancel = (office: Office) => office.process(Durable.client(Sale), Durable.cancel(Sale, "s"))
-
-    /** Lets the payment of B fail after it has taken effect. */
-    const failed = (office: Office, unfinished = false) => {
-      office.failing.add("B")
-      return office.process(sale(office, kind, unfinished), start)
-    }
-
-    it.effect.each(ends)(
-      "if a payment was interrupted before a deploy added the compensation, cancelling fails and leaves the payment for an operator to undo (interrupted by: %s)",
-      (end) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          yield* Effect.andThen(cutOff(office, end), cancel(office))
-          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
-          office.bank.check("B")
-        })
-    )
-
-    it.effect.each(["B", "Ship"])(
-      "a rollback refunds a payment that was interrupted before a deploy added the compensation, if the new code has run it again (failure in: %s)",
-      (failing) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          yield* cutOff(office, "crash")
-          office.failing.add(failing)
-          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
-          office.bank.check()
-        })
-    )
-
-    it.effect(
-      "a payment that failed before a deploy added the compensation is left for an operator to undo if the retried run fails before reaching it",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          yield* failed(office)
-          office.failing.add("Reserve")
-          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
-          office.bank.check("B")
-        })
-    )
-
-    it.effect.each(["B", "Ship"])(
-      "a rollback refunds a payment that failed before a deploy added the compensation, if the new code has run it again (failure in: %s)",
-      (failing) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          yield* failed(office)
-          office.failing.clear()
-          for (const state of [failing, "Reserve"]) {
-            office.failing.add(state)
-            assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
-            office.bank.check()
-          }
-        })
-    )
-
-    it.effect(
-      "interrupted and failed payments are refunded automatically if the compensation already existed when they started",
-      () =>
-        Effect.gen(function* () {
-          const [cancelled, behind] = [new Office(), new Office()]
-          yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
-          assert.deepStrictEqual(yield* cancelled.process(sale(cancelled, kind, true), owed), ["cancelled"])
-          yield* failed(behind, true)
-          behind.failing.add("Reserve")
-          assert.deepStrictEqual(yield* behind.process(sale(behind, kind, true), retried), ["failed"])
-          for (const { bank } of [cancelled, behind]) bank.check()
-        })
-    )
+// The `unfinished` compensation undoes work that started but gave no result.
+describe.each(kinds)("deploying a compensation for unfinished work (work done by: %s)", (kind) => {
+  /** Ends the first process while payment B is in flight. */
+  const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
+    office.hanging.add("B")
+    return office.process(sale(office, kind, unfinished), start, end)
   }
-)
+  const cancel = (office: Office) => office.process(Durable.client(Sale), Durable.cancel(Sale, "s"))
+
+  /** Lets the payment of B fail after it has taken effect. */
+  const failed = (office: Office, unfinished = false) => {
+    office.failing.add("B")
+    return office.process(sale(office, kind, unfinished), start)
+  }
+
+  it.effect.each(ends)(
+    "an operator must undo work that was interrupted before the deploy (interrupted by: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* Effect.andThen(cutOff(office, end), cancel(office))
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed", "Pay"])
+        office.bank.check("B")
+      })
+  )
+
+  it.effect.each(["B", "Ship"])(
+    "a rollback undoes interrupted work that the new code has repeated (step that fails: %s)",
+    (failing) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* cutOff(office, "crash")
+        office.failing.add(failing)
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
+        office.bank.check()
+      })
+  )
+
+  // The work failed before the deploy, and the retried run fails before it reaches that work.
+  it.effect("an operator must undo failed work that the new code has not repeated", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      yield* failed(office)
+      office.failing.add("Reserve")
+      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
+      office.bank.check("B")
+    })
+  )
+
+  it.effect.each(["B", "Ship"])(
+    "a rollback undoes failed work that the new code has repeated (step that fails: %s)",
+    (failing) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* failed(office)
+        office.failing.clear()
+        for (const state of [failing, "Reserve"]) {
+          office.failing.add(state)
+          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
+          office.bank.check()
+        }
+      })
+  )
+
+  it.effect("a rollback undoes interrupted or failed work that started after the deploy", () =>
+    Effect.gen(function* () {
+      const [cancelled, behind] = [new Office(), new Office()]
+      yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
+      assert.deepStrictEqual(yield* cancelled.process(sale(cancelled, kind, true), owed), ["cancelled"])
+      yield* failed(behind, true)
+      behind.failing.add("Reserve")
+      assert.deepStrictEqual(yield* behind.process(sale(behind, kind, true), retried), ["failed"])
+      for (const { bank } of [cancelled, behind]) bank.check()
+    })
+  )
+})
