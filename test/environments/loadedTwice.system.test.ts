@@ -47,72 +47,65 @@ const inFile = (filename: string, { mail } = evaluate("new"), library = own) =>
 
 const oldHandlers = [expect.stringMatching(/'Mail' has a second Layer for version 1.*old handlers still run.*dispose/)]
 
-describe("registering a workflow twice, as after a hot reload", () => {
-  it.live(
-    "a second `Durable.layer` for the same workflow and journal object warns that the old handlers still run",
-    () =>
-      Effect.gen(function* () {
-        const journal = Layer.succeed(Durable.Journal, make())
-        const layers = ["old", "new"].map((text) => Layer.provide(Durable.layer(evaluate(text).mail), journal))
-        expect(yield* warningsOf(...layers)).toEqual(oldHandlers)
-      })
+describe("registering a workflow twice", () => {
+  // This happens after a hot reload, for example.
+  it.live("a second `Durable.layer` on the same journal warns that the old handlers remain in use", () =>
+    Effect.gen(function* () {
+      const journal = Layer.succeed(Durable.Journal, make())
+      const layers = ["old", "new"].map((text) => Layer.provide(Durable.layer(evaluate(text).mail), journal))
+      expect(yield* warningsOf(...layers)).toEqual(oldHandlers)
+    })
   )
 
-  it.live(
-    "a second `Durable.layer` on the same SQLite file logs a warning, even if it comes from another copy of the package",
-    () =>
-      Effect.gen(function* () {
-        const file = yield* newFile
-        expect(yield* warningsOf(inFile(file), inFile(file))).toEqual(oldHandlers)
-        expect(yield* warningsOf(inFile(file), inFile(file, evaluate("new", other), other))).toEqual(oldHandlers)
-      })
+  // It also warns if it comes from another copy of the package.
+  it.live("a second `Durable.layer` warns if both layers use the same SQLite file", () =>
+    Effect.gen(function* () {
+      const file = yield* newFile
+      expect(yield* warningsOf(inFile(file), inFile(file))).toEqual(oldHandlers)
+      expect(yield* warningsOf(inFile(file), inFile(file, evaluate("new", other), other))).toEqual(oldHandlers)
+    })
   )
 
-  it.live(
-    "a second `Durable.layer` warns that the old handlers still run only if both layers use the same PostgreSQL schema",
-    () =>
-      Effect.gen(function* () {
-        const inSchema = (schema: string) =>
-          Layer.provide(
-            Durable.layer(evaluate("new").mail),
-            Layer.effect(Durable.Journal, openIn(server().url, { schema }))
-          )
-        expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
-      })
+  it.live("a second `Durable.layer` warns only if both layers use the same PostgreSQL schema", () =>
+    Effect.gen(function* () {
+      const inSchema = (schema: string) =>
+        Layer.provide(
+          Durable.layer(evaluate("new").mail),
+          Layer.effect(Durable.Journal, openIn(server().url, { schema }))
+        )
+      expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
+    })
   )
 
-  it.live(
-    "a second `Durable.layer` logs no warning if it reuses the first layer's handlers, or registers another version, or uses another journal",
-    () =>
-      Effect.gen(function* () {
-        const [file, same] = [yield* newFile, evaluate("same")]
-        const others = [inFile(file, same), inFile(file, evaluate("next", own, 2)), inFile(yield* newFile)]
-        expect(yield* warningsOf(inFile(file, same), ...others)).toEqual([])
-      })
+  // There is no conflict with the same handlers, another version or another journal.
+  it.live("a second `Durable.layer` warns only if its handlers conflict with the first layer's", () =>
+    Effect.gen(function* () {
+      const [file, same] = [yield* newFile, evaluate("same")]
+      const others = [inFile(file, same), inFile(file, evaluate("next", own, 2)), inFile(yield* newFile)]
+      expect(yield* warningsOf(inFile(file, same), ...others)).toEqual([])
+    })
   )
 
-  it.live(
-    "if the first `Durable.layer` has been closed, runs use the second layer's handlers and no warning is logged",
-    () =>
-      Effect.gen(function* () {
-        const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
-        yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
-        yield* Scope.close(scope, Exit.void)
-        const { lines, logger } = logsOf("Warn")
-        const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
-        expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
-        expect(lines).toEqual([])
-      })
+  it.live("a second `Durable.layer` takes over without a warning once the first is closed", () =>
+    Effect.gen(function* () {
+      const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
+      yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
+      yield* Scope.close(scope, Exit.void)
+      const { lines, logger } = logsOf("Warn")
+      const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
+      expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
+      expect(lines).toEqual([])
+    })
   )
 })
 
-describe("two copies of the package in one process", () => {
+describe("two loaded copies of the package", () => {
   const defectOf = <A, E>(effect: Effect.Effect<A, E>) =>
     Effect.map(Effect.exit(Effect.provide(effect, logsOf("Warn").logger)), (exit) =>
       String(Cause.squash(causeOf(exit)))
     )
 
-  it.live("the error mentions another copy of Sluice if a definition and its Layer come from different copies", () =>
+  it.live("starting a run fails with an explanation if the definition and Layer come from different copies", () =>
     Effect.gen(function* () {
       const { Mail, mail } = evaluate("other", other)
       const durable = Layer.provide(Durable.layer(mail), MemoryJournal.layer)
@@ -127,23 +120,19 @@ describe("two copies of the package in one process", () => {
     })
   )
 
-  it.live(
-    "a Layer logs a warning if it executes or calls a workflow that was defined with another copy of Sluice",
-    () =>
-      Effect.gen(function* () {
-        const { Mail, mail } = evaluate("other", other)
-        class Post extends Workflow.define("Post").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
-        const post = Post.implement({ Send: Workflow.call(Mail, () => undefined, { Sent: ({ to }) => to.Done() }) })
-        const childLayer = other.Workflow.layer(mail)
-        const warnings = yield* warningsOf(
-          Layer.provide(Durable.layer(mail), MemoryJournal.layer),
-          Layer.provide(Durable.layer(post), [MemoryJournal.layer, childLayer]),
-          Layer.provide(Workflow.layer(post), childLayer)
-        )
-        expect(warnings).toEqual(
-          Array(3).fill(expect.stringContaining("'Mail' was defined with another copy of Sluice"))
-        )
-      })
+  it.live("a Layer warns about a workflow that was defined with another copy of Sluice", () =>
+    Effect.gen(function* () {
+      const { Mail, mail } = evaluate("other", other)
+      class Post extends Workflow.define("Post").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
+      const post = Post.implement({ Send: Workflow.call(Mail, () => undefined, { Sent: ({ to }) => to.Done() }) })
+      const childLayer = other.Workflow.layer(mail)
+      const warnings = yield* warningsOf(
+        Layer.provide(Durable.layer(mail), MemoryJournal.layer),
+        Layer.provide(Durable.layer(post), [MemoryJournal.layer, childLayer]),
+        Layer.provide(Workflow.layer(post), childLayer)
+      )
+      expect(warnings).toEqual(Array(3).fill(expect.stringContaining("'Mail' was defined with another copy of Sluice")))
+    })
   )
 
   it.live("a run retries its commit after a `JournalUnavailable` error that comes from another copy of Sluice", () =>

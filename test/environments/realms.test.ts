@@ -23,7 +23,7 @@ describe.each([
   ["a Set", "new Set([1])", "value.add(2)"],
   ["a Date", "new Date(5)", "value.setTime(6)"],
   ["a Uint8Array", "new Uint8Array([1, 2])", "value[0]++"]
-])("%s from another JavaScript realm", (kind, source, statement) => {
+])("values from another JavaScript realm (value: %s)", (kind, source, statement) => {
   const change = new Function("value", statement)
 
   it("`deepCopy` makes an equal copy, and changing the copy leaves the original unchanged", () => {
@@ -35,7 +35,8 @@ describe.each([
     expect(identityOf(value)).not.toBe(identityOf(copy))
   })
 
-  it("after repeated calls with the same value, `templateOf` returns a function that makes an equal copy of the value", () => {
+  // `templateOf` returns a template only after repeated calls with the same value.
+  it("`templateOf` builds a template that produces an equal copy of the value", () => {
     const value = foreign(source)
     const template = Array.from({ length: 10 }, () => templateOf(value)).at(-1)
     expect(identityOf(template?.()?.value)).toBe(identityOf(value))
@@ -47,13 +48,13 @@ describe.each([
 
   if (kind === "a Uint8Array") return
 
-  it("the test kit finds the value equal to the same value from this realm, but not to a modified copy", () => {
+  it("the test kit compares the value by its contents", () => {
     const changed = foreign(source)
     change(changed)
     expect([isSame(foreign(source), local(source)), isSame(foreign(source), changed)]).toEqual([true, false])
   })
 
-  it("`MutationSnapshot` restores the value after it has been changed", () => {
+  it("a snapshot can restore the value after a mutation", () => {
     const value = foreign(source)
     const contents = new MutationSnapshot()
     contents.record(value)
@@ -69,7 +70,7 @@ it.each([
   "new (class Object {})()",
   "new (class Date extends globalThis.Date {})()",
   "Object.create(Object.create(null))"
-])("`%s` is not mistaken for a built-in object, whichever realm it comes from", (source) => {
+])("`localPrototypeOf` does not mistake a custom prototype for a built-in one (value: `%s`)", (source) => {
   for (const value of [foreign(source), local(source)])
     expect(localPrototypeOf(value)).toBe(Object.getPrototypeOf(value))
 })

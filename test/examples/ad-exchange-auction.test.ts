@@ -634,7 +634,7 @@ describe("properties of randomly generated auctions", () => {
   const check = (property: (request: BidRequest, offers: ReadonlyArray<ScoredBid>) => void) =>
     fc.assert(fc.property(anyRequest, anyOffers, property), { numRuns: 500 })
 
-  it("a winner never pays more than its bid or less than the floor price, in its own currency or in USD", () => {
+  it("a winner pays at least the floor price and at most its own bid", () => {
     let sold = 0
     check((request, offers) => {
       for (const { bid, cur, price, usd } of runAuction(request, offers).sales) {

@@ -48,7 +48,7 @@ const clients = [
   ["undici", NodeHttpClient.layerUndici]
 ] as const
 
-describe.each(clients)("calling bidding partners with %s", (_, client) => {
+describe.each(clients)("calling bidding partners (HTTP client: %s)", (_, client) => {
   /** Builds a `Partners` layer for the given URLs. The partners are named p0, p1 and so on. */
   const partnersAt = (...urls: ReadonlyArray<string>) =>
     Layer.build(Layer.provide(Partners.layer(urls.map((url, i) => ({ name: `p${i}`, url }))), client)).pipe(
@@ -116,15 +116,14 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
     })
   )
 
-  it.live(
-    "the exchange keeps at most 100 bids per partner, and drops bids that must win together if they do not all fit",
-    () =>
-      Effect.gen(function* () {
-        const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
-        expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
-        const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
-        expect(grouped).toHaveLength(60)
-      })
+  // A group of bids that must win together is dropped whole if it would exceed the limit.
+  it.live("the ad exchange keeps at most 100 bids per partner", () =>
+    Effect.gen(function* () {
+      const taken = yield* ask(answering(answer([{ bid: bids(5_000) }])))
+      expect(taken.map(({ bid }) => bid.id)).toEqual(bids(100).map(({ id }) => id))
+      const grouped = yield* ask(answering(answer([{ bid: bids(60) }, { group: 1, bid: bids(60) }])))
+      expect(grouped).toHaveLength(60)
+    })
   )
 
   it.live("a partner receives the bid request with the fields that the seller sent", () =>
@@ -152,7 +151,7 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
       response.on("close", () => Queue.offerUnsafe(closed, request.url!))
     }
 
-  it.live("the exchange closes the connection instead of reading an endless response body that it does not need", () =>
+  it.live("the ad exchange closes the connection instead of reading an endless response", () =>
     Effect.gen(function* () {
       const closed = yield* Queue.unbounded<string>()
       expect((yield* Effect.flip(ask(endless(500, closed)))).reason).toContain("500")
@@ -195,30 +194,28 @@ describe.each(clients)("calling bidding partners with %s", (_, client) => {
     })
   )
 
-  it.effect(
-    "a win notice that gets no response, or has an invalid URL, does not block the exchange or its shutdown",
-    () =>
-      Effect.gen(function* () {
-        const came = yield* Queue.unbounded<void>()
-        const url = yield* serve(() => Queue.offerUnsafe(came, undefined))
-        const scope = yield* Scope.make()
-        yield* Effect.gen(function* () {
-          const { notified, notify } = yield* Partners
-          yield* notify("p0", url)
-          yield* notify("p0", "http: //adserver.example/win")
-          yield* notify("nobody", url)
-          yield* Queue.take(came)
-          const waiting = yield* Effect.forkChild(notified)
-          yield* TestClock.adjust("1 second")
-          yield* Fiber.join(waiting)
-          yield* notify("p0", url)
-          yield* Queue.take(came)
-        }).pipe(Effect.provide(yield* Scope.provide(partnersAt(url), scope)))
-        // The last notice is still in flight while the exchange shuts down.
-        const closing = yield* Effect.forkChild(Scope.close(scope, Exit.void))
+  it.effect("an undeliverable win notice does not block the ad exchange or its shutdown", () =>
+    Effect.gen(function* () {
+      const came = yield* Queue.unbounded<void>()
+      const url = yield* serve(() => Queue.offerUnsafe(came, undefined))
+      const scope = yield* Scope.make()
+      yield* Effect.gen(function* () {
+        const { notified, notify } = yield* Partners
+        yield* notify("p0", url)
+        yield* notify("p0", "http: //adserver.example/win")
+        yield* notify("nobody", url)
+        yield* Queue.take(came)
+        const waiting = yield* Effect.forkChild(notified)
         yield* TestClock.adjust("1 second")
-        yield* Fiber.join(closing)
-      })
+        yield* Fiber.join(waiting)
+        yield* notify("p0", url)
+        yield* Queue.take(came)
+      }).pipe(Effect.provide(yield* Scope.provide(partnersAt(url), scope)))
+      // The last notice is still in flight while the exchange shuts down.
+      const closing = yield* Effect.forkChild(Scope.close(scope, Exit.void))
+      yield* TestClock.adjust("1 second")
+      yield* Fiber.join(closing)
+    })
   )
 })
 
@@ -280,7 +277,7 @@ it.live("a simulated bidder returns the right markup for each ad format, and ski
   })
 )
 
-describe("the time limit of a bid request", () => {
+describe("a bid request's time limit", () => {
   const facts = Layer.mergeAll(Sites.layer, Profiles.layer, Geo.layer, Devices.layer, Tracking.layer)
 
   /**

@@ -173,7 +173,7 @@ describe("the ad exchange server with telemetry", () => {
 })
 
 describe("exported trace spans", () => {
-  it("the spans of a run, its states, attempts and branches form a tree under the client's span", () => {
+  it("a run's spans form a tree under the span of the HTTP request", () => {
     const spans = traceOf(sold)
     const [request, ...others] = childrenOf(spans, callerOf(sold).spanId)
     expect(others).toEqual([])
@@ -211,7 +211,8 @@ describe("exported trace spans", () => {
     ])
   })
 
-  it("each HTTP call to a partner is a child span of its branch, and is interrupted when the branch is", () => {
+  // The call's span is marked as interrupted if the branch is interrupted.
+  it("a branch's span is the parent of the span for its HTTP call", () => {
     const spans = traceOf(sold)
     const branches = spans.filter(({ name }) => name === "branch RequestBids")
     const calls = branches.flatMap(({ spanId }) => childrenOf(spans, spanId))
@@ -268,7 +269,8 @@ describe("exported trace spans", () => {
     expect(traceOf(malformed)).toHaveLength(1)
   })
 
-  it("only bid requests produce server spans, not the simulated bidders or Prometheus scrapes", () => {
+  // Requests to the simulated bidders and Prometheus scrapes produce none.
+  it("server spans are recorded only for incoming bid requests", () => {
     const servers = receiver.spans.filter(({ kind }) => kind === 2)
     expect(servers.map(({ traceId }) => traceId).toSorted()).toEqual(
       answers.map((_, nth) => callerOf(nth).traceId).toSorted()

@@ -265,15 +265,13 @@ describe("delivered orders", () => {
     })
   )
 
-  it.effect(
-    "an order retries the parcel's collection for hours while the courier's service is down, and is then delivered",
-    () =>
-      Effect.gen(function* () {
-        const collect = inTurn(down, down, Effect.succeed("collected"))
-        const { outcome, took } = yield* fulfil({ couriers: { collect: () => collect } })
-        expect(outcome).toMatchObject({ _tag: "Delivered", payload: { tracking: "collected" } })
-        expect(Duration.toHours(took)).toBe(2 + 6 + 14 * 24)
-      })
+  it.effect("an order is still delivered after the courier's service is down for hours", () =>
+    Effect.gen(function* () {
+      const collect = inTurn(down, down, Effect.succeed("collected"))
+      const { outcome, took } = yield* fulfil({ couriers: { collect: () => collect } })
+      expect(outcome).toMatchObject({ _tag: "Delivered", payload: { tracking: "collected" } })
+      expect(Duration.toHours(took)).toBe(2 + 6 + 14 * 24)
+    })
   )
 
   it.effect("a parcel is tracked until it arrives, despite a tracking outage and a missed delivery", () =>
@@ -405,19 +403,13 @@ describe("cancelled orders", () => {
     ],
     ["no courier answers", { couriers: { quote: () => Effect.never } }],
     ["no money", { payments: { capture: () => declined } }]
-  ] as const)(
-    "an order that cannot proceed after its payment is authorised voids the payment, releases its stock and is cancelled (reason: %s)",
-    ([reason, overrides]) =>
-      Effect.gen(function* () {
-        const { done, outcome, states } = yield* fulfil(overrides)
-        expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason } })
-        expect(states.slice(-3)).toEqual(["VoidPayment", "ReleaseStock", "Cancel"])
-        expect(done.slice(-4)).toEqual([
-          "gave up 1600 from blue",
-          ...released,
-          `email: order 7 is cancelled: ${reason}`
-        ])
-      })
+  ] as const)("the payment and stock are released if an order cannot proceed (reason: %s)", ([reason, overrides]) =>
+    Effect.gen(function* () {
+      const { done, outcome, states } = yield* fulfil(overrides)
+      expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason } })
+      expect(states.slice(-3)).toEqual(["VoidPayment", "ReleaseStock", "Cancel"])
+      expect(done.slice(-4)).toEqual(["gave up 1600 from blue", ...released, `email: order 7 is cancelled: ${reason}`])
+    })
   )
 })
 

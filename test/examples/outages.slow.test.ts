@@ -47,7 +47,7 @@ it.each<[string, unknown, unknown, ReadonlyArray<unknown>]>([
     [expect.stringContaining("cannot answer")]
   ]
 ])(
-  "the support-agent example answers the next message after its language model returns %s",
+  "the support agent keeps answering after malformed output from its language model (output: %s)",
   async (_, lastChunk, reply, firstAnswer) => {
     const chat = makeChat(async ({ length }, onToken) => {
       onToken("Hello")
@@ -65,7 +65,7 @@ it.each<[string, unknown, unknown, ReadonlyArray<unknown>]>([
   }
 )
 
-it("in the support-agent example, an approved refund becomes `blocked` if the bank stays down", async () => {
+it("the support agent's refund run becomes `blocked` if the bank stays down", async () => {
   const signals = [{ at: "1 second", signal: "Approve" }] as const
   const test = Testing.crashes(
     makeRefund(down, down),

@@ -199,7 +199,7 @@ describe("the playground's editor", () => {
     expect(await page.locator("#outdated").isVisible()).toBe(false)
   })
 
-  it("the previous run is dimmed and marked as out of date until the program compiles again", async () => {
+  it("the previous run is marked as out of date while the program has compile errors", async () => {
     const opacity = () => page.locator("#panels").evaluate((panels) => Number(getComputedStyle(panels).opacity))
     await openExample("Rule")
     await waitForRun(page, "Ended at Delivered")
@@ -283,7 +283,7 @@ describe("the playground's layout", () => {
     ["light", "rgb(247, 248, 249)", "rgb(24, 28, 32)"],
     ["dark", "rgb(14, 17, 20)", "rgb(231, 234, 237)"]
   ] as const)(
-    "the page follows the %s colour scheme without accessibility violations",
+    "the page is accessible in the user's preferred colour scheme (scheme: %s)",
     async (colorScheme, background, text) => {
       await page.emulateMedia({ colorScheme })
       await openExample("Race")

@@ -110,21 +110,20 @@ const makeFriend = (save: (name: string) => Effect.Effect<void>) =>
     })
   })
 
-describe("example workflows that handle signals and timers", () => {
-  it.effect(
-    "a cluster manager replies to concurrent requests in order, including requests that arrive while it is still starting",
-    () =>
-      Effect.gen(function* () {
-        const run = yield* cluster.fork(4)
-        const ask = (job: string) => Effect.forkChild(run.signal("Assign", { job }))
-        const asked = yield* Effect.forEach(["a", "b", "c"], ask)
-        yield* TestClock.adjust("10 seconds")
-        assert.deepStrictEqual(yield* Effect.forEach(asked, Fiber.join), [[0, 1], [2, 3], []])
-        assert.strictEqual(yield* run.signal("Free", { job: "a" }), 2)
-        yield* run.signal("Shutdown")
-        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Down", payload: 2 })
-        assert.instanceOf(yield* Effect.flip(Effect.asVoid(run.signal("Free", { job: "b" }))), Error)
-      })
+describe("examples with signals and timers", () => {
+  // The requests arrive while the manager is still starting.
+  it.effect("a cluster manager replies to concurrent requests in order", () =>
+    Effect.gen(function* () {
+      const run = yield* cluster.fork(4)
+      const ask = (job: string) => Effect.forkChild(run.signal("Assign", { job }))
+      const asked = yield* Effect.forEach(["a", "b", "c"], ask)
+      yield* TestClock.adjust("10 seconds")
+      assert.deepStrictEqual(yield* Effect.forEach(asked, Fiber.join), [[0, 1], [2, 3], []])
+      assert.strictEqual(yield* run.signal("Free", { job: "a" }), 2)
+      yield* run.signal("Shutdown")
+      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Down", payload: 2 })
+      assert.instanceOf(yield* Effect.flip(Effect.asVoid(run.signal("Free", { job: "b" }))), Error)
+    })
   )
 
   it.effect("a signal can extend the deadline of a delivery that is in progress", () =>
@@ -157,7 +156,7 @@ describe("example workflows that handle signals and timers", () => {
     })
   )
 
-  it.effect("a `Cancel` signal interrupts a save in progress and discards the edit", () =>
+  it.effect("the contact editor discards an edit if a `Cancel` signal arrives while saving", () =>
     Effect.gen(function* () {
       const saved: Array<string> = []
       const friend = makeFriend((name) =>
@@ -179,80 +178,73 @@ describe("example workflows that handle signals and timers", () => {
   )
 })
 
-describe("crash recovery of example workflows that handle signals and timers", () => {
-  it.effect(
-    "a workflow that assigns cluster nodes to jobs gives its clients the same replies after a crash at any point as without a crash",
-    () =>
-      Effect.gen(function* () {
-        const report = yield* Testing.crashes(cluster, 4, {
+describe("crash recovery in the examples", () => {
+  it.effect("a cluster manager gives the same replies despite a crash at any point", () =>
+    Effect.gen(function* () {
+      const report = yield* Testing.crashes(cluster, 4, {
+        signals: [
+          { at: "1 second", signal: "Assign", payload: { job: "a" } },
+          { at: "2 seconds", signal: "Assign", payload: { job: "b" } },
+          { at: "1 minute", signal: "Assign", payload: { job: "c" } },
+          { at: "2 minutes", signal: "Free", payload: { job: "a" } },
+          { at: "1 hour", signal: "Shutdown" }
+        ]
+      })
+      Testing.assertSurvives(report)
+      assert.deepInclude(report.run, { state: "Down", payload: 2 })
+      const replies = [[0, 1], [2, 3], [], 2].map((reply) => Exit.succeed<number | ReadonlyArray<number>>(reply))
+      for (const one of [report, ...report.crashes]) assert.deepStrictEqual(one.replies.slice(0, 4), replies)
+    })
+  )
+
+  // The run ends as `Late`, or as `Delivered` if a signal extended the deadline.
+  it.effect("a parcel's delivery deadline is honoured despite a crash at any point", () =>
+    Effect.gen(function* () {
+      const delivery = makeDelivery(Effect.sleep("10 days"), () => Effect.void)
+      const order = { order: "book", until: DateTime.makeUnsafe(3 * 86_400_000) }
+      const signals = [{ at: "2 days", signal: "Extend", payload: DateTime.makeUnsafe(40 * 86_400_000) }] as const
+      const late = yield* Testing.crashes(delivery, order)
+      Testing.assertSurvives(late)
+      assert.deepInclude(late.run, { state: "Late", payload: "book" })
+      const extended = yield* Testing.crashes(delivery, order, { signals })
+      Testing.assertSurvives(extended)
+      assert.deepInclude(extended.run, { state: "Delivered", payload: "book" })
+    })
+  )
+
+  it.effect("a media player recovers its playback state and volume after a crash at any point", () =>
+    Effect.gen(function* () {
+      const toggles = yield* Testing.crashes(track, undefined, { signals: [{ at: "1 second", signal: "Toggle" }] })
+      Testing.assertSurvives(toggles)
+      assert.deepInclude(toggles.run, { status: "waiting", state: "Playing" })
+      const turned = yield* Testing.crashes(volume, 5, {
+        signals: [
+          { at: "1 second", signal: "Turn", payload: -2 },
+          { at: "2 seconds", signal: "Mute" },
+          { at: "3 seconds", signal: "Turn", payload: 4 }
+        ]
+      })
+      Testing.assertSurvives(turned)
+      assert.deepInclude(turned.run, { status: "waiting", state: "Muted", payload: 3 })
+    })
+  )
+
+  it.effect("a cancelled edit is discarded despite a crash at any point", () =>
+    Effect.gen(function* () {
+      const report = yield* Testing.crashes(
+        makeFriend(() => Effect.sleep("1 hour")),
+        "Ada",
+        {
           signals: [
-            { at: "1 second", signal: "Assign", payload: { job: "a" } },
-            { at: "2 seconds", signal: "Assign", payload: { job: "b" } },
-            { at: "1 minute", signal: "Assign", payload: { job: "c" } },
-            { at: "2 minutes", signal: "Free", payload: { job: "a" } },
-            { at: "1 hour", signal: "Shutdown" }
+            { at: "1 minute", signal: "Edit", payload: "" },
+            { at: "2 minutes", signal: "Edit", payload: "Ida" },
+            { at: "3 minutes", signal: "Save" },
+            { at: "4 minutes", signal: "Cancel" }
           ]
-        })
-        Testing.assertSurvives(report)
-        assert.deepInclude(report.run, { state: "Down", payload: 2 })
-        const replies = [[0, 1], [2, 3], [], 2].map((reply) => Exit.succeed<number | ReadonlyArray<number>>(reply))
-        for (const one of [report, ...report.crashes]) assert.deepStrictEqual(one.replies.slice(0, 4), replies)
-      })
-  )
-
-  it.effect(
-    "despite a crash at any point, a slow delivery ends as `Late`, or as `Delivered` if a signal extended its deadline",
-    () =>
-      Effect.gen(function* () {
-        const delivery = makeDelivery(Effect.sleep("10 days"), () => Effect.void)
-        const order = { order: "book", until: DateTime.makeUnsafe(3 * 86_400_000) }
-        const signals = [{ at: "2 days", signal: "Extend", payload: DateTime.makeUnsafe(40 * 86_400_000) }] as const
-        const late = yield* Testing.crashes(delivery, order)
-        Testing.assertSurvives(late)
-        assert.deepInclude(late.run, { state: "Late", payload: "book" })
-        const extended = yield* Testing.crashes(delivery, order, { signals })
-        Testing.assertSurvives(extended)
-        assert.deepInclude(extended.run, { state: "Delivered", payload: "book" })
-      })
-  )
-
-  it.effect(
-    "a media player's playback and volume workflows each reach the same state after a crash at any point as without a crash",
-    () =>
-      Effect.gen(function* () {
-        const toggles = yield* Testing.crashes(track, undefined, { signals: [{ at: "1 second", signal: "Toggle" }] })
-        Testing.assertSurvives(toggles)
-        assert.deepInclude(toggles.run, { status: "waiting", state: "Playing" })
-        const turned = yield* Testing.crashes(volume, 5, {
-          signals: [
-            { at: "1 second", signal: "Turn", payload: -2 },
-            { at: "2 seconds", signal: "Mute" },
-            { at: "3 seconds", signal: "Turn", payload: 4 }
-          ]
-        })
-        Testing.assertSurvives(turned)
-        assert.deepInclude(turned.run, { status: "waiting", state: "Muted", payload: 3 })
-      })
-  )
-
-  it.effect(
-    "despite a crash at any point, a contact editor returns to the contact's old name if a `Cancel` signal interrupts saving the new one",
-    () =>
-      Effect.gen(function* () {
-        const report = yield* Testing.crashes(
-          makeFriend(() => Effect.sleep("1 hour")),
-          "Ada",
-          {
-            signals: [
-              { at: "1 minute", signal: "Edit", payload: "" },
-              { at: "2 minutes", signal: "Edit", payload: "Ida" },
-              { at: "3 minutes", signal: "Save" },
-              { at: "4 minutes", signal: "Cancel" }
-            ]
-          }
-        )
-        Testing.assertSurvives(report)
-        assert.deepInclude(report.run, { status: "waiting", state: "Read", payload: "Ada" })
-      })
+        }
+      )
+      Testing.assertSurvives(report)
+      assert.deepInclude(report.run, { status: "waiting", state: "Read", payload: "Ada" })
+    })
   )
 })

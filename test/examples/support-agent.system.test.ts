@@ -163,7 +163,7 @@ it("an approved refund is paid and reported exactly once, no matter when the pro
 it.each([
   ["1 day", "declined"],
   ["4 days", "not decided in time"]
-] as const)("the customer is told why a refund was not paid (`Decline` sent after %s)", async (at, result) => {
+] as const)("the customer is told why a refund was not paid (time until it is declined: %s)", async (at, result) => {
   ledger.clear()
   await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
   expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])

@@ -30,38 +30,34 @@ const down = Effect.fail(new Unavailable({ carrier: "Heron" }))
 const shipment: Shipment = { number: "H-1", carrier: "Heron", daysLeft: 2 }
 
 describe("a circuit breaker around a poll", () => {
-  it.effect(
-    "with one circuit per carrier, failed polls of one carrier block further polls of that carrier but not of another",
-    () => {
-      const { asked, services } = openCarriers(down, down, down, down, delivered)
-      const gullShipment = { ...shipment, carrier: "Gull" }
-      return Effect.gen(function* () {
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
-        yield* TestClock.adjust("1 hour")
-        yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
-        yield* TestClock.adjust("20 minutes")
-        expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
-        expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
-        yield* TestClock.adjust("3 days")
-        // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
-        expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
-      }).pipe(Effect.provide(services))
-    }
-  )
+  // Each carrier has its own circuit.
+  it.effect("failed polls open only the circuit for their own key", () => {
+    const { asked, services } = openCarriers(down, down, down, down, delivered)
+    const gullShipment = { ...shipment, carrier: "Gull" }
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
+      yield* TestClock.adjust("1 hour")
+      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
+      yield* TestClock.adjust("20 minutes")
+      expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
+      expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
+      yield* TestClock.adjust("3 days")
+      // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
+      expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
+    }).pipe(Effect.provide(services))
+  })
 
-  it.effect(
-    "a `PollExhausted` error does not open the circuit if a `catchTag` written before the breaker handles the error",
-    () => {
-      const { asked, services } = openCarriers(onItsWay)
-      return Effect.gen(function* () {
-        yield* Effect.forkChild(parcel.run(shipment))
-        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
-        yield* TestClock.adjust("2 hours")
-        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
-        yield* TestClock.adjust("1 minute")
-        expect(asked.at(-1)).toBe("H-3")
-      }).pipe(Effect.provide(services))
-    }
-  )
+  // The `catchTag` comes before the breaker in the chain, so the breaker wraps it.
+  it.effect("a `PollExhausted` error does not open the circuit if caught inside the breaker", () => {
+    const { asked, services } = openCarriers(onItsWay)
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run(shipment))
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
+      yield* TestClock.adjust("2 hours")
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
+      yield* TestClock.adjust("1 minute")
+      expect(asked.at(-1)).toBe("H-3")
+    }).pipe(Effect.provide(services))
+  })
 })

@@ -121,7 +121,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
   })
 })
 
-describe("a limit that changes while calls wait", () => {
+describe("dynamic rate limits", () => {
   /** Starts a backlog at 10 calls a second, changes the options after 2 s, and counts the calls from 4 s to 6 s. */
   const callsAfter = Effect.fnUntraced(function* (change: () => SharedRateOptions) {
     let optionsOf = (): SharedRateOptions => ({ limits: { calls: perSecond(10) } })
@@ -151,23 +151,21 @@ describe("a limit that changes while calls wait", () => {
       expect(yield* callsAfter(change)).toBe(19)
     })
 
-  it.effect(
-    "the function that computes a rate limit's options sees the `AsyncLocalStorage` context in which the rate-limited call was made",
-    () =>
-      Effect.gen(function* () {
-        const plan = new AsyncLocalStorage<number>()
-        const run = Effect.runForkWith(yield* Effect.context())
-        const [small, large] = [1, 20].map((limit) => {
-          const optionsOf = () => ({
-            tenant: `${limit}`,
-            limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
-          })
-          return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
+  it.effect("a limit's options are computed in the caller's `AsyncLocalStorage` context", () =>
+    Effect.gen(function* () {
+      const plan = new AsyncLocalStorage<number>()
+      const run = Effect.runForkWith(yield* Effect.context())
+      const [small, large] = [1, 20].map((limit) => {
+        const optionsOf = () => ({
+          tenant: `${limit}`,
+          limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
         })
-        yield* TestClock.adjust("10 seconds")
-        expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
-        expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
-      }).pipe(Effect.provide(patientClock))
+        return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
+      })
+      yield* TestClock.adjust("10 seconds")
+      expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
+      expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
+    }).pipe(Effect.provide(patientClock))
   )
 })
 

@@ -22,7 +22,8 @@ class Api extends HttpApi.make("Shop").add(
 const page = Effect.flatMap(HttpClient.get("/runs/Order/o"), ({ text }) => text)
 const waited = Effect.map(send("GET", "/orders/o?wait=45s&unlessBlocked=true"), ({ body }) => body.status)
 
-it.live("a signal that blocks a run can be skipped from the HTTP API, the dashboard or the CLI", () =>
+// The test skips one signal each from the dashboard, the CLI and the HTTP API.
+it.live("an operator can skip a signal whose failing handler has blocked the run", () =>
   Effect.gen(function* () {
     const { calls, carrier, order } = makeShop()
     const filename = yield* newFile

@@ -57,7 +57,7 @@ it.live("a new worker does not read the journal messages that were sent before i
   })
 )
 
-it.effect("a worker with a migration executes due runs while it is still scanning the waiting runs", () =>
+it.effect("a worker executes due runs while still searching for runs to migrate", () =>
   Effect.gen(function* () {
     const journal = make()
     const id = yield* Effect.provide(
@@ -72,31 +72,27 @@ it.effect("a worker with a migration executes due runs while it is still scannin
   })
 )
 
-it.effect(
-  "workers stop scanning the journal for waiting runs to migrate at start-up once the new workflow version has been deployed for a day",
-  () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      /** Runs a process for some hours, and returns how often it scanned the waiting runs. */
-      const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
-        const journal = make(memory)
-        let searches = 0
-        const counting: Durable.Journal = {
-          ...journal,
-          wakeWaiting: (...given) => {
-            searches++
-            return journal.wakeWaiting(...given)
-          }
+it.effect("new workers stop searching for runs to migrate a day after the deploy", () =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    /** Runs a process for some hours, and returns how often it scanned the waiting runs. */
+    const searchesOf = <A, E>(layer: Layer.Layer<A, E, Durable.Journal>, hours: number) => {
+      const journal = make(memory)
+      let searches = 0
+      const counting: Durable.Journal = {
+        ...journal,
+        wakeWaiting: (...given) => {
+          searches++
+          return journal.wakeWaiting(...given)
         }
-        const running = Effect.map(TestClock.adjust(Duration.hours(hours)), () => searches)
-        return Effect.provide(running, Layer.provide(layer, on(counting)))
       }
-      const starts = Effect.forEach([1, 24, 1, 1, 1], (hours) =>
-        searchesOf(Durable.layer(order, { migrations }), hours)
-      )
-      expect(yield* starts).toEqual([1, 1, 1, 0, 0])
-      // The older version is deployed again, and may park more runs.
-      expect(yield* searchesOf(Durable.layer(Before.implement({ Pay: ({ to }) => to.Paid() })), 1)).toBe(0)
-      expect(yield* starts).toEqual([1, 1, 1, 0, 0])
-    })
+      const running = Effect.map(TestClock.adjust(Duration.hours(hours)), () => searches)
+      return Effect.provide(running, Layer.provide(layer, on(counting)))
+    }
+    const starts = Effect.forEach([1, 24, 1, 1, 1], (hours) => searchesOf(Durable.layer(order, { migrations }), hours))
+    expect(yield* starts).toEqual([1, 1, 1, 0, 0])
+    // The older version is deployed again, and may park more runs.
+    expect(yield* searchesOf(Durable.layer(Before.implement({ Pay: ({ to }) => to.Paid() })), 1)).toBe(0)
+    expect(yield* starts).toEqual([1, 1, 1, 0, 0])
+  })
 )

@@ -28,7 +28,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 )
 
 it.effect.each(cases)(
-  "the run count that a worker logs at start-up excludes a run created during start-up (existing runs: $earlier, new run created by: $way, delayed journal method: $slow)",
+  "the start-up log does not count a run created during start-up (existing runs: $earlier, created by: $way, slow journal call: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

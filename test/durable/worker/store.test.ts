@@ -101,23 +101,22 @@ const cases = [
 const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
 
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
-  "store changes are not undone when an attempt fails (run executed by: %s)",
+  "store changes in failed attempts (run executed by: %s)",
   (executor) => {
-    it.effect.each(cases)(
-      "each change is applied exactly once, even though the run waits afterwards (changes made by: %s)",
-      ([, Pay, expected]) =>
-        Effect.gen(function* () {
-          const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
-          yield* Durable.start(Payout, undefined, { id: "p" })
-          if (executor === "one process") yield* Layer.build(layer)
-          for (let round = 0; round < 3; round++) {
-            if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
-            if (executor === "processes that stop")
-              yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
-            yield* TestClock.adjust("40 minutes")
-          }
-          expect(yield* lines).toEqual(["done", expected])
-        }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
+    // The changes are not undone by the failure, nor repeated when the run continues after a wait.
+    it.effect.each(cases)("a failed attempt's changes are applied exactly once (changed by: %s)", ([, Pay, expected]) =>
+      Effect.gen(function* () {
+        const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
+        yield* Durable.start(Payout, undefined, { id: "p" })
+        if (executor === "one process") yield* Layer.build(layer)
+        for (let round = 0; round < 3; round++) {
+          if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
+          if (executor === "processes that stop")
+            yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
+          yield* TestClock.adjust("40 minutes")
+        }
+        expect(yield* lines).toEqual(["done", expected])
+      }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
     )
   }
 )
@@ -139,7 +138,7 @@ const fallingBack = split(downAtFirst)
 it.effect.each([
   ...cases.slice(1, -2),
   ["a branch whose `catch` succeeds", fallingBack, ["card", "cheque", "mail"]] as const
-])("a crash while the run waits neither repeats nor loses the store changes made by %s", ([, Pay, expected]) =>
+])("a crash during a wait neither repeats nor loses changes to the store (changed by: %s)", ([, Pay, expected]) =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })
@@ -150,7 +149,8 @@ it.effect.each([
   )
 )
 
-it.effect("a warning is logged if a failed branch overwrites another branch's store change", () => {
+// The overwriting branch reads and sets the key, and then fails.
+it.effect("a warning is logged if one branch overwrites another's change to the store", () => {
   const logs: Array<unknown> = []
   const card = ({ store }: Pick<Context, "store">) =>
     Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))

@@ -64,8 +64,8 @@ const watching = (around: (change: Change, commit: ReturnType<Journal["commit"]>
 
 const saying = Chat.task("Think", (context) => Effect.map(say(context, "abc"), context.to.Done))
 
-describe("events that a handler emits to the run's stream", () => {
-  it.effect("the events of a failed attempt are discarded, and those of the successful attempt are kept", () =>
+describe("events in a run's stream", () => {
+  it.effect("a retried step keeps only the events from its successful attempt", () =>
     Effect.gen(function* () {
       const Think = Chat.task("Think", async ({ attempt, emit, to }) => {
         emit.Token("a")
@@ -95,7 +95,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("an interrupted task's events are discarded, but the signal handlers' events are kept", () =>
+  it.effect("interrupting a task discards the task's events but keeps those from its signal handlers", () =>
     Effect.gen(function* () {
       const Think = saying.on({
         Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
@@ -116,7 +116,7 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect("when two attempts or two branches race, the loser's events are discarded and the winner's are kept", () =>
+  it.effect("a race between attempts or branches keeps only the winner's events", () =>
     Effect.gen(function* () {
       const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
       expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
@@ -130,36 +130,32 @@ describe("events that a handler emits to the run's stream", () => {
     })
   )
 
-  it.effect(
-    "the events of each completed call to a polling handler are kept, even if the run is cancelled while it waits to poll again",
-    () =>
-      Effect.gen(function* () {
-        let calls = 0
-        const Think = Chat.poll(
-          "Think",
-          ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
-          { schedule: "1 minute" }
-        ).catch(Effect.die)
-        const cancel = Effect.gen(function* () {
-          const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
-          expect(textsOf(first)).toEqual(["Kept 1"])
-          yield* later(90_000, Durable.cancel(Chat, "c"))
-        })
-        expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
+  it.effect("cancelling a run keeps the events from its completed polls", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Think = Chat.poll(
+        "Think",
+        ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
+        { schedule: "1 minute" }
+      ).catch(Effect.die)
+      const cancel = Effect.gen(function* () {
+        const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
+        expect(textsOf(first)).toEqual(["Kept 1"])
+        yield* later(90_000, Durable.cancel(Chat, "c"))
       })
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
+    })
   )
 
-  it.effect(
-    "a run that has no journal still completes if its handler emits an event that is declared to be stored (`keep` option)",
-    () =>
-      Effect.gen(function* () {
-        const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
-        expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
-      })
+  it.effect("a run without a journal can emit an event declared with `keep`", () =>
+    Effect.gen(function* () {
+      const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
+      expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
+    })
   )
 })
 
-describe("the worker crashes before or after each journal write in turn", () => {
+describe("a crash at any journal write", () => {
   /**
    * Crashes the worker at each write in turn. The run's outcome lists the text of every call whose events must be kept.
    */
@@ -195,11 +191,11 @@ describe("the worker crashes before or after each journal write in turn", () => 
       return call + (yield* say({ emit }, "a"))
     })
 
-  it.effect("the run's stream keeps only the events from the execution of a step that succeeded", () =>
+  it.effect("the stream keeps only the events from a step's successful execution", () =>
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect("when a split is retried, the run's stream keeps only the events from each branch's last execution", () => {
+  it.effect("a retried split keeps only the events from each branch's last execution", () => {
     const Think = Chat.split("Think", {
       stored: unique,
       other: unique,
@@ -220,17 +216,15 @@ describe("the worker crashes before or after each journal write in turn", () => 
     return atEachWrite(Durable.layer(Chat.implement({ Think })))
   })
 
-  it.effect(
-    "the run's stream keeps only the events from the successful execution of each journaled `forEach` item",
-    () => {
-      const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
-        .journal(Schema.String)
-        .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
-      return atEachWrite(Durable.layer(Chat.implement({ Think })))
-    }
-  )
+  // The items' results are saved in the journal.
+  it.effect("the stream keeps only the events from the successful execution of each `forEach` item", () => {
+    const Think = Chat.forEach("Think", () => [1, 2, 3, 4], unique, { concurrency: 3 })
+      .journal(Schema.String)
+      .join(Join.all, ({ results, to }) => to.Done(results.join(" ")))
+    return atEachWrite(Durable.layer(Chat.implement({ Think })))
+  })
 
-  it.effect("the run's stream keeps only the events from the successful execution of a `Durable.once` handler", () =>
+  it.effect("the stream keeps only the events from a `Durable.once` handler's successful execution", () =>
     Effect.gen(function* () {
       const sql = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
       const keys: Array<string> = []
@@ -248,7 +242,7 @@ describe("the worker crashes before or after each journal write in turn", () => 
   )
 })
 
-it.effect("terminating a blocked run discards the events of the step that crashed", () =>
+it.effect("terminating a run after a crash discards the events from its unfinished step", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
@@ -262,7 +256,7 @@ it.effect("terminating a blocked run discards the events of the step that crashe
   })
 )
 
-describe("events that cannot be stored end the emitting handler with a defect", () => {
+describe("failures to save an event", () => {
   const defectOf = (emitting: (emit: Context["emit"]) => unknown, journal?: Journal) =>
     Effect.gen(function* () {
       let calls = 0
@@ -280,7 +274,8 @@ describe("events that cannot be stored end the emitting handler with a defect", 
       return Exit.isFailure(exit) ? Cause.pretty(exit.cause) : ""
     })
 
-  it.effect("a handler dies if an event does not match its schema, even if the handler does not await `emit`", () =>
+  // The handler does not await `emit`, and still dies.
+  it.effect("a handler dies if an event does not match the schema", () =>
     Effect.gen(function* () {
       expect(yield* defectOf(async (emit) => void emit.Token(""))).toContain("event 'Token' does not match its schema")
     })
@@ -294,7 +289,7 @@ describe("events that cannot be stored end the emitting handler with a defect", 
     })
   )
 
-  it.effect("a handler dies if it emits too many events in a loop without awaiting them", () =>
+  it.effect("a handler dies if it emits too many events without awaiting `emit`", () =>
     Effect.gen(function* () {
       const defect = yield* defectOf(async (emit) => {
         await emit.Token("first")
@@ -304,7 +299,7 @@ describe("events that cannot be stored end the emitting handler with a defect", 
     })
   )
 
-  it.effect("a handler dies if too many events pile up while the journal is not responding", () =>
+  it.effect("a handler dies if too many events are waiting for an unresponsive journal", () =>
     Effect.gen(function* () {
       const back = Latch.makeUnsafe()
       let count = 0
@@ -318,7 +313,7 @@ describe("events that cannot be stored end the emitting handler with a defect", 
     })
   )
 
-  it.effect("a handler dies if it emits an event and the journal does not support streams", () =>
+  it.effect("an emitting handler dies if the journal does not support streams", () =>
     Effect.gen(function* () {
       const real = make(new MemoryDatabase())
       expect(
@@ -381,7 +376,7 @@ describe("writing stream events in batches", () => {
   )
 })
 
-describe("warnings about events that never reach the stream", () => {
+describe("warnings about lost events", () => {
   const logged = <A, E>(effect: Effect.Effect<A, E>) => {
     const logs: Array<string> = []
     const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && logs.push(String(message)))
@@ -405,36 +400,33 @@ describe("warnings about events that never reach the stream", () => {
   }
 
   for (const [form, Think] of Object.entries(losing))
-    it.effect(
-      `a handler written as ${form} warns once if a callback calls \`emit\` without running the resulting Effect`,
-      () =>
-        Effect.gen(function* () {
-          const worker = Durable.layer(Chat.implement({ Think }))
-          expect(yield* logged(texts(worker))).toEqual({ logs: unsent, result: ["Kept ."] })
-          expect((yield* logged(texts(worker))).logs).toEqual([])
-          const inMemory = Effect.flatMap(Chat.implement({ Think }).fork(undefined), ({ events }) =>
-            Stream.runDrain(events)
-          )
-          expect((yield* logged(Effect.scoped(inMemory))).logs).toEqual(unsent)
-        })
+    it.effect(`one warning is logged if the Effect returned by \`emit\` is never executed (handler: ${form})`, () =>
+      Effect.gen(function* () {
+        const worker = Durable.layer(Chat.implement({ Think }))
+        expect(yield* logged(texts(worker))).toEqual({ logs: unsent, result: ["Kept ."] })
+        expect((yield* logged(texts(worker))).logs).toEqual([])
+        const inMemory = Effect.flatMap(Chat.implement({ Think }).fork(undefined), ({ events }) =>
+          Stream.runDrain(events)
+        )
+        expect((yield* logged(Effect.scoped(inMemory))).logs).toEqual(unsent)
+      })
     )
 
-  it.effect(
-    "no warning is logged if a handler runs the Effect returned by `emit` inside a callback, runs it twice, or fails before running it",
-    () =>
-      Effect.gen(function* () {
-        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-          const dot = emit.Token(".")
-          if (attempt === 1) return yield* down
-          yield* model((token) => Effect.runSync(emit.Token(token)))
-          yield* Effect.all([dot, dot])
-          return to.Done("")
-        }).retry({ times: 1 })
-        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-          logs: [],
-          result: ["Kept ab.."]
-        })
+  // The handler executes the Effect inside a callback, executes it twice, or fails before executing it.
+  it.effect("no warning is logged for valid uses of `emit`", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+        const dot = emit.Token(".")
+        if (attempt === 1) return yield* down
+        yield* model((token) => Effect.runSync(emit.Token(token)))
+        yield* Effect.all([dot, dot])
+        return to.Done("")
+      }).retry({ times: 1 })
+      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+        logs: [],
+        result: ["Kept ab.."]
       })
+    })
   )
 
   it.effect("a durable parent warns that a non-durable child's events are not stored", () =>

@@ -12,9 +12,9 @@ import { lineOf, readTrace } from "./trace.ts"
 
 const lines = readTrace()
 
-describe("the snapshot of idempotency keys and journal writes in trace.tsv", () => {
+describe("the snapshot in trace.tsv", () => {
   it.each(Object.entries(Array.groupBy(shareOf(lines), ({ name }) => name.split(" / ")[0]!)))(
-    "replaying the recorded scenarios produces the same idempotency keys and journal writes as before: %s",
+    "a replay produces the recorded idempotency keys and journal writes (scenarios: %s)",
     async (_, before) => {
       const changed = []
       for (const line of before) {

@@ -44,7 +44,7 @@ const overlay = (drawable: Drawable, run: ReadonlyArray<RunEvent>, callees: Read
   }
 }
 
-describe("a run drawn over a diagram", () => {
+describe("a run's progress on a diagram", () => {
   it("Mermaid output highlights the states and edges that the run used, and fades the others", () => {
     const run = new Script("Diamond", "r-1").start("Choose").at(2).to("Left").at(10).to("Meet").at(12).exit("Done")
     expect(Diagram.mermaid(diamond, { run: run.events })).toMatchInlineSnapshot(`
@@ -164,7 +164,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Approve")).toEqual(["took 10 ms", "failed: Refusal"])
   })
 
-  it("a state's node lists the branches and items that failed, were interrupted or were undone", () => {
+  it("a state's node lists its failed, interrupted and undone branches", () => {
     const run = new Script("Everything", "r-1").start("Gather").branch("user", "geo", "device", "inventory")
     run.at(10).failBranch("user", down).failBranch("device", down).stopBranch("inventory").succeed("geo")
     run.undo("Gather", { branch: "geo" }, 5).choose("Each").enter("Each").branch(0, 1, 2, 3, 4, 5, 6, 7, 8, 9)
@@ -200,7 +200,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Choose")).toEqual(["took 10 ms", "interrupted"])
   })
 
-  it("the exit that a run reached is marked as failed if the rollback triggered by reaching that exit fails", () => {
+  it("an exit is marked as failed if its rollback fails", () => {
     const run = new Script("Everything", "r-1").start("Approve").at(5).choose("Refused")
     const failed = run.events.concat(
       new Script("Everything", "r-1", 9)
@@ -212,7 +212,7 @@ describe("a run drawn over a diagram", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  it("the edge from the 'any state' node is highlighted if a failed state moves to an error-handling state to which it has no direct edge", () => {
+  it("a failure highlights the 'any state' edge if there is no direct edge", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
@@ -221,7 +221,7 @@ describe("a run drawn over a diagram", () => {
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("if a failed state has its own edge to the error-handling exit, that edge is highlighted instead of the edge from the 'any state' node", () => {
+  it("a failure highlights the state's own edge in preference to the 'any state' edge", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])

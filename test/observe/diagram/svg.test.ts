@@ -63,7 +63,7 @@ describe("SVG diagrams", () => {
     })
   )
 
-  it.effect("a fallback shared by sixty states is drawn as a single dashed edge", () =>
+  it.effect("a single dashed edge is drawn when many states share the same error transition", () =>
     Effect.gen(function* () {
       const { edges } = yield* draw(sixty())
       expect(edges.filter(({ dashed }) => dashed).map(({ title }) => title)).toEqual(["~any->Failed"])

@@ -20,7 +20,7 @@ const idsOf = (events: ReadonlyArray<RunEvent>) => new Set(events.map(({ runId, 
 describe.each([
   ["realistic random runs", runs],
   ["randomly shuffled events", anything]
-] as const)("timelines of %s", (_, arbitrary) => {
+] as const)("generated timelines (input: %s)", (_, arbitrary) => {
   it("no line of a text timeline exceeds the requested width", () => {
     fc.assert(
       fc.property(arbitrary, widths, (events, width) => {
@@ -43,7 +43,8 @@ describe.each([
     )
   })
 
-  it("no lane is empty, and no run is missing unless the timeline is collapsed", () => {
+  // A collapsed timeline may leave runs out.
+  it("every run is drawn, and every row has a bar", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
         const { lanes } = readTimeline(Timeline.svg(events))
@@ -57,7 +58,7 @@ describe.each([
   })
 })
 
-it("a timeline has open-ended lanes if and only if some run has not finished", () => {
+it("a timeline shows work in progress exactly when some run is unfinished", () => {
   fc.assert(
     fc.property(runs, (events) => {
       const ended = new Set(events.filter(({ _tag }) => _tag === "RunFinished").map(({ runId }) => runId))

@@ -86,7 +86,7 @@ it.each([
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
 ] as const)(
-  "the CLI accepts a signal payload that does not match its declared string format if the schema itself tolerates that (schema feature: %s)",
+  "the CLI does not enforce a string format that the schema treats leniently (schema feature: %s)",
   async (_, schema, value) => {
     expect((await describedInJournal(schema))(value)).toBeUndefined()
   }

@@ -12,7 +12,8 @@ it("`sluice check` reports a loop that accumulates steps to undo without limit, 
   assert.deepStrictEqual(loopsOf(true), [])
 })
 
-it("`sluice check` does not report a loop as accumulating steps to undo if only the transition that leaves the loop has a compensation", () => {
+// The check looks for loops that keep accumulating steps to undo.
+it("`sluice check` does not flag a loop for a compensation on the transition that leaves it", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(
@@ -25,7 +26,8 @@ it("`sluice check` does not report a loop as accumulating steps to undo if only 
   )
 })
 
-it("`sluice check` reports a loop that keeps calling a child workflow with compensations, unless the child's `final` exits rule out undoing its steps", () => {
+// The child's steps cannot be undone if all its exits are `final`.
+it("`sluice check` flags a loop that keeps calling a child workflow whose steps can be undone", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {

@@ -43,7 +43,7 @@ const change = async (before: string, now: string, ...more: Array<string>) => {
   return check(changed.change(now), ...more)
 }
 
-describe("`check --against` when a state's branches or timers change", () => {
+describe("deploy checks of branches and timers", () => {
   it.each([
     ["a handler without branches to branch 'bank', branch 'log'", task, split("bank", "log")],
     ["branch 'bank' to branch 'sepa'", split("bank", "log"), split("sepa", "log")],
@@ -54,17 +54,14 @@ describe("`check --against` when a state's branches or timers change", () => {
     ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
     ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
     ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
-  ])(
-    "the check fails on a change that could make existing runs repeat or skip work (change: %s)",
-    async (words, before, now) => {
-      const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
-      expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
-      expect(stdout).toContain(`from ${words}, so`)
-      expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
-      expect(stderr).toContain("may repeat or skip work in runs of Order")
-      expect(code).toBe(1)
-    }
-  )
+  ])("the check fails if existing runs could repeat or skip work (change: %s)", async (words, before, now) => {
+    const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
+    expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
+    expect(stdout).toContain(`from ${words}, so`)
+    expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
+    expect(stderr).toContain("may repeat or skip work in runs of Order")
+    expect(code).toBe(1)
+  })
 
   it.each([
     ["a branch is added", split("bank"), split("log", "bank")],
@@ -80,12 +77,12 @@ describe("`check --against` when a state's branches or timers change", () => {
       wait("new Date(4e12)", "Infinity"),
       wait("new Date(5e12)", "Infinity")
     ]
-  ])("the check passes without a warning if %s", async (_, before, now) => {
+  ])("a safe change passes the check without a warning (change: %s)", async (_, before, now) => {
     const result = await change(moduleOf(before), moduleOf(now))
     expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
   })
 
-  it("the check passes if the changed handler is added under a new state name and the old state is kept", async () => {
+  it("the check passes if the changed handler gets a new state beside the old one", async () => {
     const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
     const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
     const changed = (await published(moduleOf(split("bank")))).change(now)
@@ -93,7 +90,7 @@ describe("`check --against` when a state's branches or timers change", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  it("the Markdown report flags an unsafe change to timers that the workflow's `policy` option adds to every state", async () => {
+  it("the Markdown report flags an unsafe change to timers in the `policy` option", async () => {
     const sharing = (...days: Array<number>) =>
       moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
     const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
@@ -102,19 +99,20 @@ describe("`check --against` when a state's branches or timers change", () => {
     expect(code).toBe(1)
   })
 
-  it("an unsafe change to a branch gives only a warning if the workflow's version is increased", async () => {
+  it("increasing the workflow's version turns an unsafe branch change into a warning", async () => {
     const { code, stdout } = await change(moduleOf(split("bank")), moduleOf(split("sepa"), { version: 2 }))
     expect(stdout).toContain("warning: at Pay: its work changes from branch 'bank' to branch 'sepa'")
     expect(code).toBe(0)
   })
 
-  it("the check only warns about a harmless timer change if `sluice publish` has not been run since the change", async () => {
+  it("a harmless timer change passes with a warning until `sluice publish` is run", async () => {
     const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
     expect(stderr).toContain("has other branches or timers than the code")
     expect(code).toBe(0)
   })
 
-  it("the check passes if the old definitions were written by a release of `sluice publish` that did not record branches and timers", async () => {
+  // Earlier releases of `sluice publish` did not record them.
+  it("the check passes if the published definitions do not record branches and timers", async () => {
     const shop = await published(moduleOf(split("bank") + timers(3, 7)))
     const file = shop.file.replace(/ts$/, "published.ts")
     writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))

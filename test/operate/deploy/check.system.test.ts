@@ -171,7 +171,8 @@ describe("`sluice check --against`", () => {
     `)
   })
 
-  it("after a version increase, the advice on registering a migration mentions the Promise API's `open` if the workflow uses Zod schemas", async () => {
+  // Zod schemas hint that the user is on the Promise API, which `open` belongs to.
+  it("the check suggests passing migrations to `open` if the workflow uses Zod schemas", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -182,7 +183,8 @@ describe("`sluice check --against`", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("after a version increase, the advice on registering a migration mentions the Promise API's `open` if the workflow has an async handler", async () => {
+  // An async handler hints that the user is on the Promise API, which `open` belongs to.
+  it("the check suggests passing migrations to `open` if the workflow has an async handler", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })

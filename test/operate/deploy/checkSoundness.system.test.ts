@@ -203,8 +203,9 @@ const deploy = Effect.fnUntraced(function* (old: Model, next: Model, migrations:
 
 const seeds = Array.range(1, isLong ? 40 : 2)
 
+// The runs must still be able to finish or to roll back.
 it.effect.each(seeds)(
-  "after a random change that a pre-deploy check accepts, existing runs really do finish and roll back (seed %i)",
+  "existing runs keep working after any random workflow change that the deploy check accepts (seed: %i)",
   (seed) =>
     Effect.gen(function* () {
       const old = yield* randomModel

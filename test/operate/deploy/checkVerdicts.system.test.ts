@@ -54,73 +54,67 @@ const change = async (before: string, now: string) => {
   return check(changed.change(now))
 }
 
-describe.each(isLong ? [1, 2] : [2])(
-  "`sluice check --against` after a payload schema changes (new workflow version: %i)",
-  (version) => {
-    it.each([
-      ["Schema.NullOr(Schema.String)", "Schema.String", 1],
-      ["Schema.String", "Schema.DateTimeUtcFromString", 1],
-      ["Schema.String", "Schema.FiniteFromString", 1],
-      ["Schema.String", "Schema.String.check(Schema.isMaxLength(500))", 1],
-      ["Schema.String", "Odd", 1],
-      ["Schema.String", "Cents", 1],
-      ["Schema.Struct({ x: Schema.Int, at: Schema.String })", "Point", 1],
-      ["Schema.Tuple([Schema.Int, Schema.optionalKey(Schema.String)])", "Schema.Tuple([Schema.Int, Schema.String])", 1],
-      ["Schema.Int", 'Schema.Union([Schema.Int, Schema.Finite], { mode: "oneOf" })', 1],
-      ["Schema.String", 'Schema.String.check(Schema.makeFilter((text) => text !== "rare"))', 3],
-      ["Schema.FiniteFromString", "Schema.String", 0],
-      ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
-      ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
-      ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
-    ])("changing a field from %s to %s gives exit code %i", async (before, now, code) => {
-      const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
-      expect(result.code, result.stdout + result.stderr).toBe(code)
-      expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
-    })
+describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new workflow version: %i)", (version) => {
+  it.each([
+    ["Schema.NullOr(Schema.String)", "Schema.String", 1],
+    ["Schema.String", "Schema.DateTimeUtcFromString", 1],
+    ["Schema.String", "Schema.FiniteFromString", 1],
+    ["Schema.String", "Schema.String.check(Schema.isMaxLength(500))", 1],
+    ["Schema.String", "Odd", 1],
+    ["Schema.String", "Cents", 1],
+    ["Schema.Struct({ x: Schema.Int, at: Schema.String })", "Point", 1],
+    ["Schema.Tuple([Schema.Int, Schema.optionalKey(Schema.String)])", "Schema.Tuple([Schema.Int, Schema.String])", 1],
+    ["Schema.Int", 'Schema.Union([Schema.Int, Schema.Finite], { mode: "oneOf" })', 1],
+    ["Schema.String", 'Schema.String.check(Schema.makeFilter((text) => text !== "rare"))', 3],
+    ["Schema.FiniteFromString", "Schema.String", 0],
+    ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
+    ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
+    ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
+  ])("changing a field from %s to %s gives exit code %i", async (before, now, code) => {
+    const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
+    expect(result.code, result.stdout + result.stderr).toBe(code)
+    expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
+  })
 
-    it.each([
-      "Point",
-      "Tree",
-      "Odd",
-      "Cents",
-      "Schema.optional(Schema.DateTimeUtcFromString)",
-      "Schema.optionalKey(Schema.FiniteFromString.check(Schema.isGreaterThan(0)))",
-      "Schema.OptionFromNullOr(Schema.BigDecimalFromString)",
-      "Schema.Redacted(Schema.String)",
-      "Schema.ReadonlyMap(Schema.String, Schema.Duration)",
-      "Schema.Date.check(Schema.isGreaterThanDate(new Date(0)))",
-      "Schema.fromJsonString(Point)",
-      "Schema.Defect()",
-      "Schema.Cause(Schema.String, Schema.Defect())",
-      "Schema.Json",
-      "Schema.BigInt.check(Schema.isBetweenBigInt({ minimum: 0n, maximum: 9n, exclusiveMaximum: true }))",
-      "Schema.String.check(Schema.isUUID())",
-      "Schema.Array(Schema.Trim).check(Schema.isUnique())",
-      "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
-      'Schema.TemplateLiteral(["a-", Schema.Int])',
-      'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
-    ])(
-      "the check passes if an optional field is added and the payload's existing field is unchanged (existing field: %s)",
-      async (schema) => {
-        const result = await change(
-          moduleWithField(`it: ${schema}`),
-          moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
-        )
-        expect(result.code, result.stdout + result.stderr).toBe(0)
-      }
+  it.each([
+    "Point",
+    "Tree",
+    "Odd",
+    "Cents",
+    "Schema.optional(Schema.DateTimeUtcFromString)",
+    "Schema.optionalKey(Schema.FiniteFromString.check(Schema.isGreaterThan(0)))",
+    "Schema.OptionFromNullOr(Schema.BigDecimalFromString)",
+    "Schema.Redacted(Schema.String)",
+    "Schema.ReadonlyMap(Schema.String, Schema.Duration)",
+    "Schema.Date.check(Schema.isGreaterThanDate(new Date(0)))",
+    "Schema.fromJsonString(Point)",
+    "Schema.Defect()",
+    "Schema.Cause(Schema.String, Schema.Defect())",
+    "Schema.Json",
+    "Schema.BigInt.check(Schema.isBetweenBigInt({ minimum: 0n, maximum: 9n, exclusiveMaximum: true }))",
+    "Schema.String.check(Schema.isUUID())",
+    "Schema.Array(Schema.Trim).check(Schema.isUnique())",
+    "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
+    'Schema.TemplateLiteral(["a-", Schema.Int])',
+    'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
+  ])("adding an optional field passes the check (existing field: %s)", async (schema) => {
+    const result = await change(
+      moduleWithField(`it: ${schema}`),
+      moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
     )
+    expect(result.code, result.stdout + result.stderr).toBe(0)
+  })
 
-    it("renaming an optional field passes, with a warning that its stored data is dropped", async () => {
-      const optional = "Schema.optionalKey(Schema.String)"
-      const { code, stdout } = await change(
-        moduleWithField(`iban: ${optional}`),
-        moduleWithField(`account: ${optional}`, version)
-      )
-      expect(code).toBe(0)
-      expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
-    })
-  }
-)
+  it("renaming an optional field passes with a warning about lost data", async () => {
+    const optional = "Schema.optionalKey(Schema.String)"
+    const { code, stdout } = await change(
+      moduleWithField(`iban: ${optional}`),
+      moduleWithField(`account: ${optional}`, version)
+    )
+    expect(code).toBe(0)
+    expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
+  })
+})
 
 const trip = `${imports}
 export class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Charge") {}
@@ -137,7 +131,7 @@ export const trip = Trip.implement({
   Bill: Workflow.call(Pay, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
 })`
 
-describe("`check --against` after a workflow changes", () => {
+describe("deploy checks of changed workflows", () => {
   it.each([
     ['"Trip"', '"Journey"', 1, "the module exports no workflow of this name"],
     ['.signal("Stop", Schema.Void)', "", 1, "signal Stop  the signal no longer exists"],
@@ -153,7 +147,8 @@ describe("`check --against` after a workflow changes", () => {
     expect(result.code).toBe(code)
   })
 
-  it("the check still reports a branch's missing compensation if the state's payload schema has a custom refinement that the check cannot compare", async () => {
+  // The payload schema has a custom refinement.
+  it("the check finds a missing compensation even if it cannot compare the state's schema", async () => {
     const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
     expect(await change(odd, odd)).toMatchObject({
       code: 0,
@@ -176,8 +171,9 @@ describe("`check --against` after a workflow changes", () => {
   })
 })
 
-describe("the definitions file that `sluice publish` writes", () => {
-  it("`check --against` finds every distinct workflow in the file, even if workflow names collide or are not valid JavaScript identifiers", async () => {
+describe("the file of published definitions", () => {
+  // The names collide as JavaScript identifiers, or are not valid identifiers.
+  it("`check --against` finds every workflow, even if the names are similar or contain symbols", async () => {
     const define = (name: string, version: number, n: number) =>
       `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
     const names = [
@@ -205,7 +201,8 @@ describe("the definitions file that `sluice publish` writes", () => {
     return shop
   }
 
-  it("the check says what it could not verify if the file was published without codecs", async () => {
+  // Earlier releases published the file without codecs.
+  it("`check --against` lists what it cannot verify when the file lacks the schemas' codecs", async () => {
     const plain = await check((await earlier("it: Schema.Int")).change(moduleWithField("it: Schema.Int")))
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
@@ -228,7 +225,8 @@ describe("the definitions file that `sluice publish` writes", () => {
     shop.commit()
   }
 
-  it("if the file's older format omits branches, `check --against` assumes that existing runs can continue only if the workflow is unchanged", async () => {
+  // The older format omits branches. An unchanged workflow passes with a warning.
+  it("`check --against` cannot verify a changed workflow against a file in the older format", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -247,14 +245,14 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(second.change(next))).toMatchObject(assumed)
   })
 
-  it("the check is incomplete (exit code 3) if the Git revision has no published definitions", async () => {
+  it("`check --against` exits with code 3 (incomplete) if the given commit lacks the file", async () => {
     const shop = makeShop(orderModule(1))
     shop.commit()
     await shop.sluice("publish", "order.ts")
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("no published definitions") })
   })
 
-  it("the check is incomplete (exit code 3) if Git cannot read the published file", async () => {
+  it("`check --against` exits with code 3 (incomplete) if Git cannot read the file", async () => {
     const shop = await published(orderModule(1))
     const cwd = dirname(shop.file)
     const blob = executeSync("git", ["rev-parse", "HEAD:order.published.ts"], { cwd }).trim()
@@ -294,7 +292,7 @@ export const tour = Tour.implement({
   Last: Tour.wait("Last", { Note: ({ signal, to }) => to.Done(signal) })
 })`
 
-describe("code changes while a run is waiting", () => {
+describe("new code for a waiting run", () => {
   /** Executes `use` with the shop module's workflows running on the SQLite file `filename`. */
   const serve = async <A>(
     { file }: Shop,
@@ -331,6 +329,7 @@ describe("code changes while a run is waiting", () => {
   const wait = `Tour.wait("Meet", { Name: ({ to }) => to.Last(), Go: ({ to }) => to.Last() })`
   const lost = "branch name of Meet  the signal that it has taken would be lost"
 
+  // Exit code 0 is a pass, 1 is a failure, and 3 is an incomplete check.
   it.each([
     [
       "a child workflow loses a compensation",
@@ -365,7 +364,7 @@ describe("code changes while a run is waiting", () => {
       "0 would stop"
     ]
   ])(
-    "`check --against` and `runs check` each pass, fail or report an incomplete check, depending on what the change puts at risk (change: %s)",
+    "`check --against` and `runs check` each give the expected verdict on a change (change: %s)",
     async (_, before, now, code, text, runsCode, runsText) => {
       const { filename, shop } = await waiting()
       const changed = shop.change(tour.replaceAll(before, now))
@@ -380,7 +379,8 @@ describe("code changes while a run is waiting", () => {
     }
   )
 
-  it("`runs check` fails if a finished child's stored result no longer decodes, unless the child's exit is marked `final` and so is never undone", async () => {
+  // The check passes if the child's exit is `final`, since the child is then never undone.
+  it("`runs check` fails if a child workflow's saved result no longer decodes", async () => {
     const answer = async (module: string) => {
       const { filename, shop } = await waiting(module)
       return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
@@ -390,7 +390,8 @@ describe("code changes while a run is waiting", () => {
     expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
 
-  it("`runs check` reports an incomplete check for a renamed branch if an earlier release did not record which signal each branch waits for", async () => {
+  // Earlier releases did not record which signal each branch waits for.
+  it("`runs check` cannot verify a renamed branch in a journal from an earlier release", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -406,7 +407,7 @@ describe("code changes while a run is waiting", () => {
     })
   })
 
-  it("if the code no longer has the compensation for a state's unfinished work, the `NoCompensation` error names that state", () => {
+  it("a `NoCompensation` error names the state whose unfinished work cannot be undone", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
@@ -417,7 +418,7 @@ describe("code changes while a run is waiting", () => {
     ["{ reply: Schema.String }", '.reply("ok")'],
     ['{ early: "drop" }', ""]
   ])(
-    "a signal that was sent before the change is still delivered if the new code adds options to the signal's declaration (options: %s)",
+    "a pending signal is still delivered after its declaration gains options (options: %s)",
     async (options, reply) => {
       const { filename, shop } = await waiting()
       const next = tour
@@ -434,7 +435,7 @@ describe("code changes while a run is waiting", () => {
   )
 })
 
-it("`runs check` counts runs separately for each kind of problem", async () => {
+it("`runs check` counts the runs that a code change affects, grouped by consequence", async () => {
   const shop = makeShop(orderModule(1))
   const filename = join(dirname(shop.file), "orders.db")
   const { Order, order } = await import(shop.file)

@@ -74,7 +74,7 @@ const server = serverOfTests()
 describe.each([
   ["in SQLite", sqliteJournal],
   ["in PostgreSQL", postgresJournal(() => server().url)]
-])("replaying past runs to compare their transitions (journal: %s)", (_, journals) => {
+])("comparing the transitions of past runs (journal: %s)", (_, journals) => {
   /** Runs thirty orders to their end, then passes `use` a function that replays their decisions with changed code. */
   const comparing = <A>(
     use: (compare: (rules?: Rules) => ReturnType<typeof compareDecisions>) => Effect.Effect<A, unknown>
@@ -113,7 +113,7 @@ describe.each([
     expect(Object.fromEntries(notAsked)).toEqual({ Charge: 24 })
   })
 
-  it("if the new code uses a different threshold or timer, the comparison lists the runs that would take a different transition", async () => {
+  it("the comparison lists the runs that would take a different transition with the new code", async () => {
     const { found, moved, patient } = await comparing((compare) =>
       Effect.all({
         found: compare({ fraud: 0.8 }),

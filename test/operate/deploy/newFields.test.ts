@@ -25,16 +25,19 @@ it.each([
   ["Zod", Item, ItemWithNote, "note"],
   ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
   ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(ItemWithNote) }), "items.note"]
-])("the deploy check passes but warns that old code would drop a new optional field in %s", (_, before, now, path) => {
-  const { problems, warnings } = compareDefinition(toPublished(define(before)), {
-    graph: define(now),
-    migrations: [],
-    specs: undefined
-  })
-  const named = warnings.filter(({ problem }) => problem.includes(`drops the new field '${path}'`))
-  expect(problems).toEqual([])
-  expect(named.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["state", "signal", "cell"]))
-})
+])(
+  "the deploy check warns that the previous code would discard a new optional field (schema: %s)",
+  (_, before, now, path) => {
+    const { problems, warnings } = compareDefinition(toPublished(define(before)), {
+      graph: define(now),
+      migrations: [],
+      specs: undefined
+    })
+    const named = warnings.filter(({ problem }) => problem.includes(`drops the new field '${path}'`))
+    expect(problems).toEqual([])
+    expect(named.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["state", "signal", "cell"]))
+  }
+)
 
 it.each([
   ["the old schema already had the field", ItemWithNote, 1],

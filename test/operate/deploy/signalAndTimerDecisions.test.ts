@@ -42,7 +42,8 @@ const make = ({ mayCancel = true } = {}) =>
     }
   )
 
-it("`compareDecisions` replays past runs' signal and timer handlers with new code and reports changed transitions, but skips handlers that return an Effect", () =>
+// Handlers that return an Effect are not replayed.
+it("`compareDecisions` finds changed transitions in the handlers of signals and timers", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* Effect.gen(function* () {

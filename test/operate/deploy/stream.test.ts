@@ -9,7 +9,7 @@ const base = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit(
 const streaming = (token: Schema.Codec<unknown>) => base.event("Token", token, { keep: "all" }).start("Think").graph
 const published = toPublished(streaming(Schema.String))
 
-it("the definitions file that `sluice publish` writes includes the declaration of an event that runs store in their streams", () => {
+it("`sluice publish` writes an event's declaration with its `keep` option", () => {
   expect(writeDefinitions([published], true)).toContain('.event("Token", Schema.String, { keep: "all" })')
 })
 

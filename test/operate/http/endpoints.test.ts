@@ -43,7 +43,7 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("`retry` can move a cancelled run straight to an exit, with a given payload", () =>
+  it.live("`retry` can finish a cancelled run with a chosen outcome", () =>
     Effect.gen(function* () {
       const orders = yield* client
       yield* orders.start({ payload: { id: "o/1", input } })
@@ -119,7 +119,8 @@ describe("raw HTTP requests", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("a signal that has no payload and a space in its name can be sent without a body", () =>
+  // The signal's name contains a space, which becomes a hyphen in the path.
+  it.live("a signal without a payload can be sent without a request body", () =>
     Effect.gen(function* () {
       yield* send("POST", "/orders", { ...body, id: "o-1" })
       assert.strictEqual((yield* send("POST", "/orders/o-1/signals/call-off")).status, 202)

@@ -45,20 +45,18 @@ it.live("authentication middleware rejects requests without a valid token, and l
 it.live.each([
   { options: undefined, by: "Ada" },
   { options: { operator: () => "a proxy" }, by: "a proxy" }
-])(
-  "`Durable.actions` records $by as the operator who started, signalled or cancelled a run over HTTP",
-  ({ by, options }) =>
-    Effect.gen(function* () {
-      const actions = (id: string, path: string, body?: unknown) =>
-        Effect.gen(function* () {
-          yield* send("POST", "/orders", { id, input: { item: "lamp", card } }, headers)
-          assert.strictEqual((yield* send("POST", `/orders/${id}/${path}`, body, headers)).status, 202)
-          yield* Effect.exit(Durable.wait(Order, id))
-          return (yield* Durable.actions(Order, id)).map(({ action, by, signal = "" }) => [action, signal, by])
-        })
-      const started = ["start", "", by]
-      assert.deepStrictEqual(yield* actions("o-1", "cancel"), [started, ["cancel", "", by]])
-      const approval = ["signal", "Approval", by]
-      assert.deepStrictEqual(yield* actions("o-2", "signals/Approval", { by: "Eve" }), [started, approval])
-    }).pipe(Effect.provide(shop(options)))
+])("`Durable.actions` shows who started, signalled or cancelled a run over HTTP (operator: $by)", ({ by, options }) =>
+  Effect.gen(function* () {
+    const actions = (id: string, path: string, body?: unknown) =>
+      Effect.gen(function* () {
+        yield* send("POST", "/orders", { id, input: { item: "lamp", card } }, headers)
+        assert.strictEqual((yield* send("POST", `/orders/${id}/${path}`, body, headers)).status, 202)
+        yield* Effect.exit(Durable.wait(Order, id))
+        return (yield* Durable.actions(Order, id)).map(({ action, by, signal = "" }) => [action, signal, by])
+      })
+    const started = ["start", "", by]
+    assert.deepStrictEqual(yield* actions("o-1", "cancel"), [started, ["cancel", "", by]])
+    const approval = ["signal", "Approval", by]
+    assert.deepStrictEqual(yield* actions("o-2", "signals/Approval", { by: "Eve" }), [started, approval])
+  }).pipe(Effect.provide(shop(options)))
 )

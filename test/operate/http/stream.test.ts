@@ -70,9 +70,12 @@ it.each([
   ["ended/stream", { "last-event-id": "x" }, 400],
   ["ended/stream?from=-1", {}, 400],
   ["unknown/stream", {}, 404]
-])("a request for %s with the headers %o gets status %i", async (path, headers, status) => {
-  expect((await get(`/chats/${path}`, headers)).status).toBe(status)
-})
+])(
+  "the stream endpoint answers with 204 or an error when it has nothing to send (path: %s, headers: %o, status: %i)",
+  async (path, headers, status) => {
+    expect((await get(`/chats/${path}`, headers)).status).toBe(status)
+  }
+)
 
 it("`showData: false` disables the stream endpoint unless `endpoints` lists it explicitly", () => {
   expect(Object.keys(Http.group(Chat, { path: "/chats" }).endpoints)).toContain("stream")

@@ -167,7 +167,8 @@ it("the dashboard and CLI can show a run that an earlier release stored without 
   expect(await show(filename, "t-5")).toMatch(/Notify.*\n {2}1 .*Book/)
 })
 
-it("the outcomes of individual branches are stored through the journal's codec, and a CLI without the codec omits them", async () => {
+// A CLI without the codec leaves the outcomes out when it shows the run.
+it("the outcomes of branches are encoded with the journal's codec", async () => {
   const encoded = join(folder, "encoded.db")
   const codec = {
     encode: (text: string) => Buffer.from(text).toString("hex"),

@@ -58,7 +58,7 @@ const press = (page: Page, name: string) => page.getByRole("button", { name, exa
 const evil = `"><img src=x onerror="window.isBroken=true"><script>window.isBroken=true</script>\u0000\u202e</textarea>`
 
 layer(browsed, { excludeTestServices: true })("the dashboard in a browser", (it) => {
-  it.effect("pages update live while an operator cancels and retries a run, without losing typed input", () =>
+  it.effect("the dashboard updates live without clearing what the operator has typed", () =>
     Effect.gen(function* () {
       const page = yield* openShop()
       yield* Effect.promise(() => page.goto("/runs"))

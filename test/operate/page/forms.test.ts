@@ -63,7 +63,8 @@ const account = Account.implement({
   })
 })
 
-it("submitting a dashboard form twice sends its signal or forks the run only once, but a reloaded form or different payload sends another signal", async () => {
+// A reloaded form or a different payload counts as a new submission.
+it("submitting a dashboard form twice performs its action once", async () => {
   await using accounts = await open(account, { journal })
   await accounts.start([], { id: "a-1" })
   await expect.poll(async () => (await accounts.get("a-1")).waitsFor, { timeout: 600_000 }).toEqual(["Refund"])

@@ -24,26 +24,30 @@ const reviews = {
   })
 }
 
-describe.each(["wait", "task"] as const)("a signal sent while the transition into a %s is being written", (kind) => {
+describe.each(["wait", "task"] as const)("signals during a transition (new state: %s)", (kind) => {
   it.effect.each([
     [{ signal: "Approve" }, "approved", "Sent"],
     [{ signal: "Skip" }, undefined, "Sent"],
     [{ signal: "Return" }, "NotWaiting", "Review"]
-  ] as const)("the new state decides whether the signal is handled or rejected: %j", ([sent, answer, last]) => {
-    const order = Order.implement({
-      Check: ({ to }) => to.Review(),
-      Review: reviews[kind],
-      Sent: Order.wait("Sent", { Return: ({ to }) => to.Done().reply("returned") })
-    })
-    const journal = make(new MemoryDatabase())
-    const commit: Durable.Journal["commit"] = (change) => Effect.tap(journal.commit(change), Effect.sleep("2 seconds"))
-    const layer = Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, { ...journal, commit }))
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(Order, undefined)
-      const before = yield* Effect.delay(Durable.get(Order, id), "1 second")
-      const reply = yield* Effect.catch(Durable.signal(Order, id, sent), ({ _tag }) => Effect.succeed(_tag))
-      const after = yield* Effect.delay(Durable.get(Order, id), "1 minute")
-      assert.deepStrictEqual([before.state, reply, after.state], ["Review", answer, last])
-    }).pipe(Effect.provide(layer), passing)
-  })
+  ] as const)(
+    "the new state decides whether to accept a signal sent during the transition's write (case: %j)",
+    ([sent, answer, last]) => {
+      const order = Order.implement({
+        Check: ({ to }) => to.Review(),
+        Review: reviews[kind],
+        Sent: Order.wait("Sent", { Return: ({ to }) => to.Done().reply("returned") })
+      })
+      const journal = make(new MemoryDatabase())
+      const commit: Durable.Journal["commit"] = (change) =>
+        Effect.tap(journal.commit(change), Effect.sleep("2 seconds"))
+      const layer = Layer.provide(Durable.layer(order), Layer.succeed(Durable.Journal, { ...journal, commit }))
+      return Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        const before = yield* Effect.delay(Durable.get(Order, id), "1 second")
+        const reply = yield* Effect.catch(Durable.signal(Order, id, sent), ({ _tag }) => Effect.succeed(_tag))
+        const after = yield* Effect.delay(Durable.get(Order, id), "1 minute")
+        assert.deepStrictEqual([before.state, reply, after.state], ["Review", answer, last])
+      }).pipe(Effect.provide(layer), passing)
+    }
+  )
 })

@@ -50,76 +50,69 @@ const setUp = (kind: (typeof kinds)[keyof typeof kinds]) =>
   })
 
 describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name, kind) => {
-  it.live(
-    "a run skips a signal that it cannot decode, lists it in `setAside`, and handles it once a deploy makes it decodable",
-    () =>
-      Effect.gen(function* () {
-        const { beside, logged, outside } = yield* setUp(kind)
-        yield* outside(pay(20))
-        const run = yield* beside(
-          strict,
-          Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
-        )
-        const reason = "Expected a value less than or equal to 10"
-        expect(run.setAside).toEqual(
-          [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
-        )
-        yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
-        const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
-        expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
-        // The sender repeats one signal and sends a new one while no worker is running.
-        yield* outside(Effect.forEach([20, 4], pay))
-        expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
-        expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
-      })
+  it.live("a run sets aside an undecodable signal until a deploy makes it decodable", () =>
+    Effect.gen(function* () {
+      const { beside, logged, outside } = yield* setUp(kind)
+      yield* outside(pay(20))
+      const run = yield* beside(
+        strict,
+        Effect.andThen(Effect.forEach([1, 30, 2], pay), Effect.andThen(hasPaid(2), hasAside(2)))
+      )
+      const reason = "Expected a value less than or equal to 10"
+      expect(run.setAside).toEqual(
+        [20, 30].map((payload) => ({ signal: "Pay", payload, reason, at: expect.toSatisfy(DateTime.isDateTime) }))
+      )
+      yield* beside(strict, Effect.andThen(pay(3), hasPaid(3)))
+      const warning = `Signal 'Pay' to run 'i' of workflow 'Invoice' is set aside: ${reason}. The run continues without it. Send a correct one, or deploy code that can read it`
+      expect(logged.filter((line) => line.includes("set aside"))).toEqual([warning, warning])
+      // The sender repeats one signal and sends a new one while no worker is running.
+      yield* outside(Effect.forEach([20, 4], pay))
+      expect(yield* beside(lenient, hasPaid(6))).not.toHaveProperty("setAside")
+      expect(yield* beside(lenient, close)).toEqual([1, 2, 3, 20, 30, 4])
+    })
   )
 
-  it.live(
-    "a skipped signal is handled once a deploy makes it decodable, even if the run's older history was deleted in between",
-    () =>
-      Effect.gen(function* () {
-        const { beside, journal } = yield* setUp(kind)
-        yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
-        yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
-        const { key } = (yield* journal.find("Invoice", "i"))!
-        expect(yield* journal.trim(key, 2, 10)).toBe(2)
-        expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
-      })
+  it.live("a skipped signal is kept when the run's older history is deleted", () =>
+    Effect.gen(function* () {
+      const { beside, journal } = yield* setUp(kind)
+      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+      yield* beside(strict, Effect.andThen(Effect.forEach([1, 2], pay), hasPaid(2)))
+      const { key } = (yield* journal.find("Invoice", "i"))!
+      expect(yield* journal.trim(key, 2, 10)).toBe(2)
+      expect(yield* beside(lenient, Effect.andThen(hasPaid(3), close))).toEqual([1, 2, 20])
+    })
   )
 
-  it.live(
-    "a skipped signal is handled once a deploy makes it decodable, even if the run was cancelled and retried in between",
-    () =>
-      Effect.gen(function* () {
-        const { beside } = yield* setUp(kind)
-        yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
-        yield* beside(strict, Effect.andThen(Durable.cancel(Invoice, "i"), Effect.exit(Durable.wait(Invoice, "i"))))
-        const continued = Effect.gen(function* () {
-          expect((yield* get).setAside).toHaveLength(1)
-          yield* Durable.retry(Invoice, "i", { visit: 0 })
-          yield* hasPaid(1)
-          return yield* close
-        })
-        expect(yield* beside(lenient, continued)).toEqual([20])
+  it.live("a skipped signal is kept when the run is cancelled and retried", () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
+      yield* beside(strict, Effect.andThen(Durable.cancel(Invoice, "i"), Effect.exit(Durable.wait(Invoice, "i"))))
+      const continued = Effect.gen(function* () {
+        expect((yield* get).setAside).toHaveLength(1)
+        yield* Durable.retry(Invoice, "i", { visit: 0 })
+        yield* hasPaid(1)
+        return yield* close
       })
+      expect(yield* beside(lenient, continued)).toEqual([20])
+    })
   )
 
-  it.live(
-    'an undecodable signal is not delivered to a later step if it expects a reply or is declared with `early: "drop"`',
-    () =>
-      Effect.gen(function* () {
-        const { beside } = yield* setUp(kind)
-        const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
-        const sending = Effect.gen(function* () {
-          const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
-          expect(error._tag).toBe("NotWaiting")
-          yield* Effect.andThen(tip(20), hasAside(1))
-          yield* Effect.andThen(pay(1), hasPaid(1))
-          yield* Effect.andThen(tip(30), hasAside(2))
-        })
-        yield* beside(strict, sending)
-        expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+  // This applies to signals that expect a reply or are declared with `early: "drop"`.
+  it.live("a later step does not receive a skipped signal that was meant for an earlier step", () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+      const sending = Effect.gen(function* () {
+        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+        expect(error._tag).toBe("NotWaiting")
+        yield* Effect.andThen(tip(20), hasAside(1))
+        yield* Effect.andThen(pay(1), hasPaid(1))
+        yield* Effect.andThen(tip(30), hasAside(2))
       })
+      yield* beside(strict, sending)
+      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+    })
   )
 
   it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>
@@ -167,64 +160,60 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
       })
   )
 
-  it.live(
-    "a run skips a signal that was encoded with a key its worker lacks, and handles it once a worker has that key",
-    () =>
-      Effect.gen(function* () {
-        const { beside, journal, outside } = yield* setUp(kind)
-        const codecOf = (key: string) => ({
-          key,
-          encode: (text: string) => btoa(key + text),
-          decode: (text: string) => atob(text).slice(key.length)
-        })
-        const [old, current] = [codecOf("old"), codecOf("present")]
-        yield* sendJson(encodedJournal(journal, current), "Pay", 5)
-        yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
-        yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
-        const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
-        expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
-        yield* beside(
-          lenient,
-          until(get, ({ seq }) => seq === 1),
-          (own) => encodedJournal(own, [current, old])
-        )
-        const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [current, old])))
-        expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
+  it.live("a run sets aside an encoded signal until a worker has the right key", () =>
+    Effect.gen(function* () {
+      const { beside, journal, outside } = yield* setUp(kind)
+      const codecOf = (key: string) => ({
+        key,
+        encode: (text: string) => btoa(key + text),
+        decode: (text: string) => atob(text).slice(key.length)
       })
+      const [old, current] = [codecOf("old"), codecOf("present")]
+      yield* sendJson(encodedJournal(journal, current), "Pay", 5)
+      yield* sendJson(encodedJournal(journal, old), "Pay", "ten")
+      yield* beside(lenient, hasAside(2), (own) => encodedJournal(own, old))
+      const hiddenSignal = { signal: "Pay", payload: "<redacted>", reason: "<redacted>" }
+      expect((yield* outside(get)).setAside).toMatchObject([hiddenSignal, hiddenSignal])
+      yield* beside(
+        lenient,
+        until(get, ({ seq }) => seq === 1),
+        (own) => encodedJournal(own, [current, old])
+      )
+      const run = yield* Effect.provide(get, lenient.client(encodedJournal(journal, [current, old])))
+      expect(run).toMatchObject({ payload: [5], setAside: [{ payload: "ten", reason: "Expected number" }] })
+    })
   )
 
   // Skipped for `TextStorage`, which rewrites all of its runs on every change.
   if (name !== "a storage")
-    it.live(
-      "after a run skips as many undecodable signals as its inbox can hold, the worker does not reload them for each later signal",
-      () =>
-        Effect.gen(function* () {
-          const { beside, journal } = yield* setUp(kind)
-          for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
-          const seen = { takes: 0, reads: 0 }
-          const counting = (own: Journal): Journal => ({
-            ...own,
-            take: (...given) =>
-              Effect.tap(own.take(...given), (runs) => Effect.sync(() => (seen.takes += runs.length))),
-            aside: {
-              ...own.aside!,
-              parts: (run) =>
-                Effect.tap(
-                  own.aside!.parts(run),
-                  Effect.sync(() => seen.reads++)
-                )
-            }
-          })
-          const paying = Effect.gen(function* () {
-            yield* hasAside(maxSignals)
-            const before = { ...seen }
-            for (const n of [1, 2, 3]) yield* Effect.andThen(pay(n), hasPaid(n))
-            expect(seen.reads).toBe(before.reads)
-            expect(seen.takes).toBeLessThanOrEqual(10)
-            return yield* close
-          })
-          expect(yield* beside(strict, paying, counting)).toEqual([1, 2, 3])
+    // The run has skipped as many signals as its inbox can hold.
+    it.live("a worker does not reload the skipped signals whenever a new signal arrives", () =>
+      Effect.gen(function* () {
+        const { beside, journal } = yield* setUp(kind)
+        for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")
+        const seen = { takes: 0, reads: 0 }
+        const counting = (own: Journal): Journal => ({
+          ...own,
+          take: (...given) => Effect.tap(own.take(...given), (runs) => Effect.sync(() => (seen.takes += runs.length))),
+          aside: {
+            ...own.aside!,
+            parts: (run) =>
+              Effect.tap(
+                own.aside!.parts(run),
+                Effect.sync(() => seen.reads++)
+              )
+          }
         })
+        const paying = Effect.gen(function* () {
+          yield* hasAside(maxSignals)
+          const before = { ...seen }
+          for (const n of [1, 2, 3]) yield* Effect.andThen(pay(n), hasPaid(n))
+          expect(seen.reads).toBe(before.reads)
+          expect(seen.takes).toBeLessThanOrEqual(10)
+          return yield* close
+        })
+        expect(yield* beside(strict, paying, counting)).toEqual([1, 2, 3])
+      })
     )
 })
 

@@ -32,11 +32,12 @@ const setUp = () => {
   return { calls, offers: Layer.provide(Durable.layer(offer), Layer.succeed(Durable.Journal, counted)) }
 }
 
+// The run is waiting for `Accept` but not for `Pay`.
 it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "a worker asks the journal for the next due time after a signal only if the run is not waiting for that signal (signal: $signal, queries: $searches)",
+  "a worker saves one journal query when a signal wakes a waiting run (signal: $signal, queries: $searches)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
