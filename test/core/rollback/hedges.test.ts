@@ -31,15 +31,16 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
     return { charges: charges.size, warnings }
   })
 
-describe("a `.guard` wrapper that races two attempts of a payment step", () => {
+describe("racing two attempts with `.guard`", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("each run leaves the customer with exactly one charge (refund declared for: %s)", ([undo, warnings]) =>
+  ] as const)("a step's work takes effect once per run (compensation declared for: %s)", ([undo, warnings]) =>
     Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
-  it.effect("one warning recommends `.retry` if interrupted attempts have no compensation", () =>
+  // The workflow runs twice, but the warning is logged once.
+  it.effect("Sluice recommends `.retry` if an interrupted attempt has no compensation", () =>
     Effect.map(play("completed work"), ({ warnings }) =>
       expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
     )

@@ -508,9 +508,10 @@ const stride = 181
 const variationsOf = (pair: number) =>
   Array.from({ length: turns }, (_, turn) => variations[((pair * turns + turn) * stride) % variations.length]!)
 
-describe("stopping a run at every possible point", () => {
+describe("stopping a run at every point", () => {
+  // Also checks that a step is never undone while the run still uses its result.
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "every completed step is undone exactly once, and never while the run still uses its result (handler: $name)",
+    "every completed step is undone exactly once (handler: $name)",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))
@@ -525,17 +526,15 @@ describe("stopping a run at every possible point", () => {
       })
   )
 
-  it.effect(
-    "if a run interrupts itself just as it calls a child workflow, every completed step is undone exactly once",
-    () =>
-      Effect.gen(function* () {
-        const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
-        const happening = { what: "interrupts itself", budget: 7 } as const
-        expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
-      })
+  it.effect("completed steps are undone once if a run interrupts itself while calling a child workflow", () =>
+    Effect.gen(function* () {
+      const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
+      const happening = { what: "interrupts itself", budget: 7 } as const
+      expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
+    })
   )
 
-  it("this file's tests stop runs at more than 4,000 points in total", () => {
+  it("the tests above cover more than 4,000 stopping points", () => {
     const { cases, kept, undone } = counts
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`

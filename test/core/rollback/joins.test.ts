@@ -72,7 +72,7 @@ const threeItems = (ledger: Ledger) =>
     ({ index, item }) => succeedAfter(10 * (index + 1), item)
   ).compensate(({ value }) => ledger.undo(value))
 
-describe.each(everyStrategy)("rolling back after the join rule $name is met", ({ name, strategy }) => {
+describe.each(everyStrategy)("rollback after a successful join (join rule: $name)", ({ name, strategy }) => {
   const expected = [...successes[name]!.toReversed(), "before"]
 
   it.effect("a later failure undoes the successful branches in reverse order", () =>
@@ -84,7 +84,7 @@ describe.each(everyStrategy)("rolling back after the join rule $name is met", ({
     })
   )
 
-  it.effect("a later failure undoes the successful items in reverse order", () =>
+  it.effect("a later failure undoes the successful `forEach` items in reverse order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = threeItems(ledger).join(strategy, ({ to }) => to.After("joined"))
@@ -114,76 +114,70 @@ describe.each(everyStrategy)("rolling back after the join rule $name is met", ({
   )
 })
 
-describe.each(failing)(
-  "when too many branches fail for a join to succeed (join rule: $name)",
-  ({ failsAt, strategy }) => {
-    const fanned = (time: Timeline) =>
-      Round.split("Work", {
-        a: () => succeedAfter(10, "a"),
+describe.each(failing)("rollback after a failed join (join rule: $name)", ({ failsAt, strategy }) => {
+  const fanned = (time: Timeline) =>
+    Round.split("Work", {
+      a: () => succeedAfter(10, "a"),
+      b: () => failAfter(20, "b"),
+      c: () => failAfter(30, "c")
+    })
+      .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
+      .join(strategy, ({ to }) => to.After("joined"))
+
+  // The run fails later, and that rollback must not undo the branch again.
+  it.effect("a successful branch is undone once, before the catch handler is called", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const time = new Timeline()
+      const work = fanned(time).catch(function* ({ to }) {
+        yield* time.mark("caught")
+        return to.Recovered("caught")
+      })
+      expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
+      expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
+      expect(ledger.undone).toEqual(["before"])
+    })
+  )
+
+  it.effect("a successful branch is undone before the state is retried", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const ledger = new Ledger()
+      const work = Round.split("Work", {
+        a: ({ attempt }) => Effect.andThen(time.mark(`attempt ${attempt}`), succeedAfter(10, "a")),
         b: () => failAfter(20, "b"),
         c: () => failAfter(30, "c")
       })
-        .compensate({ a: () => Effect.andThen(Effect.sleep(100), time.mark("a undone")) })
+        .compensate({ a: () => time.mark("a undone") })
         .join(strategy, ({ to }) => to.After("joined"))
+        .retry({ times: 1 })
+        .catch(({ to }) => to.Recovered("given up"))
+      expect((yield* valueOf(round(ledger, work).run("x"))).payload).toBe("given up")
+      expect(time.entries).toEqual([
+        "0 attempt 1",
+        `${failsAt} a undone`,
+        `${failsAt} attempt 2`,
+        `${2 * failsAt} a undone`
+      ])
+      expect(ledger.undone).toEqual([])
+    })
+  )
 
-    it.effect(
-      "a successful branch is undone before the catch handler runs, and a later rollback does not undo it again",
-      () =>
-        Effect.gen(function* () {
-          const ledger = new Ledger()
-          const time = new Timeline()
-          const work = fanned(time).catch(function* ({ to }) {
-            yield* time.mark("caught")
-            return to.Recovered("caught")
-          })
-          expect(errorOf(yield* settle(round(ledger, work, Effect.fail(boom)).run("x")))).toBe(boom)
-          expect(time.entries).toEqual([`${failsAt + 100} a undone`, `${failsAt + 100} caught`])
-          expect(ledger.undone).toEqual(["before"])
-        })
-    )
-
-    it.effect("a branch that succeeded is undone before the split is retried", () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const ledger = new Ledger()
-        const work = Round.split("Work", {
-          a: ({ attempt }) => Effect.andThen(time.mark(`attempt ${attempt}`), succeedAfter(10, "a")),
-          b: () => failAfter(20, "b"),
-          c: () => failAfter(30, "c")
-        })
-          .compensate({ a: () => time.mark("a undone") })
-          .join(strategy, ({ to }) => to.After("joined"))
-          .retry({ times: 1 })
-          .catch(({ to }) => to.Recovered("given up"))
-        expect((yield* valueOf(round(ledger, work).run("x"))).payload).toBe("given up")
-        expect(time.entries).toEqual([
-          "0 attempt 1",
-          `${failsAt} a undone`,
-          `${failsAt} attempt 2`,
-          `${2 * failsAt} a undone`
-        ])
-        expect(ledger.undone).toEqual([])
-      })
-    )
-
-    it.effect(
-      "if the failure is not caught, the rollback undoes the successful `forEach` item first and the earlier steps afterwards",
-      () =>
-        Effect.gen(function* () {
-          const ledger = new Ledger()
-          const work = Round.forEach(
-            "Work",
-            () => [10, 20, 30],
-            ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
-          )
-            .compensate(({ value }) => ledger.undo(value))
-            .join(strategy, ({ to }) => to.After("joined"))
-          expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
-          expect(ledger.undone).toEqual(["item 10", "before"])
-        })
-    )
-  }
-)
+  it.effect("an uncaught failure undoes a successful `forEach` item before the earlier steps", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.forEach(
+        "Work",
+        () => [10, 20, 30],
+        ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
+      )
+        .compensate(({ value }) => ledger.undo(value))
+        .join(strategy, ({ to }) => to.After("joined"))
+      expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
+      expect(ledger.undone).toEqual(["item 10", "before"])
+    })
+  )
+})
 
 describe("compensations of branches and items", () => {
   it.effect(

@@ -4,7 +4,8 @@ import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { Job, play } from "../../support/job.ts"
 
-it("a retried 600-item `forEach` undoes failed items before successful ones on every attempt", async () => {
+// The `unfinished` option makes the failed items undoable. The order must also hold on the retry.
+it("a large `forEach` undoes unfinished items before completed ones", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
   const undone: Array<number> = []
@@ -23,7 +24,7 @@ it("a retried 600-item `forEach` undoes failed items before successful ones on e
 })
 
 it.each([1, 3])(
-  "a long loop yields to the event loop even if one step in every %i returns an already resolved Promise",
+  "a long loop of resolved Promises does not block the event loop (steps per Promise: %i)",
   async (period) => {
     class Loop extends Workflow.define("Loop")
       .state("Count", Schema.Int, ["Count", "Done"])

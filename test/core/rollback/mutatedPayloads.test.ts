@@ -7,7 +7,7 @@ import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-describe("mutating a payload that a compensation needs", () => {
+describe("mutating a compensation's payload", () => {
   type Paid = { receipt: string; card: { hold: string }; parts: Array<string>; tracking: string | null }
   class Order extends Workflow.define("Order")
     .state("Pay", Workflow.type<void>(), ["Ship"])
@@ -15,32 +15,30 @@ describe("mutating a payload that a compensation needs", () => {
     .exit("Cancelled", Workflow.type<void>(), { rollback: true })
     .start("Pay") {}
 
+  // Filling in empty fields does not count as a change, so the last row expects no warning.
   it.each<[string | undefined, (paid: Paid) => unknown]>([
     ["receipt", (paid) => Object.assign(paid, { receipt: "r-2" })],
     ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
-  ])(
-    "a rollback warns if a later step changed a value in the payload, but not if it only filled in empty fields (changed field: %s)",
-    async (field, change) => {
-      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
-      const received: Array<Paid> = []
-      const order = Order.implement({
-        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
-          Ship: ({ payload }) => void received.push(payload)
-        }),
-        Ship: ({ payload, to }) => {
-          change(payload)
-          return to.Cancelled()
-        }
-      })
-      const { warnings } = await play(order.run())
-      expect(warnings).toEqual(
-        field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
-      )
-      expect(received[0]).toBe(paid)
-    }
-  )
+  ])("a rollback warns if a later step overwrote part of the payload (changed field: %s)", async (field, change) => {
+    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+    const received: Array<Paid> = []
+    const order = Order.implement({
+      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+        Ship: ({ payload }) => void received.push(payload)
+      }),
+      Ship: ({ payload, to }) => {
+        change(payload)
+        return to.Cancelled()
+      }
+    })
+    const { warnings } = await play(order.run())
+    expect(warnings).toEqual(
+      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+    )
+    expect(received[0]).toBe(paid)
+  })
 
   it.each<[number, (context: { readonly payload: Paid }) => string]>([
     [0, ({ payload }) => payload.receipt],
@@ -83,7 +81,7 @@ describe("mutating a payload that a compensation needs", () => {
   })
 })
 
-describe("store updates that are not awaited", () => {
+describe("store updates that never execute", () => {
   it("an async handler that calls `store.update` several times without `await` sees every update in its next `store.get`", async () => {
     const Work = Job.task("Work", async ({ store, to }) => {
       let cents = 0
@@ -93,7 +91,7 @@ describe("store updates that are not awaited", () => {
     expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
   })
 
-  it("a compensation that calls `store.set` but discards the returned Effect logs a warning", async () => {
+  it("Sluice warns if a compensation discards the Effect from `store.set`", async () => {
     const Work = Job.split("Work", { paid: () => 1, refused: () => Effect.fail("no") })
       .compensate({ paid: ({ store }) => void store.set("sum", 1) })
       .join(Join.all, done)
@@ -104,7 +102,8 @@ describe("store updates that are not awaited", () => {
   })
 })
 
-it("if a step's cause contains both a failure and an interruption, its work is still compensated when the state's `catch` recovers", async () => {
+// The Effect's `Cause` holds both a failure and an interruption, and the state's `catch` recovers from it.
+it("a step is compensated when it fails and is interrupted at the same time", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -124,8 +123,9 @@ it("if a step's cause contains both a failure and an interruption, its work is s
   expect(undone).toEqual(["branch", "unfinished", "guarded"])
 })
 
+// The child workflow is retried. Its `payout` branch has no compensation, so it is repeated without being undone.
 it.each([true, false])(
-  "when a retried child workflow repeats a never-undone branch with a new payload, a warning is logged only if the branch uses an idempotency key (uses one: %s)",
+  "a retry warns if an idempotency key is reused with a new payload (branch reads its key: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

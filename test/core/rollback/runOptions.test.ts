@@ -68,34 +68,33 @@ describe("the `rollback` predicate", () => {
     })
   )
 
-  it.effect(
-    "if the predicate returns false for a join's caught failure but true for a later failure, the successful branch is undone only then",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const asked: Array<unknown> = []
-        const workflow = Round.implement(
-          {
-            Before: ({ payload, to }) => to.Work(payload),
-            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-              .compensate({ a: ({ value }) => ledger.undo(value) })
-              .join(Join.all, ({ to }) => to.After("joined"))
-              .catch(({ to }) => to.Recovered([...ledger.undone])),
-            After: ({ payload, to }) => to.Done(payload),
-            Recovered: ({ payload, to }) =>
-              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-          },
-          {
-            rollback: (cause) => {
-              asked.push(Cause.squash(cause))
-              return Cause.squash(cause) === boom
-            }
+  // The predicate returns false for the join's failure, which is caught, and true for the later one.
+  it.effect("a later failure undoes a branch that the predicate spared earlier", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const asked: Array<unknown> = []
+      const workflow = Round.implement(
+        {
+          Before: ({ payload, to }) => to.Work(payload),
+          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+            .compensate({ a: ({ value }) => ledger.undo(value) })
+            .join(Join.all, ({ to }) => to.After("joined"))
+            .catch(({ to }) => to.Recovered([...ledger.undone])),
+          After: ({ payload, to }) => to.Done(payload),
+          Recovered: ({ payload, to }) =>
+            Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
+        },
+        {
+          rollback: (cause) => {
+            asked.push(Cause.squash(cause))
+            return Cause.squash(cause) === boom
           }
-        )
-        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-        expect(asked).toEqual([new Boom({ id: "b" }), boom])
-        expect(ledger.undone).toEqual(["a"])
-      })
+        }
+      )
+      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+      expect(asked).toEqual([new Boom({ id: "b" }), boom])
+      expect(ledger.undone).toEqual(["a"])
+    })
   )
 
   it.effect("the predicate receives the run's original failure even if a branch's compensation also fails", () =>
@@ -179,7 +178,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("`RunTimeout` has a failure context and can be caught with `Effect.catchTag`", () =>
+  it.effect("a `RunTimeout` error says where the run stopped, and works with `Effect.catchTag`", () =>
     Effect.gen(function* () {
       const run = trip(written(new Ledger()), endsAs).run("4A", { id: "run-1", timeout: "1 second" })
       expect(Option.getOrThrow(Workflow.failureContext(causeOf(yield* settle(run))))).toEqual({
@@ -227,7 +226,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("a run fails with `RunTimeout` if its time limit expires during the delay of `to.State.after`", () =>
+  it.effect("a run can time out during a delayed transition", () =>
     Effect.gen(function* () {
       class Slow extends Workflow.define("Slow")
         .state("Wait", Schema.Void, ["Done"])
@@ -238,7 +237,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("the timeout applies to runs started at another entry state with `from`, and to forked runs", () =>
+  it.effect("the timeout applies to forked runs and to runs started with `from`", () =>
     Effect.gen(function* () {
       class Entered extends Workflow.define("Entered")
         .state("First", Schema.Void, ["Second"])
@@ -264,36 +263,34 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect(
-    "the timeout applies to `run`, `run` with `from`, and `fork` when the workflow is provided by a Layer",
-    () =>
-      Effect.gen(function* () {
-        class Served extends Workflow.define("Served")
-          .failure(Schema.Never)
-          .state("First", Schema.String, ["Second"])
-          .state("Second", Schema.String, ["Done"])
-          .exit("Done", Schema.String)
-          .start("First", "Second") {}
-        const layer = Workflow.layer(
-          Served.implement({
-            First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
-            Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
-          })
-        )
-        const served = <A, E>(effect: Effect.Effect<A, E, Served>) => Effect.provide(effect, layer)
-        const late = Served.run("in", { timeout: "1 second" })
-        expect(yield* failureOf(served(late))).toBeInstanceOf(RunTimeout)
-        const entered = Served.run("in", { from: { Second: "in" }, timeout: "900 millis" })
-        expect(yield* failureOf(served(entered))).toBeInstanceOf(RunTimeout)
-        expect(yield* valueOf(served(Served.run("in", { timeout: "2 seconds" })))).toEqual({
-          _tag: "Done",
-          payload: "in"
+  it.effect("the timeout applies to a workflow provided by a Layer", () =>
+    Effect.gen(function* () {
+      class Served extends Workflow.define("Served")
+        .failure(Schema.Never)
+        .state("First", Schema.String, ["Second"])
+        .state("Second", Schema.String, ["Done"])
+        .exit("Done", Schema.String)
+        .start("First", "Second") {}
+      const layer = Workflow.layer(
+        Served.implement({
+          First: ({ payload, to }) => succeedAfter(500, to.Second(payload)),
+          Second: ({ payload, to }) => succeedAfter(1_000, to.Done(payload))
         })
-        const context = yield* Layer.build(layer)
-        const handle = yield* Effect.provideContext(Served.fork("in", { timeout: "1 second" }), context)
-        yield* TestClock.adjust("2 seconds")
-        expect(errorOf(yield* Fiber.await(handle.fiber))).toBeInstanceOf(RunTimeout)
+      )
+      const served = <A, E>(effect: Effect.Effect<A, E, Served>) => Effect.provide(effect, layer)
+      const late = Served.run("in", { timeout: "1 second" })
+      expect(yield* failureOf(served(late))).toBeInstanceOf(RunTimeout)
+      const entered = Served.run("in", { from: { Second: "in" }, timeout: "900 millis" })
+      expect(yield* failureOf(served(entered))).toBeInstanceOf(RunTimeout)
+      expect(yield* valueOf(served(Served.run("in", { timeout: "2 seconds" })))).toEqual({
+        _tag: "Done",
+        payload: "in"
       })
+      const context = yield* Layer.build(layer)
+      const handle = yield* Effect.provideContext(Served.fork("in", { timeout: "1 second" }), context)
+      yield* TestClock.adjust("2 seconds")
+      expect(errorOf(yield* Fiber.await(handle.fiber))).toBeInstanceOf(RunTimeout)
+    })
   )
 
   it.effect("the timeout does not interrupt a rollback that has already started", () =>

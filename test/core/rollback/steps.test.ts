@@ -187,21 +187,20 @@ describe("the `uninterruptible` option of `.compensate`", () => {
   )
 })
 
-describe("a state timeout around a step with a compensation", () => {
-  it.effect(
-    "a step is undone if its handler has returned but a slow `.guard` wrapper around it then makes the state time out",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
-          .compensate({ Review: () => ledger.undo("charge") })
-          .guard((effect) => Effect.tap(effect, () => Effect.sleep("1 minute")))
-          .timeout("1 second")
-          .catch(({ error, to }) => to.Refused(error._tag))
-          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-        expect(ledger.undone).toEqual(["charge", "refusal of StateTimeout"])
-      })
+describe("a state timeout with a compensation", () => {
+  // A slow `.guard` wrapper keeps the state busy after the handler has returned.
+  it.effect("a step is undone if the state times out after the handler returns", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
+        .compensate({ Review: () => ledger.undo("charge") })
+        .guard((effect) => Effect.tap(effect, () => Effect.sleep("1 minute")))
+        .timeout("1 second")
+        .catch(({ error, to }) => to.Refused(error._tag))
+        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
+      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+      expect(ledger.undone).toEqual(["charge", "refusal of StateTimeout"])
+    })
   )
 
   it.effect("a step is not compensated if its state times out before the handler returns", () =>

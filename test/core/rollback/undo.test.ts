@@ -131,21 +131,20 @@ describe("the `.undo` policy", () => {
     })
   )
 
-  it.effect(
-    "a rollback calls the undo function without a warning, even if a later step has mutated the payload that the undone step produced",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Charge = Order.task("Charge", ({ payload, to }) =>
-          payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
-        )
-        const order = Order.implement({
-          Charge: Charge.undo((context) => bank.refund(context)),
-          Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
-        })
-        yield* bank.play(order.run(cart))
-        expect([bank.calls.length, bank.warnings]).toEqual([1, []])
+  // `.compensate` warns when a later step mutates a payload that it reads. `.undo` does not.
+  it.effect("a mutated payload causes no warning during a rollback", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Charge = Order.task("Charge", ({ payload, to }) =>
+        payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
+      )
+      const order = Order.implement({
+        Charge: Charge.undo((context) => bank.refund(context)),
+        Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
       })
+      yield* bank.play(order.run(cart))
+      expect([bank.calls.length, bank.warnings]).toEqual([1, []])
+    })
   )
 
   it("`.undo` throws if it is in the wrong position, is used twice, or has an invalid `grace`", () => {
@@ -166,11 +165,11 @@ describe("the `.undo` policy", () => {
   })
 })
 
-describe("`.undo` on a handler that returns an Effect", () => {
+describe("`.undo` on an Effect handler", () => {
   const refundedAfterCharge = ["10s charge o/0", "10s refund o/0 as o/0/refund"]
 
   it.effect.each(["an interruption", "the run's timeout", "the state's timeout", "a signal", "a timer"] as const)(
-    "if a step is stopped while its charge is in flight, the refund waits until the charge completes (stopped by: %s)",
+    "an interrupted step is undone only after its work finishes (stopped by: %s)",
     (disturbance) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -189,7 +188,7 @@ describe("`.undo` on a handler that returns an Effect", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "if work loses `Join.any` while its charge is in flight, the refund waits until the charge completes (kind of work: %s)",
+    "the loser of `Join.any` is undone only after its work finishes (loser: %s)",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -218,24 +217,23 @@ describe("`.undo` on a handler that returns an Effect", () => {
       })
   )
 
-  it.effect(
-    "if an attempt times out but finishes later, its result is ignored, and the retry reuses its idempotency key without a refund",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Charge = Order.task("Charge", ({ attempt, run, to }) =>
-          Effect.as(
-            bank.charge(run.idempotencyKey, attempt === 1 ? 10 : 1),
-            attempt === 1 ? to.Declined() : to.Ship(receipt)
-          )
+  // The first attempt finishes late. Its result is ignored, and nothing is undone.
+  it.effect("a retry reuses the idempotency key of an attempt that timed out", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Charge = Order.task("Charge", ({ attempt, run, to }) =>
+        Effect.as(
+          bank.charge(run.idempotencyKey, attempt === 1 ? 10 : 1),
+          attempt === 1 ? to.Declined() : to.Ship(receipt)
         )
-        const order = Order.implement({
-          Charge: Charge.timeout("2 seconds").retry({ times: 1 }).undo(bank.refund),
-          Ship
-        })
-        expect(yield* bank.play(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
-        expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
+      )
+      const order = Order.implement({
+        Charge: Charge.timeout("2 seconds").retry({ times: 1 }).undo(bank.refund),
+        Ship
       })
+      expect(yield* bank.play(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
+      expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
+    })
   )
 
   it.effect.each([
@@ -243,7 +241,7 @@ describe("`.undo` on a handler that returns an Effect", () => {
     { grace: "5 seconds", refundAt: 6, warning: "its `grace` of 5s has expired" },
     { grace: 0, refundAt: 1, warning: undefined }
   ] as const)(
-    "with `grace` set to $grace, an interrupted charge that is still in flight is refunded at $refundAt seconds",
+    "unfinished work is undone when the grace period expires (`grace`: $grace, seconds from start to undo: $refundAt)",
     ({ grace, refundAt, warning }) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -254,18 +252,16 @@ describe("`.undo` on a handler that returns an Effect", () => {
       })
   )
 
-  it.effect(
-    "unlike `.undo`, `.compensate` refunds an interrupted charge immediately, without waiting for the charge to complete",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-        yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
-        expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
-      })
+  it.effect("unlike `.undo`, `.compensate` does not wait for interrupted work to finish", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+      yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
+      expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
+    })
   )
 
-  it.effect("a fiber that the handler forks keeps running after the step completes, and stops when the run ends", () =>
+  it.effect("a forked fiber keeps running until the run ends", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", function* ({ payload, to }) {
@@ -279,16 +275,14 @@ describe("`.undo` on a handler that returns an Effect", () => {
     })
   )
 
-  it.effect(
-    "if `Testing.run` interrupts a stubbed handler that never finishes, the undo function runs only after the 30-second grace period",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
-        const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
-        yield* Effect.provide(testing, Logger.layer([]))
-        expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
-      })
+  it.effect("`Testing.run` waits for the grace period before undoing a stub that never finishes", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
+      const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
+      yield* Effect.provide(testing, Logger.layer([]))
+      expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
+    })
   )
 })
 
@@ -318,6 +312,7 @@ describe("`.undo` on an async handler", () => {
 
   const refund = (at: number) => `${at}s refund o/0 as o/0/refund`
 
+  // A handler that uses `abortSignal` is aborted when `grace` expires. Any other handler is awaited to the end.
   it.effect.each([
     {
       obeys: true,
@@ -343,7 +338,7 @@ describe("`.undo` on an async handler", () => {
       warning: "waits for the Promise"
     }
   ])(
-    "the refund waits until an interrupted charge completes, or until `grace` expires if the handler can be aborted (calls: $calls, charge duration: $seconds seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
+    "undoing an interrupted step waits for the handler to finish or be aborted (calls: $calls, seconds of work: $seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

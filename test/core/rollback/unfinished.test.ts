@@ -46,7 +46,7 @@ const reasonOf = (cause: Cause.Cause<unknown>): string => {
   return reason?._tag ?? "none"
 }
 
-describe("compensating a failed or interrupted step with the `unfinished` option", () => {
+describe("the `unfinished` option of `.compensate`", () => {
   const options = { id: "r" }
   const failing = failAfter(10, "no")
 
@@ -54,7 +54,7 @@ describe("compensating a failed or interrupted step with the `unfinished` option
     ["Boom", failing],
     ["Die", Effect.delay(Effect.die("no"), 10)],
     ["StateTimeout", Effect.never]
-  ] as const)("a step that ends with %s is undone before the earlier steps", ([reason, end]) =>
+  ] as const)("a failed step is undone before the earlier steps (failure: %s)", ([reason, end]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => end)
@@ -65,7 +65,7 @@ describe("compensating a failed or interrupted step with the `unfinished` option
     })
   )
 
-  it.effect("a step that is still running is undone when its run is interrupted or times out", () =>
+  it.effect("a running step is undone when the run is interrupted or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const workflow = agent(log, acting(log, () => Effect.never).compensate({}, { unfinished: undoing(log) }))
@@ -96,7 +96,7 @@ describe("compensating a failed or interrupted step with the `unfinished` option
     })
   )
 
-  it.effect("each failed attempt is undone only if `.compensate` comes before `.retry`", () =>
+  it.effect("`.compensate(…).retry(…)` undoes each failed attempt, but the reverse order does not", () =>
     Effect.gen(function* () {
       const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
       const each: Array<string> = []

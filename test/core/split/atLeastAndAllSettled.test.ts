@@ -150,17 +150,14 @@ describe("invalid arguments to a join rule", () => {
     ["within is less than zero: -5", (within) => Join.allSettled({ within } as never), -5]
   ]
 
-  it.each(cases)(
-    "implementing a workflow throws if its join rule is given an invalid literal argument (problem: %s)",
-    (problem, make, value) => {
-      expect(() => joinedBy(make(value as never))).toThrow(
-        new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
-      )
-    }
-  )
+  it.each(cases)("an invalid constant argument makes `implement` throw (problem: %s)", (problem, make, value) => {
+    expect(() => joinedBy(make(value as never))).toThrow(
+      new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
+    )
+  })
 
   it.effect.each(cases)(
-    "an invalid computed value ends the run with an `InvalidLimit` defect: %s",
+    "an invalid argument computed at run time causes an `InvalidLimit` defect (problem: %s)",
     ([problem, make, value]) =>
       Effect.gen(function* () {
         expect(defectsOf(yield* settle(joinedBy(make(() => value)).run(0)))).toEqual([

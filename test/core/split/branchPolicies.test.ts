@@ -31,20 +31,19 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect(
-    "a policy added later wraps those added earlier, so a retry added after a timeout gives each attempt the full timeout",
-    () =>
-      Effect.gen(function* () {
-        const split = Fan.split("Work", { slow: () => Effect.never })
-        const each = split.policy({ slow: (branch) => branch.timeout(10) })
-        const durationOf = (policed: typeof each) =>
-          Effect.map(
-            Testing.run(implement(policed.join(Join.all, ({ results, to }) => to.Done(results))), undefined),
-            ({ duration }) => Duration.toMillis(duration)
-          )
-        expect(yield* durationOf(each.policy({ slow: (branch) => branch.retry({ times: 2 }) }))).toBe(30)
-        expect(yield* durationOf(split.policy({ slow: (branch) => branch.retry({ times: 2 }).timeout(10) }))).toBe(10)
-      })
+  // A policy wraps the policies that were added before it.
+  it.effect("a timeout applies to each attempt if `.timeout` comes before `.retry`", () =>
+    Effect.gen(function* () {
+      const split = Fan.split("Work", { slow: () => Effect.never })
+      const each = split.policy({ slow: (branch) => branch.timeout(10) })
+      const durationOf = (policed: typeof each) =>
+        Effect.map(
+          Testing.run(implement(policed.join(Join.all, ({ results, to }) => to.Done(results))), undefined),
+          ({ duration }) => Duration.toMillis(duration)
+        )
+      expect(yield* durationOf(each.policy({ slow: (branch) => branch.retry({ times: 2 }) }))).toBe(30)
+      expect(yield* durationOf(split.policy({ slow: (branch) => branch.retry({ times: 2 }).timeout(10) }))).toBe(10)
+    })
   )
 
   it.effect("a slow branch fails with a `BranchTimeout` that names the branch", () =>
@@ -97,7 +96,8 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect("a `.guard` wrapper runs once per attempt only if placed before `.retry`", () =>
+  // The first guard is entered for both attempts. The guard after `.retry` is entered once.
+  it.effect("a guard wraps each attempt if `.guard` comes before `.retry`", () =>
     Effect.gen(function* () {
       let admitted = 0
       const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
@@ -116,20 +116,19 @@ describe("policies on a single branch", () => {
     })
   )
 
-  it.effect(
-    "if a branch times out and `catch` supplies a fallback, but its work later succeeds, its compensation receives the work's real result",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
-          .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
-          .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
-          .compensate({ good: ({ value }) => ledger.undo(value) })
-          .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
-        const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
-        expect(defectsOf(exit)).toEqual(["later"])
-        expect(ledger.undone).toEqual(["late", "good", "before"])
-      })
+  // The branch times out and `catch` supplies a fallback, but the work succeeds later.
+  it.effect("a compensation receives the branch's real result, not the fallback from `catch`", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
+        .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
+        .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+        .compensate({ good: ({ value }) => ledger.undo(value) })
+        .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
+      const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
+      expect(defectsOf(exit)).toEqual(["later"])
+      expect(ledger.undone).toEqual(["late", "good", "before"])
+    })
   )
 
   it.effect("a branch's timeout and retry still apply when a test stubs the branch", () =>

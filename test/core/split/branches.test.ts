@@ -95,7 +95,7 @@ describe("branches that complete synchronously", () => {
     })
   )
 
-  it.effect("a join takes synchronous results in declaration order until its rule is met", () =>
+  it.effect("a join collects results in declaration order until it has enough", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", {
         a: () => 1,
@@ -222,41 +222,39 @@ describe("the context of a branch", () => {
     .exit("Done", Workflow.type<unknown>())
     .start("Start") {}
 
-  it.effect(
-    "a branch receives the attempt number, input, payload and run id, and a `forEach` handler also receives its item and index",
-    () =>
-      Effect.gen(function* () {
-        const start = Orders.task("Start", ({ payload, to }) => to.Fan(payload.length))
-        const split = Orders.implement({
-          Start: start,
-          Fan: Orders.split("Fan", {
-            *a({ attempt, input, payload, run, store }) {
-              yield* store.append("seen", "a")
-              return { attempt, input, payload, id: run.id }
-            }
-          }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
-            return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
-          })
+  it.effect("branches and `forEach` items receive the attempt number, input, payload and run id", () =>
+    Effect.gen(function* () {
+      const start = Orders.task("Start", ({ payload, to }) => to.Fan(payload.length))
+      const split = Orders.implement({
+        Start: start,
+        Fan: Orders.split("Fan", {
+          *a({ attempt, input, payload, run, store }) {
+            yield* store.append("seen", "a")
+            return { attempt, input, payload, id: run.id }
+          }
+        }).join(Join.all, function* ({ attempt, input, payload, results, run, store, to }) {
+          return to.Done({ results, attempt, input, payload, id: run.id, seen: yield* store.get("seen") })
         })
-        const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
-        expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
-          results: { a: known },
-          ...known,
-          seen: ["a"]
-        })
-        const forEach = Orders.implement({
-          Start: start,
-          Fan: Orders.forEach(
-            "Fan",
-            ({ input }) => [...input].slice(0, 2),
-            ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
-          ).join(Join.all, ({ results, to }) => to.Done(results))
-        })
-        expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
-          { ...known, index: 0, item: "t" },
-          { ...known, index: 1, item: "h" }
-        ])
       })
+      const known = { attempt: 1, input: "three", payload: 5, id: "run-1" }
+      expect((yield* split.run("three", { id: "run-1" })).payload).toEqual({
+        results: { a: known },
+        ...known,
+        seen: ["a"]
+      })
+      const forEach = Orders.implement({
+        Start: start,
+        Fan: Orders.forEach(
+          "Fan",
+          ({ input }) => [...input].slice(0, 2),
+          ({ attempt, index, input, item, payload, run }) => ({ attempt, input, payload, id: run.id, index, item })
+        ).join(Join.all, ({ results, to }) => to.Done(results))
+      })
+      expect((yield* forEach.run("three", { id: "run-1" })).payload).toEqual([
+        { ...known, index: 0, item: "t" },
+        { ...known, index: 1, item: "h" }
+      ])
+    })
   )
 
   it.effect("branches and the join handler receive the current attempt number when the split is retried", () =>

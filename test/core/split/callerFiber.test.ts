@@ -20,7 +20,7 @@ const failing = Quote.split("Ask", { a: () => Effect.andThen(Effect.yieldNow, Ef
 const book = ({ to }: Context) => to.Book()
 
 describe.each(["join", "catch", "catch of a join that fails later"] as const)(
-  "a split's handler that returns an Effect (handler: %s)",
+  "join and catch handlers returning Effects (handler: %s)",
   (place) => {
     const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
       const then = ({ to }: Context) => Effect.as(effect, to.Book())
@@ -31,7 +31,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
         .catch(then)
     }
 
-    it.effect("a fiber forked by the handler keeps running until the run ends", () =>
+    it.effect("a forked fiber keeps running until the run ends", () =>
       Effect.gen(function* () {
         const log: Array<string> = []
         const note = (what: string) => Effect.sync(() => log.push(what))
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("if the Effect dies, the run's printed error names the split's state exactly once", () =>
+    it.effect("the printed error mentions the state once if the handler dies", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))
@@ -104,7 +104,7 @@ describe("split timeouts on the real clock", () => {
     })
   )
 
-  it("a split clears its timers when it completes or is interrupted", () => {
+  it("no timer remains after the branches finish or are interrupted", () => {
     const [gate, before] = [Deferred.makeUnsafe<void>(), timers()]
     const ending = Effect.runFork(quoteOf(Deferred.await(gate), 3_600_000))
     const interrupted = Effect.runFork(quoteOf(Effect.never, 3_600_000))

@@ -212,7 +212,7 @@ describe("a branch that is still releasing its resources", () => {
   )
 })
 
-describe("a branch that ends the split while another branch is starting", () => {
+describe("branches that are just starting", () => {
   /** The first branch waits on a Deferred, which the second branch completes synchronously as it starts. */
   const letGo = <E>(first: Effect.Effect<string, E>, time: Timeline) => {
     const gate = Deferred.makeUnsafe<void>()
@@ -222,7 +222,7 @@ describe("a branch that ends the split while another branch is starting", () => 
     })
   }
 
-  it.effect("the starting branch is interrupted when the other branch wins `Join.any`", () =>
+  it.effect("a starting branch is interrupted when another branch wins `Join.any`", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -233,18 +233,17 @@ describe("a branch that ends the split while another branch is starting", () => 
     })
   )
 
-  it.effect(
-    "if the first branch fails or dies while the second is starting, the run fails with that error or defect",
-    () =>
-      Effect.gen(function* () {
-        const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
-        expect(yield* failureOf(implement(failing).run())).toBe("bad")
-        const dying = letGo(Effect.die(boom), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
-        expect(defectsOf(yield* settle(implement(dying).run()))).toEqual([boom])
-      })
+  it.effect("the run fails with a branch's error or defect while another branch is starting", () =>
+    Effect.gen(function* () {
+      const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
+      expect(yield* failureOf(implement(failing).run())).toBe("bad")
+      const dying = letGo(Effect.die(boom), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
+      expect(defectsOf(yield* settle(implement(dying).run()))).toEqual([boom])
+    })
   )
 
-  it.effect("a `forEach` item that is just starting is stopped before the join handler runs", () =>
+  // Another item wins `Join.any` just as the queued item starts.
+  it.effect("a `forEach` item is stopped before the join handler is called", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const gate = yield* Deferred.make<void>()
@@ -271,7 +270,7 @@ describe("a branch that ends the split while another branch is starting", () => 
   )
 })
 
-describe("defects in the finalizer of a losing branch", () => {
+describe("finalizer defects in interrupted branches", () => {
   const deciding = [
     { name: "any", strategy: Join.any, winner: succeedAfter(10, "won") },
     { name: "quorum", strategy: Join.quorum(1), winner: succeedAfter(10, "won") },
@@ -296,7 +295,7 @@ describe("defects in the finalizer of a losing branch", () => {
       })
   )
 
-  it.effect("a defect in a finalizer added with `Effect.addFinalizer` ends the run", () =>
+  it.effect("the run dies if a finalizer from `Effect.addFinalizer` dies", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -536,23 +535,21 @@ describe("interrupting a run during a split", () => {
     })
   )
 
-  it.effect(
-    "if one branch interrupts the whole run as it starts, a branch that is already running is interrupted too",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const interruptRun = Effect.sync(() => fiber.interruptUnsafe())
-        const workflow = implement(
-          Fan.split("Work", {
-            before: () => time.track("before", Effect.never, 10),
-            interrupting: () => Effect.andThen(interruptRun, Effect.never)
-          }).join(Join.all, ({ to }) => to.Done("never"))
-        )
-        const fiber: Fiber.Fiber<unknown> = yield* Effect.forkChild(workflow.run())
-        yield* TestClock.adjust(100)
-        expect(isInterrupted(ended(fiber))).toBe(true)
-        expect(time.entries).toEqual(["0 before starts", "10 before interrupted"])
-      })
+  it.effect("a running branch is stopped if a starting branch interrupts the run", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const interruptRun = Effect.sync(() => fiber.interruptUnsafe())
+      const workflow = implement(
+        Fan.split("Work", {
+          before: () => time.track("before", Effect.never, 10),
+          interrupting: () => Effect.andThen(interruptRun, Effect.never)
+        }).join(Join.all, ({ to }) => to.Done("never"))
+      )
+      const fiber: Fiber.Fiber<unknown> = yield* Effect.forkChild(workflow.run())
+      yield* TestClock.adjust(100)
+      expect(isInterrupted(ended(fiber))).toBe(true)
+      expect(time.entries).toEqual(["0 before starts", "10 before interrupted"])
+    })
   )
 
   it.effect("no branch is left running, no matter when the run is interrupted", () =>
@@ -598,7 +595,7 @@ describe("interrupting a run during a split", () => {
 })
 
 describe("a timeout on a join", () => {
-  it.effect("the state fails with `JoinTimeout` only after its branches have stopped", () =>
+  it.effect("`JoinTimeout` is raised only after every branch has stopped", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(

@@ -28,32 +28,30 @@ function* numbers() {
 }
 
 describe("retrying a `forEach`", () => {
+  // A Node stream fails the run. Every other source causes a warning.
   it.each<[string, () => Items]>([
     ["a generator", numbers],
     ["an async generator", () => Readable.from(numbers())[Symbol.asyncIterator]()],
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])(
-    "reusing a consumed source of items logs a warning, except that a Node stream fails the run (source: %s)",
-    async (kind, open) => {
-      const reading = (items: () => Items) =>
-        Job.implement({
-          Work: Job.forEach("Work", items, ({ attempt, item }) =>
-            attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
-          )
-            .join(Join.all, done)
-            .retry({ times: 1 })
-        }).run(0)
-      const source = open()
-      const again = play(reading(() => source))
-      if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
-      else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-      expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
-    }
-  )
+  ])("reusing an exhausted source of items causes a warning or an error (source: %s)", async (kind, open) => {
+    const reading = (items: () => Items) =>
+      Job.implement({
+        Work: Job.forEach("Work", items, ({ attempt, item }) =>
+          attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
+        )
+          .join(Join.all, done)
+          .retry({ times: 1 })
+      }).run(0)
+    const source = open()
+    const again = play(reading(() => source))
+    if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
+    else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
+    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+  })
 
-  it("retrying with a consumed iterator logs a warning under `Join.all`, but not under `Join.any`", async () => {
+  it("an exhausted iterator causes a warning under `Join.all`, but not under `Join.any`", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -100,21 +98,19 @@ describe("retrying a `forEach`", () => {
     expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
   })
 
-  it.each(["up", "down"])(
-    "a warning is logged if the second attempt's list lacks an item from the first, even if no handler reads an idempotency key (item: '%s')",
-    async (gone) => {
-      const Work = Job.forEach(
-        "Work",
-        ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
-        ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
-      )
-        .join(Join.allSettled({ failures: 0 }), done)
-        .retry({ times: 1 })
-      expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
-    }
-  )
+  // The warning is logged even though no handler reads an idempotency key.
+  it.each(["up", "down"])("a retry warns if an item has disappeared from the list (item: '%s')", async (gone) => {
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
+      ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
+    )
+      .join(Join.allSettled({ failures: 0 }), done)
+      .retry({ times: 1 })
+    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+  })
 
-  describe.each(["by itself", "by its parent"])("when the second attempt is started %s", (by) => {
+  describe.each(["by itself", "by its parent"])("a second attempt (state retried: %s)", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -129,7 +125,7 @@ describe("retrying a `forEach`", () => {
         .warnings
     }
 
-    it("a warning says that items may have been skipped if the first attempt used up the generator that supplies them", async () => {
+    it("a retry warns about skipped items if the generator is already exhausted", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -137,14 +133,14 @@ describe("retrying a `forEach`", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("a warning is logged if the retry's list lacks an item that already completed: %j", async (...rows) => {
+    ])("a retry warns if a completed item has disappeared from the list (first item: %j)", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("a warning is logged if one of two equal items is removed before the retry", async () => {
+    it("a retry warns if one of two equal items has disappeared from the list", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -154,7 +150,8 @@ describe("retrying a `forEach`", () => {
       expect(await warningsOf(Work)).toEqual([expect.stringContaining(leftList)])
     })
 
-    it("two equal items get different idempotency keys, although one succeeds in the first attempt and the other in the second", async () => {
+    // One item succeeds in the first attempt, and the other in the second.
+    it("two equal items get different idempotency keys across attempts", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -180,7 +177,8 @@ describe("retrying a `forEach`", () => {
   })
 })
 
-it("duplicate `forEach` items get unique idempotency keys, even if another item's name already ends in the suffix used for duplicates (`~2`)", async () => {
+// Duplicates get a suffix such as `~2`, which must not collide with an item that is really named `a~2`.
+it("duplicate `forEach` items never share an idempotency key with another item", async () => {
   const Work = Job.forEach(
     "Work",
     () => ["a", "a", "a~2", "b~2", "b", "b"],

@@ -281,22 +281,24 @@ describe("`Join.percentage`", () => {
     { share: 0.501, items: 2, required: 2 },
     { share: 1, items: 5, required: 5 },
     { share: 1e-9, items: 5, required: 1 }
-  ])("with $items items, a fraction of $share requires $required successes", ({ share, items, required }) =>
-    Effect.gen(function* () {
-      const every = Array.from({ length: items }, (_, index) => index)
-      const join = <A, E>(each: (index: number) => Effect.Effect<A, E>) =>
-        implement(
-          Fan.forEach(
-            "Work",
-            () => every,
-            ({ item }) => each(item)
-          ).join(Join.percentage(share), ({ results, to }) => to.Done(results.length))
-        )
-      expect(yield* results(join((index) => succeedAfter(index, index)))).toBe(required)
-      const error = yield* failure(join((index) => failAfter(index, "any")))
-      expect(error.required).toBe(required)
-      expect(error.failures).toHaveLength(items - required + 1)
-    })
+  ])(
+    "the required number of successes is rounded up (items: $items, share: $share, required: $required)",
+    ({ share, items, required }) =>
+      Effect.gen(function* () {
+        const every = Array.from({ length: items }, (_, index) => index)
+        const join = <A, E>(each: (index: number) => Effect.Effect<A, E>) =>
+          implement(
+            Fan.forEach(
+              "Work",
+              () => every,
+              ({ item }) => each(item)
+            ).join(Join.percentage(share), ({ results, to }) => to.Done(results.length))
+          )
+        expect(yield* results(join((index) => succeedAfter(index, index)))).toBe(required)
+        const error = yield* failure(join((index) => failAfter(index, "any")))
+        expect(error.required).toBe(required)
+        expect(error.failures).toHaveLength(items - required + 1)
+      })
   )
 
   it.effect("the join fails with `QuorumNotReached` as soon as the required fraction becomes unreachable", () =>
@@ -457,21 +459,23 @@ describe("`Join.tolerate`", () => {
     { rate: 0.29, items: 100, tolerated: 29 },
     { rate: 0.1, items: 9, tolerated: 0 },
     { rate: 0.999, items: 3, tolerated: 2 }
-  ])("a rate of $rate tolerates $tolerated failures among $items items", ({ rate, items, tolerated }) =>
-    Effect.gen(function* () {
-      const join = (failing: number) =>
-        implement(
-          Fan.forEach(
-            "Work",
-            () => Array.from({ length: items }, (_, index) => index),
-            ({ index }) => (index < failing ? failAfter(index, "any") : succeedAfter(index, index))
-          ).join(Join.tolerate({ rate }), ({ results, to }) => to.Done(results.failures.length))
-        )
-      expect(yield* results(join(tolerated))).toBe(tolerated)
-      const error = yield* failure(join(tolerated + 1))
-      expect(error.tolerated).toBe(tolerated)
-      expect(error.failures).toHaveLength(tolerated + 1)
-    })
+  ])(
+    "the tolerated number of failures is rounded down (failure rate: $rate, tolerated: $tolerated, items: $items)",
+    ({ rate, items, tolerated }) =>
+      Effect.gen(function* () {
+        const join = (failing: number) =>
+          implement(
+            Fan.forEach(
+              "Work",
+              () => Array.from({ length: items }, (_, index) => index),
+              ({ index }) => (index < failing ? failAfter(index, "any") : succeedAfter(index, index))
+            ).join(Join.tolerate({ rate }), ({ results, to }) => to.Done(results.failures.length))
+          )
+        expect(yield* results(join(tolerated))).toBe(tolerated)
+        const error = yield* failure(join(tolerated + 1))
+        expect(error.tolerated).toBe(tolerated)
+        expect(error.failures).toHaveLength(tolerated + 1)
+      })
   )
 
   it.effect("with a tolerated failure rate of 1 (all items), the join handler runs even if every item fails", () =>

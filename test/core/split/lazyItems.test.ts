@@ -80,7 +80,7 @@ const sources: ReadonlyArray<{ readonly name: string; readonly from: (numbers: N
 
 describe.each(sources)("`forEach` over $name", ({ from }) => {
   it.live.each(everyStrategy)(
-    "the join gives the same result as it does for an array of the same items (join rule: $name)",
+    "the result is the same as for an array of the same items (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         for (const concurrency of [1, 2, "unbounded"] as const) {
@@ -237,8 +237,8 @@ describe.each(sources)("`forEach` over $name", ({ from }) => {
   )
 })
 
-describe("join rules that depend on the number of items", () => {
-  it.effect("a join rule with a percentage waits for the Stream of items to end before it decides", () =>
+describe("join rules and item counts", () => {
+  it.effect("a percentage is evaluated only after the Stream of items ends", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(Stream.take(4))
@@ -284,36 +284,35 @@ describe("join rules that depend on the number of items", () => {
   )
 })
 
-describe("a `forEach` over an endless stream of items", () => {
-  it.effect(
-    "when the time limit of `Join.allSettled({ within })` expires, the stream is closed and the join handler receives the results so far",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
-          Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
-        )
-        const workflow = implement(
-          Fan.forEach(
-            "Work",
-            () => items,
-            ({ index }) => (index === 1 ? Effect.never : index)
-          ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
-            yield* time.mark("joined")
-            return to.Done(results)
-          })
-        )
-        expect((yield* valueOf(workflow.run())).payload).toEqual({
-          successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
-          failures: [],
-          interrupted: [{ index: 1, item: "item" }]
+describe("a `forEach` over an endless Stream", () => {
+  // The Stream is closed before the join handler is called.
+  it.effect("`Join.allSettled({ within })` returns the results so far when time runs out", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(
+        Stream.onExit(() => Effect.andThen(Effect.sleep(7), time.mark("stream ends")))
+      )
+      const workflow = implement(
+        Fan.forEach(
+          "Work",
+          () => items,
+          ({ index }) => (index === 1 ? Effect.never : index)
+        ).join(Join.allSettled({ within: 35 }), function* ({ results, to }) {
+          yield* time.mark("joined")
+          return to.Done(results)
         })
-        expect(time.entries).toEqual(["42 stream ends", "42 joined"])
+      )
+      expect((yield* valueOf(workflow.run())).payload).toEqual({
+        successes: [0, 2].map((index) => ({ index, item: "item", value: index })),
+        failures: [],
+        interrupted: [{ index: 1, item: "item" }]
       })
+      expect(time.entries).toEqual(["42 stream ends", "42 joined"])
+    })
   )
 })
 
-describe("errors in the source of a `forEach`", () => {
+describe("errors while producing `forEach` items", () => {
   it.effect.each(everyStrategy)(
     "a Stream error interrupts the running items and fails the state (join rule $name)",
     ({ strategy }) =>
@@ -333,7 +332,7 @@ describe("errors in the source of a `forEach`", () => {
   )
 
   it.effect.each(everyStrategy)(
-    "a generator that throws or a Stream that dies ends the run with a defect (join rule $name)",
+    "the run dies if a generator throws or a Stream dies (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -358,7 +357,7 @@ describe("errors in the source of a `forEach`", () => {
   )
 
   it.effect.each(everyStrategy)(
-    "an async generator that throws fails the state with `Rejected` (join rule $name)",
+    "the state fails with `Rejected` if an async generator throws (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()

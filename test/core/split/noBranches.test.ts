@@ -35,7 +35,7 @@ describe("a `forEach` with no items", () => {
       })
   )
 
-  it.effect("the join rules `any`, `quorum`, `partialResults` and `partialTimeout` fail immediately", () =>
+  it.effect("the state fails immediately if the join needs at least one result", () =>
     Effect.gen(function* () {
       const error = <E>(handler: ReturnType<typeof implement<E, never>>) => Effect.flip(handler.run())
       expect(yield* error(implement(none().join(Join.any, ({ results, to }) => to.Done(results))))).toEqual(

@@ -11,6 +11,7 @@ const [a, b, c] = [{ id: "a" }, { id: "b" }, { id: "c" }]
 const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
 const secrets = (texts: string, row = {}) => Array.from(texts, (text) => ({ ...row, secret: Redacted.make(text) }))
 
+// A warning is logged if an item from the first attempt is missing on the retry.
 it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean]>([
   ["an already paid item has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
   ["one of two equal numbers was removed from the list", [50, 7, 50], [50, 7], 2, true],
@@ -28,7 +29,7 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
   ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
   ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
 ])(
-  "a `forEach` retried with a changed list reuses the idempotency keys of items it recognizes, and warns if an earlier item is missing (%s)",
+  "a retried `forEach` reuses the idempotency keys of unchanged items (change to the list: %s)",
   async (_, first, later, payments, warns) => {
     const keys = new Set<string>()
     const Work = Job.forEach(
@@ -65,7 +66,8 @@ it("an item keeps its idempotency key on a retry even if its handler mutated the
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
-it("if a `forEach` gives all its items the same `name`, a retry with a shorter list still processes the remaining item", async () => {
+// The retry's list is shorter, so the second item moves into the position of the completed first one.
+it("a retried `forEach` skips no item when all items have the same `name`", async () => {
   const sent = new Map<string, string>()
   const Work = Job.forEach(
     "Work",
@@ -81,7 +83,8 @@ it("if a `forEach` gives all its items the same `name`, a retry with a shorter l
   expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
-it("a `forEach` over unserializable items retries without errors or warnings if its handler never reads an idempotency key", async () => {
+// An idempotency key is derived from its item, so this handler must not read one.
+it("a `forEach` can retry items that cannot be serialized", async () => {
   const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
   const Work = Job.forEach(
     "Work",

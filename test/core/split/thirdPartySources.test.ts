@@ -22,7 +22,7 @@ it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise",
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
-it("a durable `forEach` with a deadline receives every line from a `readline` source", async () => {
+it("a durable `forEach` receives every line from `readline` when the join has a time limit", async () => {
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
@@ -42,6 +42,7 @@ it("a durable `forEach` with a deadline receives every line from a `readline` so
   expect((await play(Effect.provide(Job.run(0), live))).result).toEqual(["a", "b"])
 })
 
+// Each letter is one item. The first attempt's items are 'abc'.
 it.each([
   ["abc", "abc"],
   ["cab", "abc"],
@@ -50,7 +51,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "a retried `forEach` gives different idempotency keys to items that differ only in a redacted field (items: 'abc' at first, '%s' on retry)",
+  "`forEach` items get different idempotency keys even if only a redacted field differs (items on retry: '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

@@ -57,7 +57,7 @@ it("returning an array of Promises from a branch fails with a hint about `Promis
   await expect(play(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
 
-it("a `forEach` ignores errors from the `name` function for items that never start", async () => {
+it("a `forEach` ignores an error in naming an item that never starts", async () => {
   const Work = Job.forEach(
     "Work",
     () => Stream.make('"a"', "{"),

@@ -77,20 +77,18 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect(
-    "with no observer installed, the event stream of a parent run's handle contains none of its child workflow's events",
-    () =>
-      Effect.gen(function* () {
-        const call = Trial.task(
-          "Work",
-          Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
-        )
-        const context = yield* Layer.build(sub((to) => succeedAfter(10, to.Good(8))))
-        const handle = yield* Effect.provideContext(trialOf(call).fork("x"), context)
-        yield* TestClock.adjust(100)
-        const events = yield* Stream.runCollect(handle.events)
-        expect(new Set(events.map(({ workflow }) => workflow))).toEqual(new Set(["Trial"]))
-      })
+  it.effect("without an observer, a run's handle omits the events of child workflows", () =>
+    Effect.gen(function* () {
+      const call = Trial.task(
+        "Work",
+        Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
+      )
+      const context = yield* Layer.build(sub((to) => succeedAfter(10, to.Good(8))))
+      const handle = yield* Effect.provideContext(trialOf(call).fork("x"), context)
+      yield* TestClock.adjust(100)
+      const events = yield* Stream.runCollect(handle.events)
+      expect(new Set(events.map(({ workflow }) => workflow))).toEqual(new Set(["Trial"]))
+    })
   )
 })
 
@@ -145,40 +143,39 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect(
-    "a branch, attempt or compensation emits its start event before its code runs, and its end event after its finalizers",
-    () =>
-      Effect.gen(function* () {
-        const happened: Array<string> = []
-        const does = (what: string) =>
-          Effect.ensuring(
-            Effect.sync(() => happened.push(what)),
-            Effect.sync(() => happened.push(`${what} has ended`))
-          )
-        const watching = observerLayer(
-          Effect.succeed((event) => {
-            happened.push(step(event))
-          })
+  // The start event comes before the code runs, and the end event after its finalizers.
+  it.effect("start and end events surround each branch, attempt and compensation", () =>
+    Effect.gen(function* () {
+      const happened: Array<string> = []
+      const does = (what: string) =>
+        Effect.ensuring(
+          Effect.sync(() => happened.push(what)),
+          Effect.sync(() => happened.push(`${what} has ended`))
         )
-        const work = Trial.split("Work", {
-          a: () => does("a"),
-          b: () => Effect.sync(() => happened.push("b")),
-          c: () => void happened.push("c")
+      const watching = observerLayer(
+        Effect.succeed((event) => {
+          happened.push(step(event))
         })
-          .compensate({ c: () => does("undo c") })
-          .join(Join.all, ({ to }) => Effect.as(Effect.andThen(does("join"), failAfter(10, "join")), to.Next("y")))
-          .catch(({ to }) => Effect.as(does("catch"), to.Next("y")))
-        yield* settle(Effect.provide(trial(work), watching))
-        expect(happened.slice(2, -4)).toEqual([
-          "AttemptStarted 1",
-          ...["BranchStarted a", "a", "a has ended", "BranchSucceeded a"],
-          ...["BranchStarted b", "b", "BranchSucceeded b"],
-          ...["BranchStarted c", "c", "BranchSucceeded c"],
-          ...["Joined proceeds", "join", "join has ended"],
-          ...["Compensating c", "undo c", "undo c has ended", "Compensated c"],
-          ...["AttemptFailed 1", "catch", "catch has ended", "TransitionTaken"]
-        ])
+      )
+      const work = Trial.split("Work", {
+        a: () => does("a"),
+        b: () => Effect.sync(() => happened.push("b")),
+        c: () => void happened.push("c")
       })
+        .compensate({ c: () => does("undo c") })
+        .join(Join.all, ({ to }) => Effect.as(Effect.andThen(does("join"), failAfter(10, "join")), to.Next("y")))
+        .catch(({ to }) => Effect.as(does("catch"), to.Next("y")))
+      yield* settle(Effect.provide(trial(work), watching))
+      expect(happened.slice(2, -4)).toEqual([
+        "AttemptStarted 1",
+        ...["BranchStarted a", "a", "a has ended", "BranchSucceeded a"],
+        ...["BranchStarted b", "b", "BranchSucceeded b"],
+        ...["BranchStarted c", "c", "BranchSucceeded c"],
+        ...["Joined proceeds", "join", "join has ended"],
+        ...["Compensating c", "undo c", "undo c has ended", "Compensated c"],
+        ...["AttemptFailed 1", "catch", "catch has ended", "TransitionTaken"]
+      ])
+    })
   )
 
   it.effect("each `Retried` event carries the failure that caused the retry", () =>
@@ -192,7 +189,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("the events of two concurrent, hedged attempts have different attempt numbers", () =>
+  it.effect("concurrent attempts of a step have different attempt numbers", () =>
     Effect.gen(function* () {
       const hedged = Trial.task("Work", ({ attempt, to }) =>
         succeedAfter(attempt === 1 ? 100 : 10, to.Next(attempt))
@@ -218,34 +215,32 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect(
-    "if a signal arrives while a run that has reached an exit is rolling back, the `Signalled` event's `state` is that exit",
-    () =>
-      Effect.gen(function* () {
-        class Off extends Workflow.define("Off")
-          .signal("Go", Schema.Void)
-          .state("Work", Schema.Void, ["Off"])
-          .exit("Off", Schema.Void, { rollback: true })
-          .start("Work") {}
-        const off = Off.implement({
-          Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
-        })
-        const events = yield* eventsOf(
-          Effect.gen(function* () {
-            const handle = yield* off.fork()
-            yield* Effect.sleep(5)
-            yield* handle.signal("Go")
-            yield* Fiber.await(handle.fiber)
-          }).pipe(Effect.scoped)
-        )
-        expect(events.map(told).slice(-4)).toEqual([
-          "0 Work Compensating Work with nothing",
-          "5 Off Signalled Go with nothing",
-          "10 Work Compensated Work after 10",
-          "10 Off RunFinished well after 10"
-        ])
-        expect(problemsOf(events)).toEqual([])
+  it.effect("a `Signalled` event names the exit if the signal arrives during that exit's rollback", () =>
+    Effect.gen(function* () {
+      class Off extends Workflow.define("Off")
+        .signal("Go", Schema.Void)
+        .state("Work", Schema.Void, ["Off"])
+        .exit("Off", Schema.Void, { rollback: true })
+        .start("Work") {}
+      const off = Off.implement({
+        Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
       })
+      const events = yield* eventsOf(
+        Effect.gen(function* () {
+          const handle = yield* off.fork()
+          yield* Effect.sleep(5)
+          yield* handle.signal("Go")
+          yield* Fiber.await(handle.fiber)
+        }).pipe(Effect.scoped)
+      )
+      expect(events.map(told).slice(-4)).toEqual([
+        "0 Work Compensating Work with nothing",
+        "5 Off Signalled Go with nothing",
+        "10 Work Compensated Work after 10",
+        "10 Off RunFinished well after 10"
+      ])
+      expect(problemsOf(events)).toEqual([])
+    })
   )
 
   it.effect("a signal sent as the run ends emits `Signalled` only if it was accepted", () =>

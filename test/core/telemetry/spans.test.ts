@@ -125,7 +125,7 @@ describe("the tracing spans of a run", () => {
     })
   )
 
-  it.effect("the span of a `forEach` item is named after its state and has the item's index as an attribute", () =>
+  it.effect("a `forEach` item's span has the state's name and the item's index", () =>
     Effect.gen(function* () {
       const work = Trial.forEach(
         "Work",

@@ -129,7 +129,7 @@ describe("a form workflow in browser storage", () => {
   )
 })
 
-it.effect("after a reload with full storage, a run resumes only once there is space again", () =>
+it.effect("after a page reload, a run waits for free storage space before resuming", () =>
   Effect.gen(function* () {
     class Upload extends Workflow.define("Upload")
       .state("Send", Schema.Void, ["Sent"])
@@ -270,7 +270,7 @@ const add = Counter.signal("c", "Add", 1)
 const total = Effect.map(Durable.get(Counter, "c"), (run) => run.state === "Count" && run.payload.total)
 const statusOfCounter = Effect.map(Durable.get(Counter, "c"), ({ status }) => status)
 
-describe("several pages sharing storage without Web Locks", () => {
+describe("pages sharing storage without Web Locks", () => {
   it.effect("two pages can both read and signal the same runs", () =>
     Effect.gen(function* () {
       const shared = new Shared()
@@ -294,19 +294,17 @@ describe("several pages sharing storage without Web Locks", () => {
     })
   )
 
-  it.effect(
-    "if the journal is cleared from browser storage, a page that is still open does not write the old runs back",
-    () =>
-      Effect.gen(function* () {
-        const shared = new Shared()
-        const page = yield* shared.load()
-        yield* page(count("old"))
-        shared.text = null
-        yield* page(count())
-        yield* page(add)
-        assert.strictEqual(yield* page(total), 1)
-        assert.lengthOf(yield* page(Durable.list(Counter)), 1)
-      })
+  it.effect("an open page does not restore old runs after the storage is cleared", () =>
+    Effect.gen(function* () {
+      const shared = new Shared()
+      const page = yield* shared.load()
+      yield* page(count("old"))
+      shared.text = null
+      yield* page(count())
+      yield* page(add)
+      assert.strictEqual(yield* page(total), 1)
+      assert.lengthOf(yield* page(Durable.list(Counter)), 1)
+    })
   )
 })
 
@@ -337,7 +335,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each([0, 4])(
-    "when a run cannot advance because storage is full, cancelling it frees enough space for a new run (steps already stored: %i)",
+    "cancelling a stuck run frees enough space for a new run (steps already stored: %i)",
     (steps) =>
       Effect.gen(function* () {
         const shared = new Shared()
@@ -355,8 +353,9 @@ describe("running out of browser storage", () => {
       })
   )
 
+  // The cancellation completes once space is freed, or once it is repeated with `compensate: false`.
   it.effect.each(["room", "no compensation"])(
-    "if a step's result is too large to store, cancelling the run succeeds once space is freed or compensation is skipped (remedy: %s)",
+    "a run can be cancelled after a step's result proves too large to store (remedy: %s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

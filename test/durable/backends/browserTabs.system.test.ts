@@ -150,7 +150,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("with `sessionStorage`, runs continue with their latest data after the user presses Back", () =>
     goBack({ query: "?session" })
   )
-  it.effect("without Web Locks, runs keep their latest data after the browser navigates back", () =>
+  it.effect("without Web Locks, a page sees the latest run data after the user navigates back", () =>
     goBack({ host: "tabs.test" })
   )
   it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>
@@ -159,7 +159,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("a duplicated window whose `opener` is null does not repeat the original window's running step", () =>
     openWindow("localhost", "window.open(location.href).opener = null")
   )
-  it.effect("without Web Locks, a duplicated window does not repeat the original window's running step", () =>
+  it.effect("without Web Locks, duplicating a browser window does not repeat a running step", () =>
     openWindow("tabs.test", "void window.open(location.href)")
   )
   it.effect("a reloaded tab resumes its runs instead of being mistaken for a duplicated tab", () =>

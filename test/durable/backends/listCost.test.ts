@@ -17,7 +17,8 @@ const runs = fc
   .array(fc.record({ isAdas: fc.boolean(), hasFailed: fc.boolean(), times: fc.nat(500) }), { maxLength: 20 })
   .map((rows) => rows.flatMap(({ times, ...run }) => Array.from({ length: times }, () => run)))
 
-it("listing runs by tag and status reads at most about four times as many rows as scanning only the more selective of the two indexes", () => {
+// There is one index for tags and one for statuses. A search may read about four times as many rows as the better one.
+it("listing runs by both tag and status reads a limited number of rows", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 10 }), (runs, limit) => {
       const keys = Array.from(runs, (_, key) => key).reverse()

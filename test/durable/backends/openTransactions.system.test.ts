@@ -107,137 +107,138 @@ const journals = {
   SQLite: inSqlite
 } satisfies Record<string, Effect.Effect<Layer.Layer<Journal | SqlClient.SqlClient, unknown>, never, Scope.Scope>>
 
-describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in an open %s transaction", (kind) => {
-  /** `restart` replaces the worker with a new one. A worker executes one run at a time. */
-  const withShop = <E>(
-    test: (
-      shop: Shop,
-      restart: Effect.Effect<void>
-    ) => Effect.Effect<void, E, Layer.Success<typeof client> | SqlClient.SqlClient>
-  ) =>
-    Effect.gen(function* () {
-      const shop = yield* makeShop
-      const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
-      const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, shutdownTimeout: 0 }))
-      yield* Effect.gen(function* () {
-        const [first, services] = [
-          yield* Scope.fork(yield* Effect.scope),
-          yield* Effect.context<Journal | Scope.Scope>()
-        ]
-        yield* Layer.buildWithScope(worker, first)
-        const restart = Effect.andThen(Scope.close(first, Exit.void), Effect.orDie(Layer.build(worker)))
-        yield* test(shop, Effect.asVoid(Effect.provideContext(restart, services)))
-      }).pipe(
-        Effect.scoped,
-        Effect.provide(Layer.provideMerge(client, below)),
-        Effect.provideService(Clock.Clock, shop.clock)
-      )
-    }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
-  const client = Durable.client(Order)
-
-  /**
-   * Gives the run time to start waiting for the transaction. On PostgreSQL, also checks that another run can finish in
-   * the meantime.
-   */
-  const meanwhile =
-    kind === "SQLite"
-      ? Effect.sleep(100)
-      : Effect.gen(function* () {
-          yield* Durable.start(Order, "Await", { id: "other" })
-          yield* Order.signal("other", "Paid")
-          expect((yield* ended("other")).state).toBe("Shipped")
-        })
-
-  it.live.each([
-    { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
-    { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
-    { way: "Charge", end: "rollback", status: "done", balance: 1 }
-  ] as const)(
-    "a run does not finish until the transaction that cancels it commits or rolls back (state: $way, transaction: $end, final status: $status)",
-    ({ balance, end, status, way }) =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Order, way, { id: "o" })
-          yield* shop.charging.await
-          const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
-          yield* Effect.andThen(shop.charged.open, meanwhile)
-          yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
-          expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
-        })
-      )
-  )
-
-  it.live("a run does not end until a pending signal is committed", () =>
-    withShop((shop) =>
+describe.each(["PostgreSQL", "SQLite"] as const)(
+  "signalling and cancelling in application transactions (database: %s)",
+  (kind) => {
+    /** `restart` replaces the worker with a new one. A worker executes one run at a time. */
+    const withShop = <E>(
+      test: (
+        shop: Shop,
+        restart: Effect.Effect<void>
+      ) => Effect.Effect<void, E, Layer.Success<typeof client> | SqlClient.SqlClient>
+    ) =>
       Effect.gen(function* () {
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* shop.charging.await
-        const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
-        yield* Effect.andThen(shop.charged.open, meanwhile)
-        expect((yield* Durable.get(Order, "o")).status).toBe("running")
-        yield* commit
-        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
-      })
-    )
-  )
+        const shop = yield* makeShop
+        const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
+        const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, shutdownTimeout: 0 }))
+        yield* Effect.gen(function* () {
+          const [first, services] = [
+            yield* Scope.fork(yield* Effect.scope),
+            yield* Effect.context<Journal | Scope.Scope>()
+          ]
+          yield* Layer.buildWithScope(worker, first)
+          const restart = Effect.andThen(Scope.close(first, Exit.void), Effect.orDie(Layer.build(worker)))
+          yield* test(shop, Effect.asVoid(Effect.provideContext(restart, services)))
+        }).pipe(
+          Effect.scoped,
+          Effect.provide(Layer.provideMerge(client, below)),
+          Effect.provideService(Clock.Clock, shop.clock)
+        )
+      }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
+    const client = Durable.client(Order)
 
-  it.live.each(["Await", "Pack"] as const)(
-    "a run handles a signal instead of its timer if the signal was sent first, even if the transaction commits after the timer is due (state: %s)",
-    (way) =>
+    /**
+     * Gives the run time to start waiting for the transaction. On PostgreSQL, also checks that another run can finish in
+     * the meantime.
+     */
+    const meanwhile =
+      kind === "SQLite"
+        ? Effect.sleep(100)
+        : Effect.gen(function* () {
+            yield* Durable.start(Order, "Await", { id: "other" })
+            yield* Order.signal("other", "Paid")
+            expect((yield* ended("other")).state).toBe("Shipped")
+          })
+
+    it.live.each([
+      { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
+      { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
+      { way: "Charge", end: "rollback", status: "done", balance: 1 }
+    ] as const)(
+      "a run waits for an uncommitted cancellation before ending (run state: $way, transaction: $end, final status: $status)",
+      ({ balance, end, status, way }) =>
+        withShop((shop) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Order, way, { id: "o" })
+            yield* shop.charging.await
+            const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
+            yield* Effect.andThen(shop.charged.open, meanwhile)
+            yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
+            expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
+          })
+        )
+    )
+
+    it.live("a run waits for an uncommitted signal before ending", () =>
       withShop((shop) =>
         Effect.gen(function* () {
-          yield* Durable.start(Order, way, { id: "o" })
-          yield* way === "Pack"
-            ? shop.charging.await
-            : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* shop.charging.await
           const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
-          shop.ahead = 2 * 3_600_000
-          yield* Effect.andThen(meanwhile, commit)
-          expect((yield* ended("o")).state).toBe("Shipped")
+          yield* Effect.andThen(shop.charged.open, meanwhile)
+          expect((yield* Durable.get(Order, "o")).status).toBe("running")
+          yield* commit
+          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
         })
       )
-  )
+    )
 
-  if (kind !== "PostgreSQL") return
+    it.live.each(["Await", "Pack"] as const)(
+      "a signal beats a later timer even if the commit comes after the deadline (run state: %s)",
+      (way) =>
+        withShop((shop) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Order, way, { id: "o" })
+            yield* way === "Pack"
+              ? shop.charging.await
+              : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+            const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+            shop.ahead = 2 * 3_600_000
+            yield* Effect.andThen(meanwhile, commit)
+            expect((yield* ended("o")).state).toBe("Shipped")
+          })
+        )
+    )
 
-  /** Keeps sending a signal that no state handles. Each transaction begins before the previous one commits. */
-  const keepBusy = Effect.gen(function* () {
-    const send = leaveOpen(Order.signal("o", "Noted"))
-    let last = yield* send
-    const next = Effect.flatMap(send, (transaction) => {
-      const { commit } = last
-      last = transaction
-      return Effect.andThen(commit, Effect.sleep(20))
+    if (kind !== "PostgreSQL") return
+
+    /** Keeps sending a signal that no state handles. Each transaction begins before the previous one commits. */
+    const keepBusy = Effect.gen(function* () {
+      const send = leaveOpen(Order.signal("o", "Noted"))
+      let last = yield* send
+      const next = Effect.flatMap(send, (transaction) => {
+        const { commit } = last
+        last = transaction
+        return Effect.andThen(commit, Effect.sleep(20))
+      })
+      yield* Effect.forkScoped(Effect.forever(next))
     })
-    yield* Effect.forkScoped(Effect.forever(next))
-  })
 
-  it.live.each([
-    { way: "Await", by: "a signal", state: "Shipped" },
-    { way: "Await", by: "its deadline", state: "Expired" },
-    { way: "Pack", by: "its deadline", state: "Expired" },
-    { way: "Seal", by: "its work", state: "Shipped" }
-  ] as const)(
-    "a run still finishes while the application always has at least one transaction open (waiting in state: $way, waiting for: $by)",
-    ({ by, state, way }) =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Order, way, { id: "o" })
-          yield* way === "Await"
-            ? until(Durable.get(Order, "o"), (run) => run.status === "waiting")
-            : shop.charging.await
-          yield* keepBusy
-          if (by === "a signal") yield* Order.signal("o", "Paid")
-          else if (by === "its work") yield* shop.charged.open
-          else shop.ahead = 2 * 3_600_000
-          expect((yield* ended("o")).state).toBe(state)
-        }).pipe(Effect.scoped)
-      )
-  )
+    it.live.each([
+      { way: "Await", by: "a signal", state: "Shipped" },
+      { way: "Await", by: "its deadline", state: "Expired" },
+      { way: "Pack", by: "its deadline", state: "Expired" },
+      { way: "Seal", by: "its work", state: "Shipped" }
+    ] as const)(
+      "a constant stream of overlapping transactions does not stop a run from finishing (run state: $way, woken by: $by)",
+      ({ by, state, way }) =>
+        withShop((shop) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Order, way, { id: "o" })
+            yield* way === "Await"
+              ? until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+              : shop.charging.await
+            yield* keepBusy
+            if (by === "a signal") yield* Order.signal("o", "Paid")
+            else if (by === "its work") yield* shop.charged.open
+            else shop.ahead = 2 * 3_600_000
+            expect((yield* ended("o")).state).toBe(state)
+          }).pipe(Effect.scoped)
+        )
+    )
 
-  it.live(
-    "while a run waits for a signal's transaction to commit before finishing, a second transaction can still cancel the run",
-    () =>
+    // The run has finished its work, and a second transaction cancels it before the first one commits.
+    it.live("a run can be cancelled while waiting for an uncommitted signal", () =>
       withShop((shop) =>
         Effect.gen(function* () {
           yield* Durable.start(Order, "Charge", { id: "o" })
@@ -249,88 +250,92 @@ describe.each(["PostgreSQL", "SQLite"] as const)("signals and cancellations in a
           expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
         })
       )
-  )
+    )
 
-  const strict = [
-    { isolation: "repeatable read", message: "cancellation" },
-    { isolation: "serializable", message: "signal" }
-  ] as const
+    const strict = [
+      { isolation: "repeatable read", message: "cancellation" },
+      { isolation: "serializable", message: "signal" }
+    ] as const
 
-  it.live.each(strict)(
-    "sending a $message fails with `JournalUnavailable` if the run ended during the transaction ($isolation isolation)",
-    (given) =>
+    it.live.each(strict)(
+      "sending a $message fails with `JournalUnavailable` if the run ended during the transaction ($isolation isolation)",
+      (given) =>
+        withShop((shop) =>
+          Effect.gen(function* () {
+            const sql = yield* SqlClient.SqlClient
+            const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+            const send =
+              given.message === "signal"
+                ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
+                : Durable.cancel(Order, "o")
+            const begin = Effect.andThen(
+              sql.unsafe(`set transaction isolation level ${given.isolation}`),
+              sql`select 1`
+            )
+            yield* Durable.start(Order, "Charge", { id: "o" })
+            yield* Effect.andThen(shop.charging.await, keepBusy)
+            const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
+            yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
+            expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
+            expect(
+              yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))
+            ).toMatchObject({
+              _tag: "RunNotFound"
+            })
+            expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
+          }).pipe(Effect.scoped)
+        )
+    )
+
+    it.live("under repeatable read isolation, a transaction can cancel a run that has since changed state", () =>
       withShop((shop) =>
         Effect.gen(function* () {
           const sql = yield* SqlClient.SqlClient
-          const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-          const send =
-            given.message === "signal"
-              ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
-              : Durable.cancel(Order, "o")
-          const begin = Effect.andThen(sql.unsafe(`set transaction isolation level ${given.isolation}`), sql`select 1`)
-          yield* Durable.start(Order, "Charge", { id: "o" })
-          yield* Effect.andThen(shop.charging.await, keepBusy)
-          const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
-          yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
-          expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
-          expect(
-            yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))
-          ).toMatchObject({
-            _tag: "RunNotFound"
-          })
-          expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
+          const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+          const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
+          // The worker has room for one run, so the second one begins after the snapshot.
+          yield* Durable.start(Order, "Charge", { id: "first" })
+          yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
+          yield* keepBusy
+          const late = yield* Effect.forkChild(
+            sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
+          )
+          yield* Effect.all([begun.await, shop.charged.open])
+          yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
+          yield* Effect.andThen(moved.open, Fiber.join(late))
+          expect((yield* ended("o")).status).toBe("cancelled")
         }).pipe(Effect.scoped)
       )
-  )
-
-  it.live("a cancellation works even if the run changed state during a repeatable read transaction", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
-        // The worker has room for one run, so the second one begins after the snapshot.
-        yield* Durable.start(Order, "Charge", { id: "first" })
-        yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
-        yield* keepBusy
-        const late = yield* Effect.forkChild(
-          sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
-        )
-        yield* Effect.all([begun.await, shop.charged.open])
-        yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
-        yield* Effect.andThen(moved.open, Fiber.join(late))
-        expect((yield* ended("o")).status).toBe("cancelled")
-      }).pipe(Effect.scoped)
     )
-  )
 
-  it.live("a duplicate of an uncommitted signal does not block other writes", () =>
-    withShop((shop) =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
-        yield* Durable.start(Order, "Charge", { id: "o" })
-        yield* shop.charging.await
-        const { commit } = yield* leaveOpen(webhook)
-        const second = yield* Effect.forkChild(webhook)
-        yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
-        yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
-        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
-      })
-    )
-  )
-
-  it.live.each(["Charge", "Seal"] as const)(
-    "a run is cancelled and compensated even if its worker restarts before the cancelling transaction commits (state: %s)",
-    (way) =>
-      withShop((shop, restart) =>
+    it.live("resending an uncommitted signal does not block the journal's other writes", () =>
+      withShop((shop) =>
         Effect.gen(function* () {
-          yield* Durable.start(Order, way, { id: "o" })
+          const sql = yield* SqlClient.SqlClient
+          const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
+          yield* Durable.start(Order, "Charge", { id: "o" })
           yield* shop.charging.await
-          const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
-          yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
-          expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+          const { commit } = yield* leaveOpen(webhook)
+          const second = yield* Effect.forkChild(webhook)
+          yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+          yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
+          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
         })
       )
-  )
-})
+    )
+
+    it.live.each(["Charge", "Seal"] as const)(
+      "an uncommitted cancellation survives a worker restart (run state: %s)",
+      (way) =>
+        withShop((shop, restart) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Order, way, { id: "o" })
+            yield* shop.charging.await
+            const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
+            yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
+            expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+          })
+        )
+    )
+  }
+)

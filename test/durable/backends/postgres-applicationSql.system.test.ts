@@ -81,7 +81,7 @@ describe("requests during a failover", () => {
     .exit("Closed")
     .start("Open") {}
 
-  it.live("a request that is lost in a failover fails with `JournalUnavailable` and `mayBeDone: true`", () =>
+  it.live("waiting for a signal's reply fails with `JournalUnavailable` and `mayBeDone: true`", () =>
     Effect.gen(function* () {
       const { address, promote } = yield* replicated
       const asked = Latch.makeUnsafe()

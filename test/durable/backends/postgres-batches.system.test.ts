@@ -38,7 +38,7 @@ it.live("a `find` with a non-string id fails without affecting the other calls i
   })
 )
 
-it.live("a batched `find` returns a run even if the database encoding changes a character in the run's id", () =>
+it.live("a batched `find` returns a run whose id was altered by the database's encoding", () =>
   Effect.gen(function* () {
     yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
     const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
@@ -65,7 +65,7 @@ it.live("if one transition in a batch is rejected as stale, the others are still
 )
 
 it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 6] }])(
-  "`take` returns complete runs when their payloads have $sizes bytes",
+  "`take` returns runs without truncating their payloads (payload sizes in bytes: $sizes)",
   ({ sizes }) =>
     Effect.gen(function* () {
       const journal = yield* owning
@@ -111,23 +111,21 @@ it.live("a signal notifies all workers only if it wakes a waiting run", () =>
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
-] as const)(
-  "if the journal rejects one transition in a batch as stale, it stores the join results of the other transitions only (batch contains %s)",
-  ([, store]) =>
-    Effect.gen(function* () {
-      const journal = yield* owning
-      const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
-      const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
-      // A run that parked during its split has already stored a summary for the same step.
-      yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
-      const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
-      const results = yield* Effect.forEach(
-        runs,
-        ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
-        concurrently
-      )
-      expect(results).toEqual(["Written", "Lost", "Written", "Written"])
-      const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
-      expect(stored).toEqual([cells[0], {}, {}, cells[3]])
-    })
+] as const)("a batch saves the join results of every transition except a stale one (batch contains: %s)", ([, store]) =>
+  Effect.gen(function* () {
+    const journal = yield* owning
+    const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
+    const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
+    // A run that parked during its split has already stored a summary for the same step.
+    yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
+    const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
+    const results = yield* Effect.forEach(
+      runs,
+      ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
+      concurrently
+    )
+    expect(results).toEqual(["Written", "Lost", "Written", "Written"])
+    const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
+    expect(stored).toEqual([cells[0], {}, {}, cells[3]])
+  })
 )

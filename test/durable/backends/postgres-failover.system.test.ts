@@ -157,7 +157,7 @@ describe("failover to a replica", () => {
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
     it.live(
-      `every run that reached the replica finishes with the right outcome (connection: ${route}; the replica ${isBehind ? "was behind" : "has everything"}; the old primary ${fate})`,
+      `every replicated run finishes correctly (connection: ${route}, replica: ${isBehind ? "was behind" : "has everything"}, old primary: ${fate})`,
       () => failOver(route, fate, isBehind)
     )
 })
@@ -188,9 +188,10 @@ if (isLong)
       )
   })
 
-describe("a worker that has not yet noticed that the server lost its recent writes", () => {
+describe("a database server losing recent writes", () => {
+  // The worker has not noticed the loss yet, so the rollback is the first operation to report it.
   it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
-    "the worker's attempt to roll back a child run fails with an error about lost writes, and leaves the child unchanged (operation: %s)",
+    "a worker fails to roll back a child run, leaving the child unchanged (operation: %s)",
     (how) =>
       Effect.gen(function* () {
         const primary = yield* started(() => startServer())
@@ -232,7 +233,7 @@ long.describe("restoring a backup while workers are running", () => {
   )
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs restored from ${kind} finish with the correct data and idempotency keys (connected ${isPooled ? "through a pooler" : "directly"})`,
+      `restored runs keep the correct data and idempotency keys (backup: ${kind}, connected: ${isPooled ? "through a pooler" : "directly"})`,
       () =>
         Effect.gen(function* () {
           const server = yield* started(() => startServer())

@@ -126,7 +126,7 @@ describe("silently dropped PostgreSQL connections", () => {
 })
 
 describe("lost responses from PostgreSQL", () => {
-  it.live("starts, signals and status changes take effect once even if the response is lost", () =>
+  it.live("creating, signalling or updating a run takes effect once despite a lost response", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -161,7 +161,7 @@ describe("lost responses from PostgreSQL", () => {
   it.live.each([
     ["no codec", undefined],
     ["a codec", { encode: (text: string) => text, decode: (text: string) => text }]
-  ] as const)("retrying a transition succeeds if the first response was lost (journal with %s)", ([, codec]) =>
+  ] as const)("a transition can be written again after the response is lost (journal has: %s)", ([, codec]) =>
     Effect.gen(function* () {
       const network = yield* forgetfulNetwork(server().url)
       const journal = yield* openIn(network.url, { schema: newSchema(), codec })

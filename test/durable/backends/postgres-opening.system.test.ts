@@ -31,7 +31,7 @@ const newRole = (settings: Readonly<Record<string, string>> = {}) =>
     return { client, role: quoteIdentifier(role), url: asRole.href }
   })
 
-describe("starting a process after another was killed", () => {
+describe("replacing a killed process", () => {
   const afterKill = Effect.gen(function* () {
     const [{ url }, schema] = [server(), newSchema()]
     const killed = yield* begin({ url, schema })
@@ -44,7 +44,7 @@ describe("starting a process after another was killed", () => {
     return { key, journal: yield* openIn(url, { schema }) }
   })
 
-  it.live("a new process can claim the orphaned runs as soon as `journal.own` returns", () =>
+  it.live("a new process can take over the orphaned runs immediately after registering", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       yield* journal.own(() => {})
@@ -52,7 +52,7 @@ describe("starting a process after another was killed", () => {
     })
   )
 
-  it.live("a new process that is marked as long-lived is notified when it can claim the killed process's runs", () =>
+  it.live("a long-lived process is notified when it can take over the orphaned runs", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       const changed = Latch.makeUnsafe(true)
@@ -183,7 +183,7 @@ describe("a PostgreSQL role without the `CREATE` privilege", () => {
   )
 })
 
-describe("a PostgreSQL role with short statement and lock timeouts", () => {
+describe("a PostgreSQL role with short timeouts", () => {
   it.live("the timeouts do not abort the creation of the journal's tables", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
@@ -223,7 +223,7 @@ describe("a PostgreSQL role with short statement and lock timeouts", () => {
     })
   )
 
-  it.live("the role's timeouts do not stop a process from taking over the runs of a frozen process", () =>
+  it.live("the timeouts do not prevent taking over a frozen process's runs", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({ statement_timeout: "5ms", lock_timeout: "1ms" })
       yield* client.unsafe(`grant create on database postgres to ${role}`)

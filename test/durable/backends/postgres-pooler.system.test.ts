@@ -224,7 +224,7 @@ describe("taking over another worker's runs", () => {
   const all = (["SIGSTOP", "SIGKILL"] as const).flatMap((signal) => pairs.map((pair) => [signal, ...pair] as const))
 
   it.live.each(isLong ? all : all.slice(0, 1))(
-    "a second worker takes over the run of a worker stopped by %s (connections: %s, %s)",
+    "a second worker takes over a stopped worker's run (stopped by: %s, first connection: %s, second connection: %s)",
     ([signal, from, next]) =>
       Effect.gen(function* () {
         const schema = newSchema()

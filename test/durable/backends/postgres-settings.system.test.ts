@@ -117,18 +117,16 @@ describe.each(["directly", "through a pooler"] as const)(
         })
     )
 
-    it.live(
-      "starting a run succeeds even if the server's idle timeout ends the journal's transaction while the journal is still configuring it",
-      () =>
-        Effect.gen(function* () {
-          const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
-          const network = yield* forgetfulNetwork(url)
-          yield* network.delay("set_config(name, value, true)", 200)
-          const { run } = yield* client(network.url, { sessions: false })
-          yield* network.delay("set_config(name, value, true)", 200)
-          yield* run(start("late"))
-          expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
-        })
+    it.live("a run starts even if an idle timeout ends the journal's transaction during setup", () =>
+      Effect.gen(function* () {
+        const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
+        const network = yield* forgetfulNetwork(url)
+        yield* network.delay("set_config(name, value, true)", 200)
+        const { run } = yield* client(network.url, { sessions: false })
+        yield* network.delay("set_config(name, value, true)", 200)
+        yield* run(start("late"))
+        expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "late" }])
+      })
     )
 
     it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
@@ -232,7 +230,7 @@ describe.each(["directly", "through a pooler"] as const)(
 
     if (isLong || route === "directly")
       it.live.each(isLong ? ["start", "signal", "transaction", "transition"] : ["start"])(
-        "a write that Sluice has confirmed survives a server crash, even if `synchronous_commit` is off (kind of write: %s)",
+        "a confirmed write survives a server crash even with `synchronous_commit` off (kind of write: %s)",
         (last) =>
           Effect.gen(function* () {
             // The long delay widens the window for losing writes. The default of 200 ms has the same risk.

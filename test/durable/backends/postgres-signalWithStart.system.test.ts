@@ -27,7 +27,7 @@ long.describe("with a codec", () => {
   )
 })
 
-describe("sending a signal with the `start` option in an open transaction", () => {
+describe("signalling with `start` in a transaction", () => {
   const begun = Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })
@@ -56,7 +56,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "if the target run ends before the transaction does, every signal that is committed goes to a new run (transaction outcome: %s)",
+    "committed signals go to a new run if the target run ends before the transaction (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -69,13 +69,14 @@ describe("sending a signal with the `start` option in an open transaction", () =
       })
   )
 
+  // The competing signal also has the `start` option, and is sent from outside the transaction.
   it.live.each([
     ["o", "commit", "1: 1,2"],
     ["o", "rollback", "2: 2"],
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "another signal with the `start` option, sent from outside the transaction, waits until the transaction ends (run id: '%s', transaction outcome: %s)",
+    "a competing signal waits until the transaction ends (run id: '%s', transaction outcome: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -94,7 +95,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
       })
   )
 
-  it.live("the signal is rejected immediately if its run id is too long for PostgreSQL to store later", () =>
+  it.live("a signal is rejected immediately if the run id is too long for PostgreSQL", () =>
     Effect.gen(function* () {
       const { send } = yield* begun
       expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")
@@ -102,7 +103,7 @@ describe("sending a signal with the `start` option in an open transaction", () =
   )
 })
 
-describe("storing characters that the database's encoding lacks", () => {
+describe("characters outside the database's encoding", () => {
   class Chat extends Workflow.define("Chat")
     .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
     .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })
@@ -111,8 +112,9 @@ describe("storing characters that the database's encoding lacks", () => {
     .start("Listen") {}
   const lines = Array.from({ length: 6 }, (_, n) => `${n} \\u00e4 \ud83d ${"€🙂".repeat(400)}`)
 
+  // Two processes add the strings to the same list in a run's store.
   it.live.each(["append", "update"] as const)(
-    "when two processes add such strings to a list in a run's store, each appears once and in order (method: `store.%s`)",
+    "a stored list keeps strings with these characters in order, without duplicates (method: `store.%s`)",
     (how) =>
       Effect.gen(function* () {
         const chat = Chat.implement({

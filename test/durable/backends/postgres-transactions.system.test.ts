@@ -247,7 +247,7 @@ describe.each(setups)(
     }
     const isMissing = (id: string) => expect(runs.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
 
-    it("a run that is started and signalled in the transaction does not begin until the commit", async () => {
+    it("a new run does not begin until the transaction commits", async () => {
       // The driver must not parse this id as a date.
       const id = "2030-01-01T00:00:00.000Z"
       await driver.transact(async (transaction) => {
@@ -291,7 +291,7 @@ describe.each(setups)(
       expect(begun).not.toContain("chair")
     })
 
-    it("under repeatable read isolation, starting a run fails with `JournalUnavailable` if another connection started the same run id after the transaction began", async () => {
+    it("under repeatable read isolation, starting a run fails if another connection just took its id", async () => {
       const conflicting = driver.transact(async (transaction, sql) => {
         await sql("set transaction isolation level repeatable read")
         const within = runs.with({ transaction })
@@ -371,7 +371,7 @@ describe("the `transaction` option", () => {
     await expect(runs.get("late")).rejects.toMatchObject({ _tag: "RunNotFound" })
   })
 
-  it("operations that cannot run inside a transaction, such as `wait`, `retry` and requests, reject the option", () =>
+  it("the option is rejected by operations that cannot use a transaction, such as `wait`", () =>
     driver.transact(async (transaction) => {
       const within = runs.with({ transaction })
       const id = await within.start("lamp")
@@ -444,7 +444,8 @@ describe("the `transaction` option", () => {
     })
   )
 
-  it.live("starting runs inside a `PgClient` transaction that the journal does not use logs a single warning", () =>
+  // The journal has its own connections, so it does not take part in that transaction.
+  it.live("Sluice warns once if runs are started inside an unrelated `PgClient` transaction", () =>
     Effect.gen(function* () {
       const { url } = server()
       const client = Layer.provide(Durable.client(Sale), PostgresJournal.layer({ url, schema }))

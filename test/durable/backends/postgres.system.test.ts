@@ -178,7 +178,8 @@ describe("run ownership between processes", () => {
       })
   )
 
-  it.live("a process from an older release gets a few seconds to reconnect before it is declared dead", () =>
+  // The row and the lock below imitate a process from an older release.
+  it.live("a disconnected process has a few seconds to reconnect before losing ownership", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -397,7 +398,7 @@ it.live("an id or queue name too long to index is rejected with a descriptive er
   })
 )
 
-it.live("a batch of large starts or transitions is split into transactions of at most 8 MiB", () =>
+it.live("the journal splits a batch of large payloads into transactions of at most 8 MiB", () =>
   Effect.gen(function* () {
     const client = yield* connect(server().url)
     const schema = newSchema()
@@ -420,7 +421,7 @@ it.live("a batch of large starts or transitions is split into transactions of at
   })
 )
 
-describe("tables that a newer release has upgraded", () => {
+describe("tables upgraded by a newer release", () => {
   /**
    * Upgrades the tables to a made-up format. Returns a function that sets the oldest format that may still write to
    * them.
@@ -478,36 +479,35 @@ describe("tables that a newer release has upgraded", () => {
     })
   )
 
-  it.live(
-    "a worker on an older release holds a step's result while the table format forbids its writes, then stores it without repeating the step once allowed",
-    () =>
-      Effect.gen(function* () {
-        const client = yield* connect(server().url)
-        const schema = newSchema()
-        const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
-        const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        let steps = 0
-        const transfer = Transfer.implement({
-          Book: ({ payload, to }) => {
-            steps++
-            return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
-          }
-        })
-        const logged: Array<unknown> = []
-        const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
-        yield* Effect.gen(function* () {
-          const id = yield* Durable.start(Transfer, 7)
-          yield* hasBegun.await
-          const setOldest = yield* upgrade(client, schema)
-          yield* setOldest(99)
-          yield* mayEnd.open
-          yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
-          expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
-          yield* setOldest(1)
-          expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
-          expect(steps).toBe(1)
-        }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
+  // The step is not repeated.
+  it.live("an older worker keeps a step's result until the tables accept writes again", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const schema = newSchema()
+      const journal = Layer.succeed(Journal, yield* openWith(client, { schema }))
+      const [hasBegun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      let steps = 0
+      const transfer = Transfer.implement({
+        Book: ({ payload, to }) => {
+          steps++
+          return Effect.as(Effect.andThen(hasBegun.open, mayEnd.await), to.Booked(payload))
+        }
       })
+      const logged: Array<unknown> = []
+      const logger = Logger.layer([Logger.make(({ message }) => void logged.push(message))])
+      yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Transfer, 7)
+        yield* hasBegun.await
+        const setOldest = yield* upgrade(client, schema)
+        yield* setOldest(99)
+        yield* mayEnd.open
+        yield* until(Effect.void, () => String(logged).includes("runs wait for it: The journal has table format 99"))
+        expect(yield* Durable.get(Transfer, id)).toMatchObject({ status: "running", state: "Book" })
+        yield* setOldest(1)
+        expect(yield* Durable.wait(Transfer, id)).toEqual({ _tag: "Booked", payload: 7 })
+        expect(steps).toBe(1)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(transfer), [journal, logger])))
+    })
   )
 })
 
@@ -597,25 +597,23 @@ describe("sharing connections with the application", () => {
       )
     })
 
-  it.live(
-    "starting a run with an id that already exists does not deadlock when transactions occupy every connection in the application's pool",
-    () =>
-      Effect.gen(function* () {
-        const client = yield* connect(server().url)
-        const journal = yield* openWith(client, { schema: newSchema() })
-        const start = Durable.start(Order, "lamp", { id: "o-1" })
-        yield* Effect.gen(function* () {
-          yield* start
-          expect(yield* inTenTransactions(client, start)).toEqual(Array.from({ length: 10 }, () => "o-1"))
-          const other = Effect.flip(Durable.start(Order, "desk", { id: "o-1" }))
-          expect(yield* inTenTransactions(client, other)).toMatchObject(
-            Array.from({ length: 10 }, () => ({ _tag: "RunIdInUse" }))
-          )
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Order), Layer.succeed(Journal, journal))))
-      })
+  it.live("reusing a run id does not deadlock when transactions hold every pooled connection", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const journal = yield* openWith(client, { schema: newSchema() })
+      const start = Durable.start(Order, "lamp", { id: "o-1" })
+      yield* Effect.gen(function* () {
+        yield* start
+        expect(yield* inTenTransactions(client, start)).toEqual(Array.from({ length: 10 }, () => "o-1"))
+        const other = Effect.flip(Durable.start(Order, "desk", { id: "o-1" }))
+        expect(yield* inTenTransactions(client, other)).toMatchObject(
+          Array.from({ length: 10 }, () => ({ _tag: "RunIdInUse" }))
+        )
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Order), Layer.succeed(Journal, journal))))
+    })
   )
 
-  it.live("reads still work while many duplicate starts are waiting for an open transaction", () =>
+  it.live("the journal stays readable while many duplicate `create` calls wait for a transaction", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const journal = yield* openWith(client, { schema: newSchema() })
@@ -710,7 +708,7 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a run can end while the transaction holds a lock on the next run in the queue", () =>
+  it.live("a run can end even if the transaction has locked the run queued behind it", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) =>

@@ -54,7 +54,7 @@ it.effect("dates, booleans, nulls, bigints and bytes are stored in the right col
   )
 )
 
-it.effect("an unsupported parameter is rejected with its position and type, without revealing its contents", () =>
+it.effect("the error for an unsupported SQL parameter gives its position and type, but not its value", () =>
   withTable((sql) =>
     Effect.gen(function* () {
       const values: ReadonlyArray<readonly [given: unknown, type: string]> = [

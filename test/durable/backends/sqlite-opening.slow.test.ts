@@ -112,36 +112,34 @@ describe("unusable SQLite files", () => {
     }
   }
 
-  it.effect(
-    "opening a folder, a missing directory, a text file or a read-only file fails with a message that says how to fix it",
-    () =>
-      Effect.gen(function* () {
-        const folder = yield* newFolder
-        const at = (...names: ReadonlyArray<string>) => join(folder, ...names)
-        writeFileSync(at("text"), "This is a text, and not a database at all. ".repeat(100))
-        mkdirSync(at("locked"))
-        yield* Effect.scoped(open(at("locked", "runs.db")))
-        yield* Effect.scoped(open(at("runs.db")))
-        chmodSync(at("runs.db"), 0o444)
-        chmodSync(at("locked"), 0o555)
-        chmodSync(folder, 0o755)
-        const unwritable = (filename: string) =>
-          `This process cannot write '${filename}', or files beside it: check the permissions of the file and its folder`
-        const problems = {
-          [folder]: `'${folder}' is a folder: name a file in it`,
-          [at("no", "runs.db")]: `The folder '${at("no")}' does not exist: create it`,
-          [at("text", "runs.db")]: `'${at("text")}' is not a folder: choose another one for the file`,
-          [at("text")]: `'${at("text")}' is not a SQLite database: choose another file`,
-          [at("runs.db")]: unwritable(at("runs.db")),
-          [at("locked", "new.db")]: unwritable(at("locked", "new.db")),
-          [at("locked", "runs.db")]: unwritable(at("locked", "runs.db"))
+  it.effect("opening an unusable path fails with advice on how to fix it", () =>
+    Effect.gen(function* () {
+      const folder = yield* newFolder
+      const at = (...names: ReadonlyArray<string>) => join(folder, ...names)
+      writeFileSync(at("text"), "This is a text, and not a database at all. ".repeat(100))
+      mkdirSync(at("locked"))
+      yield* Effect.scoped(open(at("locked", "runs.db")))
+      yield* Effect.scoped(open(at("runs.db")))
+      chmodSync(at("runs.db"), 0o444)
+      chmodSync(at("locked"), 0o555)
+      chmodSync(folder, 0o755)
+      const unwritable = (filename: string) =>
+        `This process cannot write '${filename}', or files beside it: check the permissions of the file and its folder`
+      const problems = {
+        [folder]: `'${folder}' is a folder: name a file in it`,
+        [at("no", "runs.db")]: `The folder '${at("no")}' does not exist: create it`,
+        [at("text", "runs.db")]: `'${at("text")}' is not a folder: choose another one for the file`,
+        [at("text")]: `'${at("text")}' is not a SQLite database: choose another file`,
+        [at("runs.db")]: unwritable(at("runs.db")),
+        [at("locked", "new.db")]: unwritable(at("locked", "new.db")),
+        [at("locked", "runs.db")]: unwritable(at("locked", "runs.db"))
+      }
+      for (const [filename, reason] of Object.entries(problems)) {
+        for (const make of [open, openClient]) {
+          const refused = asUser(() => Effect.runSync(Effect.flip(Effect.scoped(make(filename)))))
+          expect(refused).toMatchObject({ _tag: "JournalUnavailable", reason })
         }
-        for (const [filename, reason] of Object.entries(problems)) {
-          for (const make of [open, openClient]) {
-            const refused = asUser(() => Effect.runSync(Effect.flip(Effect.scoped(make(filename)))))
-            expect(refused).toMatchObject({ _tag: "JournalUnavailable", reason })
-          }
-        }
-      })
+      }
+    })
   )
 })

@@ -37,13 +37,15 @@ it.live("`.raw` returns the rows of a statement that has result columns, and oth
 it.live.each([
   { earlier: 0, logged: [] },
   { earlier: 2, logged: ["Workflow 'Job' started with runs in its journal: 2 waiting"] }
-])("the startup log counts only the runs that were already in the journal ($earlier runs)", ({ earlier, logged }) =>
-  Effect.gen(function* () {
-    const journal = SqliteJournal.layer({ filename: yield* newFile })
-    const later = Durable.start(Job, undefined, { at: DateTime.makeUnsafe("2200-01-01") })
-    yield* Effect.provide(Effect.replicateEffect(later, earlier), Layer.provide(Durable.client(Job), journal))
-    const { lines, logger } = logsOf("Info")
-    yield* Effect.provide(Job.run(), Layer.provide(Durable.layer(job), [journal, logger]))
-    expect(lines).toEqual(logged)
-  })
+])(
+  "a starting worker mentions only pre-existing runs in its log (pre-existing runs: $earlier)",
+  ({ earlier, logged }) =>
+    Effect.gen(function* () {
+      const journal = SqliteJournal.layer({ filename: yield* newFile })
+      const later = Durable.start(Job, undefined, { at: DateTime.makeUnsafe("2200-01-01") })
+      yield* Effect.provide(Effect.replicateEffect(later, earlier), Layer.provide(Durable.client(Job), journal))
+      const { lines, logger } = logsOf("Info")
+      yield* Effect.provide(Job.run(), Layer.provide(Durable.layer(job), [journal, logger]))
+      expect(lines).toEqual(logged)
+    })
 )

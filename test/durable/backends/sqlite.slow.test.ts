@@ -140,7 +140,8 @@ describe("several processes sharing a SQLite file", () => {
     })
   )
 
-  it.effect("a frozen process that has lost ownership cannot write until it becomes the owner again", () =>
+  // The first process is frozen during the takeover. It can claim the run again once the second process lets go.
+  it.effect("a process cannot write after another process takes over the journal", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       // The long lease stops this process from taking ownership back if the other process is slow.
@@ -312,33 +313,32 @@ describe("the journal's SQLite file", () => {
       })
   )
 
-  it.effect(
-    "opening one file through different symbolic links gives the same journal, and a signal sent through one link notifies a worker using another",
-    () =>
-      Effect.gen(function* () {
-        const filename = yield* newFile
-        const links = `${filename}-links`
-        mkdirSync(links)
-        symlinkSync("../missing/orders.db", `${links}/nowhere.db`)
-        symlinkSync(filename, `${links}/orders.db`)
-        symlinkSync(links, `${filename}-folder`)
-        const paths = [`${links}/orders.db`, `${filename}-folder/orders.db`]
-        const layers = () => new Set([filename, ...paths].map((filename) => SqliteJournal.layer({ filename })))
-        // The file does not exist yet.
-        expect(layers().size).toBe(1)
-        const owner = yield* open({ filename: paths[0]! })
-        expect(layers().size).toBe(1)
-        const notified = yield* Latch.make()
-        yield* owner.own(() => notified.openUnsafe())
-        yield* owner.create(newRun("o-1"))
-        const other = yield* begin({ filename: paths[1]! })
-        yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
-        yield* notified.await
-        // The journal's auxiliary files are next to the real file, not next to the link.
-        expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
-        const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
-        expect(reason).toContain("missing' does not exist: create it")
-      })
+  // A signal sent through one link must also notify a worker that uses another.
+  it.effect("symbolic links to one file open the same journal", () =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      const links = `${filename}-links`
+      mkdirSync(links)
+      symlinkSync("../missing/orders.db", `${links}/nowhere.db`)
+      symlinkSync(filename, `${links}/orders.db`)
+      symlinkSync(links, `${filename}-folder`)
+      const paths = [`${links}/orders.db`, `${filename}-folder/orders.db`]
+      const layers = () => new Set([filename, ...paths].map((filename) => SqliteJournal.layer({ filename })))
+      // The file does not exist yet.
+      expect(layers().size).toBe(1)
+      const owner = yield* open({ filename: paths[0]! })
+      expect(layers().size).toBe(1)
+      const notified = yield* Latch.make()
+      yield* owner.own(() => notified.openUnsafe())
+      yield* owner.create(newRun("o-1"))
+      const other = yield* begin({ filename: paths[1]! })
+      yield* other.journal.send({ workflow: "Order", id: "o-1" }, signal("Pay"))
+      yield* notified.await
+      // The journal's auxiliary files are next to the real file, not next to the link.
+      expect(readdirSync(links).sort()).toEqual(["nowhere.db", "orders.db"])
+      const { reason } = yield* Effect.flip(open({ filename: `${links}/nowhere.db` }))
+      expect(reason).toContain("missing' does not exist: create it")
+    })
   )
 
   it.effect("a file upgraded by a newer release stays usable unless it is marked as incompatible", () =>
@@ -415,7 +415,7 @@ describe("the journal's SQLite file", () => {
   )
 })
 
-describe("opening the same SQLite file twice in one process", () => {
+describe("two Layers for one SQLite file", () => {
   const codecWith = (secret: string, key?: string): SqliteJournal.Codec => ({
     key,
     encode: (text) => secret + btoa(text),
@@ -423,7 +423,7 @@ describe("opening the same SQLite file twice in one process", () => {
   })
   const [old, fresh] = [codecWith("old"), codecWith("fresh", "2")]
 
-  it.effect("a second Layer reuses the first Layer's journal if it specifies the same codec or no codec", () =>
+  it.effect("the second Layer shares the first one's journal unless it specifies a different codec", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const first = SqliteJournal.layer({ filename, codec: old })
@@ -454,17 +454,15 @@ describe("opening the same SQLite file twice in one process", () => {
     ["a codec with a different secret", codecWith("older")],
     ["a codec with a different key name", codecWith("old", "1")],
     ["an additional codec", [old, fresh]]
-  ] as const)(
-    "a second Layer is rejected if it specifies a codec that differs from the first Layer's (the first Layer has %s)",
-    ([, codec]) =>
-      Effect.gen(function* () {
-        const filename = yield* newFile
-        yield* open({ filename, codec })
-        expect(String(yield* Effect.exit(open({ filename, codec: old })))).toMatch(
-          /InvalidOptions.*runs.db' is open in this process with another `codec`, or without one/s
-        )
-        yield* open({ filename })
-      })
+  ] as const)("the second Layer is rejected if it specifies a different codec (first Layer has: %s)", ([, codec]) =>
+    Effect.gen(function* () {
+      const filename = yield* newFile
+      yield* open({ filename, codec })
+      expect(String(yield* Effect.exit(open({ filename, codec: old })))).toMatch(
+        /InvalidOptions.*runs.db' is open in this process with another `codec`, or without one/s
+      )
+      yield* open({ filename })
+    })
   )
 })
 
@@ -477,7 +475,7 @@ describe("the `lease` option", () => {
 })
 
 describe("runs that SQLite cannot store", () => {
-  it.effect("creating a run with an invalid value dies without affecting concurrent writes", () =>
+  it.effect("an invalid run does not affect concurrent writes", () =>
     Effect.gen(function* () {
       const journal = yield* open({ filename: yield* newFile })
       const created = yield* Effect.forEach(
@@ -492,7 +490,8 @@ describe("runs that SQLite cannot store", () => {
   )
 })
 
-it.effect("`counts` is correct for 25,000 runs, which span several pages, and respects a limit or state filter", () =>
+// That many runs have to be read in several pages.
+it.effect("`journal.counts` is accurate for 25,000 runs, with or without a limit or state filter", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const journal = yield* open({ filename })

@@ -45,10 +45,11 @@ const answer = <R>(start: Effect.Effect<string, { readonly _tag: string }, R>) =
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("starting a run twice with the same id (journal in %s)", (_, kind) => {
+describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_, kind) => {
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
-  it.live("comparing two inputs ignores the order of object keys and set members, but not of arrays", () =>
+  // The order of an array does matter.
+  it.live("inputs match even if object keys or set members are reordered", () =>
     Effect.gen(function* () {
       const client = Layer.provide(Durable.client(Cart), yield* open)
       const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
@@ -62,7 +63,7 @@ describe.each(Object.entries(kinds))("starting a run twice with the same id (jou
     })
   )
 
-  it.live("an input for the old workflow version counts as equal to its migrated form", () =>
+  it.live("the second start accepts the migrated form of the original input", () =>
     Effect.gen(function* () {
       const journal = yield* open
       const old = (euros: number) =>

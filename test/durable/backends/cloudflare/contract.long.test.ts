@@ -34,7 +34,7 @@ describe("the journal of a Durable Object", () => {
   for (const [n, name] of names.entries())
     if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
 
-  it("every contract test that this file skips, or runs with a Worker, still exists", () => {
+  it("this file's lists of exceptions contain only existing contract tests", () => {
     expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
   })
 })

@@ -9,7 +9,8 @@ import { startShop } from "./withShop.ts"
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8")
 
-it("a Durable Object still supports storage format 6 and Worker protocol 1", async () => {
+// The fixtures use storage format 6 and Worker protocol 1.
+it("a Durable Object accepts stored data and Worker calls from an earlier release", async () => {
   await using shop = await startShop({ variables: { PATIENCE: String(100 * 365 * 86_400_000) } })
   const { call, keys } = shop
   await call("object/query", read("format-6.sql"))

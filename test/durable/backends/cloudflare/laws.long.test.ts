@@ -21,9 +21,9 @@ const workerd = await startWorkerd({
 })
 afterAll(workerd.stop)
 
-describe(`the engine's seven invariants in a Durable Object (${cells.length} scenarios, seed ${seed})`, () => {
+describe(`engine invariants in a Durable Object (${cells.length} scenarios, seed ${seed})`, () => {
   it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))(
-    "no scenario in batch %$ violates an invariant",
+    "no scenario violates an invariant (batch number: %$)",
     async ({ cells }) => {
       const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
       const response = await workerd.fetch("/", { method: "POST", body })

@@ -10,7 +10,7 @@ const hour = 3_600_000
 const eventually = { timeout: 120_000, interval: 200 }
 
 describe("workflows in a Durable Object", () => {
-  it("a Worker can start and signal runs without Node compatibility", async () => {
+  it("a Worker needs no `nodejs_compat` flag to start and signal runs", async () => {
     await using shop = await startShop()
     const { call, keys, workerd } = shop
     const id = await call("Order/start", lamp)
@@ -44,7 +44,8 @@ if (isLong)
       expect(await shop.call("used")).toMatchObject({ alarmsSet: 0 })
     })
 
-    it("if each run ends after one signal, three concurrent signals with the `start` option create three successive runs under one id", async () => {
+    // Each run ends after one signal, so the next signal has to start a new run.
+    it("concurrent signals with the `start` option can create successive runs under one id", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -54,7 +55,7 @@ if (isLong)
       expect(new Set(shop.keys("charge")).size).toBe(4)
     })
 
-    it("a killed step or compensation resumes automatically with the same idempotency key", async () => {
+    it("a restart repeats an unfinished step or compensation with the same idempotency key", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "300" } })
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge").add("refund")
@@ -84,7 +85,8 @@ if (isLong)
       expect(keys("refund")).toEqual([...keys("charge"), ...keys("charge")])
     })
 
-    it("a long step executes once while the object's alarm keeps firing, and is repeated with the same idempotency key after a restart", async () => {
+    // A restart does repeat the step, with the same idempotency key.
+    it("the object's alarm does not repeat a step that is still running", async () => {
       await using shop = await startShop()
       const { call, hanging, heard, keys, workerd } = shop
       hanging.add("charge")
@@ -96,7 +98,7 @@ if (isLong)
       expect(new Set(keys("charge")).size).toBe(1)
     })
 
-    it("the object is evicted from memory while a run waits, and wakes up when the run's timer is due", async () => {
+    it("a run's timer wakes an object that was evicted from memory", async () => {
       await using shop = await startShop({ variables: { PATIENCE: "25000" } })
       await shop.call("Order/start", lamp)
       await shop.heard("refund", 1)
@@ -113,7 +115,7 @@ if (isLong)
       expect(keys("poison")).toHaveLength(8)
     })
 
-    it("the object supports per-tag concurrency limits and child rollbacks", async () => {
+    it("the object enforces concurrency limits per tag and rolls back child workflows", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
@@ -127,7 +129,7 @@ if (isLong)
       expect(keys("refund")).toEqual(keys("charge").slice(0, 1))
     })
 
-    it("each start and signal takes effect only once, even if the first response to every call is lost", async () => {
+    it("starting or signalling a run takes effect once even if a response is lost", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const id = await call("Order/start?losing", lamp)

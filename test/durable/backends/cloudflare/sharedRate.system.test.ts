@@ -10,7 +10,7 @@ it("`Guard.sharedRate` applies one rate limit to the calls of all runs in a Dura
   expect(Math.max(...delays)).toBeGreaterThanOrEqual(5 * 300)
 })
 
-it("`Guard.sharedRate` limits calls across concurrent requests in a Worker without a journal", async () => {
+it("`Guard.sharedRate` needs no journal to limit calls across a Worker's concurrent requests", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())

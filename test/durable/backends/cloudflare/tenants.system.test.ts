@@ -48,7 +48,7 @@ it("a Worker's cached client for a Durable Object serves concurrent requests, an
 if (isLong)
   describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "a run stuck in an infinite loop is blocked after two restarts (input '%s')",
+      "an endlessly looping run is blocked after the object restarts twice (run input: '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -66,7 +66,8 @@ if (isLong)
       }
     )
 
-    it("CPU-bound runs do not stop the object from finishing alarms, answering requests or firing timers", async () => {
+    // Alarms must still finish, requests must be answered, and timers must fire.
+    it("the object stays responsive while runs keep the CPU busy", async () => {
       await using shop = await start()
       const { call, heard } = shop
       for (const input of ["spin", "spin", "spin", "later"]) await call("acme/start", input)
@@ -91,7 +92,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "an open dashboard page reads fewer than 40 database rows to check for updates when all runs are idle (URL path: '/runs%s')",
+      "an idle dashboard reads fewer than 40 rows to check for updates (URL path: '/runs%s')",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -132,7 +133,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "an object's storage stays empty if it is deleted while a run is still executing a step (step behaviour: '%s')",
+      "a running step does not write to deleted storage (step behaviour: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop
@@ -148,7 +149,7 @@ if (isLong)
     )
 
     it.each(["spin", "hang"])(
-      "if an object's storage is deleted while a run is executing, a run started afterwards finishes with its history intact (old run's behaviour: '%s')",
+      "a new run completes normally after the object's storage is deleted (step running during the deletion: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, workerd } = shop
