@@ -30,10 +30,11 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
   return Effect.as(Effect.provide(action, Logger.layer([logger])), warnings)
 }
 
-describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain paths", () => {
+// A `.never` rule forbids certain paths through a workflow's states.
+describe("`Durable.retry` and `.never` rules", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect("a retry that skips a required transition logs a warning, but still moves the run", () =>
+  it.effect("a retry onto a forbidden path goes ahead with a warning", () =>
     Effect.gen(function* () {
       yield* failAt("Check")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
@@ -41,18 +42,16 @@ describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain 
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect(
-    "a retry that sends a failed run straight to an exit logs one warning for each rule that the resulting path breaks",
-    () =>
-      Effect.gen(function* () {
-        yield* failAt("Refund")
-        expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
-          expect.stringContaining(
-            "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
-          ),
-          expect.stringContaining("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
-        ])
-      }).pipe(Effect.provide(runs))
+  it.effect("a retry straight to an exit warns once for each broken rule", () =>
+    Effect.gen(function* () {
+      yield* failAt("Refund")
+      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
+        expect.stringContaining(
+          "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
+        ),
+        expect.stringContaining("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
+      ])
+    }).pipe(Effect.provide(runs))
   )
 
   it.effect.each([
@@ -61,7 +60,7 @@ describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain 
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry logs no warning if the run resumes on a path that the rules allow (options: $options, failed state: $state)",
+    "a retry onto an allowed path gives no warning (options: $options, failed state: $state)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)
@@ -69,19 +68,18 @@ describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain 
       }).pipe(Effect.provide(runs))
   )
 
-  it.effect(
-    "a retry onto a forbidden path logs no warning if `Durable.retry` rejects it because the run has already completed",
-    () =>
-      Effect.gen(function* () {
-        yield* failAt("Check")
-        yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
-        yield* Durable.wait(Order, "o")
-        const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
-        expect(yield* warningsOf(Effect.asVoid(again))).toEqual([])
-      }).pipe(Effect.provide(runs))
+  // The second retry is rejected because the run has already completed.
+  it.effect("a rejected retry does not warn about broken rules", () =>
+    Effect.gen(function* () {
+      yield* failAt("Check")
+      yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
+      yield* Durable.wait(Order, "o")
+      const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
+      expect(yield* warningsOf(Effect.asVoid(again))).toEqual([])
+    }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry onto a forbidden path logs a warning even if the rule was added after the run started", () =>
+  it.effect("a retry warns about a broken rule even if the rule is newer than the run", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -102,33 +100,31 @@ describe("`Durable.retry` and a workflow's `.never` rules, which forbid certain 
     }).pipe(Effect.provide(MemoryJournal.layer))
   )
 
-  it.effect(
-    "a retry is checked against the rules of the workflow's new version, even if a migration has renamed the run's state",
-    () =>
-      Effect.gen(function* () {
-        class Next extends Workflow.define("Order", { version: 2 })
-          .failure(Schema.String)
-          .state("Verify", Schema.String, ["Approve"])
-          .state("Approve", Schema.Void, ["Shipped"])
-          .exit("Shipped")
-          .never({ reach: "Shipped", without: "Approve" })
-          .start("Verify") {}
-        const migration = Durable.migrate(Order, Next, {
-          states: {
-            Check: ({ payload, to }) => to.Verify(payload),
-            Ship: ({ to }) => to.Approve(),
-            Refund: ({ to }) => to.Approve()
-          }
-        })
-        const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
-        yield* Effect.provide(failAt("Check"), Durable.layer(order))
-        const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
-          Effect.provide(Durable.layer(next, { migrations: [migration] }))
-        )
-        expect(warnings).toEqual([
-          expect.stringContaining("'Shipped' can be reached without 'Approve': Verify → Shipped")
-        ])
-      }).pipe(Effect.provide(MemoryJournal.layer))
+  it.effect("retrying a migrated run checks the rules of the workflow's new version", () =>
+    Effect.gen(function* () {
+      class Next extends Workflow.define("Order", { version: 2 })
+        .failure(Schema.String)
+        .state("Verify", Schema.String, ["Approve"])
+        .state("Approve", Schema.Void, ["Shipped"])
+        .exit("Shipped")
+        .never({ reach: "Shipped", without: "Approve" })
+        .start("Verify") {}
+      const migration = Durable.migrate(Order, Next, {
+        states: {
+          Check: ({ payload, to }) => to.Verify(payload),
+          Ship: ({ to }) => to.Approve(),
+          Refund: ({ to }) => to.Approve()
+        }
+      })
+      const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
+      yield* Effect.provide(failAt("Check"), Durable.layer(order))
+      const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
+        Effect.provide(Durable.layer(next, { migrations: [migration] }))
+      )
+      expect(warnings).toEqual([
+        expect.stringContaining("'Shipped' can be reached without 'Approve': Verify → Shipped")
+      ])
+    }).pipe(Effect.provide(MemoryJournal.layer))
   )
 })
 
@@ -147,7 +143,7 @@ describe("`sluice runs retry --from`", () => {
     return { runs, serve }
   }
 
-  it("retrying from a state that breaks one of the workflow's `.never` rules prints a warning on stderr, with or without `--dry-run`", async () => {
+  it("a retry onto a forbidden path prints a warning on stderr", async () => {
     const { runs, serve } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
     const stderr = expect.stringContaining(skipsApproval)
@@ -199,7 +195,7 @@ describe("a workflow's `.never` rules in the dashboard", () => {
     ])
   })
 
-  it("the form for retrying with an edited payload asks the operator to confirm only if re-entering the state may break a rule", async () => {
+  it("the retry form warns only if the retry may break a rule", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
       await expect(orders.wait(await orders.start(state, { id: state }))).rejects.toThrow()

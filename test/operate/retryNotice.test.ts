@@ -30,7 +30,7 @@ const order = Order.implement({
   Ship: ({ to }) => Promise.reject(new Error("503")).then(() => to.Shipped())
 })
 
-it("the dashboard and `runs retry` say which states a retry repeats, and which signal must be sent again", async () => {
+it("the dashboard and the CLI say which states and signals a retry needs to repeat", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-retry-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const filename = join(folder, "orders.db")

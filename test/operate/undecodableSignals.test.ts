@@ -115,20 +115,17 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
   ["a date or a string", Schema.Union([Schema.Date, Schema.String])],
   ["any number", Schema.NumberFromString],
   ["a date with a default", Schema.Date.pipe(Schema.catchDecoding(() => Effect.succeedSome(new Date(0))))]
-])(
-  "a signal's schema that accepts a malformed date string still accepts it after being stored in the journal and loaded again (schema: %s)",
-  ([, schema]) =>
-    Effect.map(storedSignal(schema), ({ payload }) => {
-      expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
-      expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
-    })
+])("saving a signal's schema in the journal does not make the schema stricter (schema: %s)", ([, schema]) =>
+  Effect.map(storedSignal(schema), ({ payload }) => {
+    expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
+    expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
+  })
 )
 
-it.effect(
-  "submitting an invalid date in a signal's dashboard form gives an error for that field, using only the schema stored in the journal",
-  () =>
-    Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
-      const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
-      expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
-    })
+// The form is checked against the schema stored in the journal, without the workflow's code.
+it.effect("a signal's dashboard form shows an error on the field with an invalid date", () =>
+  Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
+    const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
+    expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
+  })
 )

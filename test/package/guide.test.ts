@@ -73,7 +73,7 @@ describe.each([...new Set(programs.map(({ page }) => page))])("the page %s", (pa
   const own = programs.filter((program) => program.page === page)
   const { blocks } = own[0]!
 
-  it("the page shows its program both with Effect and with async functions, unless the page is Effect-only", () => {
+  it("the page shows its example in each code style that it covers", () => {
     const forms = ["README.md", "docs/guide/effect.md"].includes(page) ? ["Effect"] : ["Effect", "async functions"]
     expect(own.map(({ form }) => form).sort()).toEqual(forms)
   })

@@ -68,12 +68,12 @@ const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
     })
   )
 
-describe.each(["async functions", "Effect"])("the guide's example workflows (code style: %s)", (form) => {
+describe.each(["async functions", "Effect"])("the guide's examples (code style: %s)", (form) => {
   it.each([
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
   ])(
-    "an operator can end an order that a carrier outage has blocked (final status: $status, operator's action: $action)",
+    "an operator can end a blocked run (final status: $status, operator's action: $action)",
     async ({ action, effects, status }) => {
       const { books, carrier, order } = await money(form)
       const report = await survives(order, 4000, {
@@ -114,7 +114,7 @@ describe.each(["async functions", "Effect"])("the guide's example workflows (cod
       expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
   })
 
-  it("a parent that expects a new optional field in its child's outcome still completes if the child runs older code without that field", async () => {
+  it("a parent completes even if an older child workflow omits a new optional field", async () => {
     const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
     const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
     const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))

@@ -73,7 +73,7 @@ describe("the hedged request recipe", () => {
     { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
     { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
   ])(
-    "the run ends with the first successful response, or as `Unavailable` if none arrives in time (exit: $exit after $millis ms, requests: $plans)",
+    "the first successful response before the timeout wins (exit: $exit after $millis ms, requests: $plans)",
     ({ exit, interrupted, millis, payload, plans }) =>
       Effect.gen(function* () {
         const keys: Array<string> = []
@@ -212,7 +212,8 @@ describe("the payment webhook recipe", () => {
   const heading = "A webhook with the provider's id"
   const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
-  test("a webhook that arrives twice before the order's run starts creates a single `Payment` run, and the order still ends as `Paid`", function* () {
+  // The webhook arrives before the order's run has started.
+  test("an early webhook is delivered once, even if it arrives twice", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       yield* receive("p-1", true)
@@ -228,7 +229,7 @@ describe("the payment webhook recipe", () => {
     })
   })
 
-  test("a webhook ends as `Unclaimed` only if no order is waiting for it", function* () {
+  test("a payment ends as `Unclaimed` only if no order is waiting for it", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
@@ -288,7 +289,7 @@ test("the per-customer schedule recipe ticks at the right times across downtime,
   expect(hours).toEqual([8, 96, 123])
 })
 
-test("the per-customer schedule recipe delivers the first tick of a schedule created while no worker was running", function* () {
+test("in the per-customer schedule recipe, a schedule works even if created while no worker was running", function* () {
   let mails = 0
   const mail = () => Effect.sync(() => mails++)
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -364,14 +365,14 @@ test("the concurrency limit recipe counts only executing runs, not runs that are
   })
 })
 
-describe("the recipe for changing an order workflow so that a new state follows its charge", () => {
+describe("the recipe for adding a state", () => {
   const withBank = (ledger: Map<string, number>) =>
     recipe("A new state after a charge", {
       charge: (cents: number, key: string) => Effect.sync(() => ledger.set(key, cents)),
       payBack: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
     })
 
-  test("the new definition refunds a cancelled order that was charged under the old definition", function* () {
+  test("the new definition can undo a step that the old definition completed", function* () {
     const ledger = new Map<string, number>()
     const { live, Order } = yield* withBank(ledger)
     class Older extends Workflow.define("Order")
@@ -400,7 +401,7 @@ describe("the recipe for changing an order workflow so that a new state follows 
     expect([...ledger.values()]).toEqual([4000, -4000])
   })
 
-  test("an order started under the new definition is refunded exactly once, no matter when the worker process crashes", function* () {
+  test("a new run is compensated exactly once, no matter when the process crashes", function* () {
     const ledger = new Map<string, number>()
     const { order } = yield* withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {

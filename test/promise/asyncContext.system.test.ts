@@ -43,81 +43,80 @@ class Busy extends Workflow.define("Busy")
   .failure(Rejected)
   .start("Work") {}
 
-describe.each(Object.entries(journals))(
-  "the AsyncLocalStorage context of a durable run (journal: %s)",
-  (_, journal) => {
-    it("handlers run in the async context of the `open` call, whichever request starts or resumes the run", async () => {
-      const { note, seen } = makeRecorder()
-      await using orders = await tenant.run("open", () => open(makeOrder(note), { journal: journal() }))
-      const waiting = async () => {
-        const id = await orders.start("lamp")
-        await orders.wait(id, { until: "Approve" })
-        return id
-      }
-      await tenant.run("request", async () => {
-        const paused = await waiting()
-        await orders.pause(paused)
-        await vi.waitUntil(async () => (await orders.get(paused)).status === "paused", { timeout: 60_000, interval: 1 })
-        await orders.signal(paused, approval)
-        await orders.resume(paused)
-        await orders.wait(paused)
-        await orders.wait(await orders.fork(paused, { from: 2 }))
-        await orders.retry(paused, { visit: 2 })
-        await orders.wait(paused)
+describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (journal: %s)", (_, journal) => {
+  // It makes no difference which request starts or resumes the run.
+  it("handlers execute in the async context in which `open` was called", async () => {
+    const { note, seen } = makeRecorder()
+    await using orders = await tenant.run("open", () => open(makeOrder(note), { journal: journal() }))
+    const waiting = async () => {
+      const id = await orders.start("lamp")
+      await orders.wait(id, { until: "Approve" })
+      return id
+    }
+    await tenant.run("request", async () => {
+      const paused = await waiting()
+      await orders.pause(paused)
+      await vi.waitUntil(async () => (await orders.get(paused)).status === "paused", { timeout: 60_000, interval: 1 })
+      await orders.signal(paused, approval)
+      await orders.resume(paused)
+      await orders.wait(paused)
+      await orders.wait(await orders.fork(paused, { from: 2 }))
+      await orders.retry(paused, { visit: 2 })
+      await orders.wait(paused)
 
-        const cancelled = await waiting()
-        await orders.cancel(cancelled)
-        await expect(orders.wait(cancelled)).rejects.toThrow("cancelled")
-        await orders.retry(cancelled)
-        await orders.signal(cancelled, approval)
-        await orders.wait(cancelled)
+      const cancelled = await waiting()
+      await orders.cancel(cancelled)
+      await expect(orders.wait(cancelled)).rejects.toThrow("cancelled")
+      await orders.retry(cancelled)
+      await orders.signal(cancelled, approval)
+      await orders.wait(cancelled)
 
-        const handler = orders.handler({ api: "/orders", endpoints: ["start"] })
-        const body = JSON.stringify({ id: "posted", input: "gold" })
-        const headers = { "content-type": "application/json" }
-        await handler(new Request("http://localhost/orders", { method: "POST", headers, body }))
-        await expect(orders.wait("posted")).rejects.toBeInstanceOf(Declined)
-        expect(tenant.getStore()).toBe("request")
-      })
-      expect([...seen].sort()).toEqual(["approve open", "charge open", "refund open", "ship open"])
+      const handler = orders.handler({ api: "/orders", endpoints: ["start"] })
+      const body = JSON.stringify({ id: "posted", input: "gold" })
+      const headers = { "content-type": "application/json" }
+      await handler(new Request("http://localhost/orders", { method: "POST", headers, body }))
+      await expect(orders.wait("posted")).rejects.toBeInstanceOf(Declined)
+      expect(tenant.getStore()).toBe("request")
     })
+    expect([...seen].sort()).toEqual(["approve open", "charge open", "refund open", "ship open"])
+  })
 
-    it("handlers stay in the async context of `open` when a signal or a cancellation interrupts a step", async () => {
-      const { note, seen } = makeRecorder()
-      let working = 0
-      const busy = Busy.implement({
-        Work: Busy.task("Work", async ({ abortSignal, to }) => {
-          working++
-          await new Promise((resolve) => abortSignal.addEventListener("abort", () => resolve(note("abort"))))
-          note("late")
+  // One step is interrupted by a signal, and another by a cancellation.
+  it("interrupting a step does not change the async context of any handler", async () => {
+    const { note, seen } = makeRecorder()
+    let working = 0
+    const busy = Busy.implement({
+      Work: Busy.task("Work", async ({ abortSignal, to }) => {
+        working++
+        await new Promise((resolve) => abortSignal.addEventListener("abort", () => resolve(note("abort"))))
+        note("late")
+        return to.Stopped()
+      }).on({
+        Stop: ({ to }) => {
+          note("signal")
           return to.Stopped()
-        }).on({
-          Stop: ({ to }) => {
-            note("signal")
-            return to.Stopped()
-          }
-        })
+        }
       })
-      await using runs = await tenant.run("open", () => open(busy, { journal: journal() }))
-      await tenant.run("request", async () => {
-        const [stopped, cancelled] = await Promise.all([runs.start(undefined), runs.start(undefined)])
-        await vi.waitUntil(() => working === 2, { timeout: 60_000, interval: 1 })
-        await runs.signal(stopped, { signal: "Stop", payload: undefined })
-        await runs.cancel(cancelled)
-        await Promise.allSettled([runs.wait(stopped), runs.wait(cancelled)])
-      })
-      expect([...seen].sort()).toEqual(["abort open", "late open", "signal open"])
     })
+    await using runs = await tenant.run("open", () => open(busy, { journal: journal() }))
+    await tenant.run("request", async () => {
+      const [stopped, cancelled] = await Promise.all([runs.start(undefined), runs.start(undefined)])
+      await vi.waitUntil(() => working === 2, { timeout: 60_000, interval: 1 })
+      await runs.signal(stopped, { signal: "Stop", payload: undefined })
+      await runs.cancel(cancelled)
+      await Promise.allSettled([runs.wait(stopped), runs.wait(cancelled)])
+    })
+    expect([...seen].sort()).toEqual(["abort open", "late open", "signal open"])
+  })
 
-    it("in an Effect application, handlers run in the async context in which the Layer was built", async () => {
-      const { note, seen } = makeRecorder()
-      await using runtime = ManagedRuntime.make(Layer.provide(Durable.layer(makeOrder(note)), journal()))
-      await tenant.run("layer", () => runtime.context())
-      await tenant.run("request", () => runtime.runPromiseExit(Order.run("gold")))
-      expect([...seen]).toEqual(["charge layer"])
-    })
-  }
-)
+  it("with Effect, handlers execute in the async context in which the Layer was built", async () => {
+    const { note, seen } = makeRecorder()
+    await using runtime = ManagedRuntime.make(Layer.provide(Durable.layer(makeOrder(note)), journal()))
+    await tenant.run("layer", () => runtime.context())
+    await tenant.run("request", () => runtime.runPromiseExit(Order.run("gold")))
+    expect([...seen]).toEqual(["charge layer"])
+  })
+})
 
 describe("async context", () => {
   it("an in-memory run keeps its caller's async context after receiving a signal from another context", async () => {

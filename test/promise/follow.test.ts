@@ -47,7 +47,8 @@ describe("stopping `follow` while the run is waiting", () => {
     }
   )
 
-  it("cancelling the body of an `events` HTTP response ends a pending read", async () => {
+  // The `events` endpoint streams what `follow` yields.
+  it("cancelling an HTTP event stream ends the client's pending read", async () => {
     const { id, orders } = await following(0)
     const handler = orders.handler({ api: "/orders", endpoints: ["events"] })
     const response = await handler(new Request(`http://localhost/orders/${id}/events`))

@@ -45,7 +45,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const patiently = { timeout: 60_000 }
 
 it.concurrent.for(["SQLite", "PostgreSQL"])(
-  "a cancelled parent's hung child is compensated after a restart (%s)",
+  "cancelling a run undoes its hung child workflow once the process restarts (journal: %s)",
   async (kind, { expect }) => {
     const { ledger, payment } = hanging()
     const journal =
@@ -67,11 +67,12 @@ it.concurrent.for(["SQLite", "PostgreSQL"])(
   }
 )
 
+// The parent and the child each have a `shutdownTimeout`.
 it.each([
   [undefined, 5],
   ["10 seconds", 10]
 ] as const)(
-  "if a child's step hangs, closing the parent's handle waits for the longer of their two shutdown timeouts (child's `shutdownTimeout`: %s, wait: %i seconds)",
+  "`close` waits for a hung child workflow until the longer shutdown timeout expires (child's timeout: %s, seconds waited: %i)",
   async (shutdownTimeout, seconds) => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())

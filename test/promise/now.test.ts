@@ -53,7 +53,7 @@ it("under `Testing.run`, `Workflow.now` gives every handler the virtual time of 
   ])
 })
 
-it("`Workflow.now` returns the real time for a hand-built context object", () => {
+it("`Workflow.now` returns the real time if its argument does not come from a run", () => {
   const before = Date.now()
   expect(+Workflow.now({ store: {} })).toBeGreaterThanOrEqual(before)
 })

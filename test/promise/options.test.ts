@@ -10,7 +10,8 @@ import { makePayout, Payout } from "../testing/bank.ts"
 
 const journal = MemoryJournal.layer
 
-describe("a migration with an async `undo` function that refunds the charge of a removed state", () => {
+// The migration removes a state that made a charge, and `undo` refunds that charge.
+describe("a migration's async `undo` function", () => {
   class V1 extends Workflow.define("Order")
     .state("Charge", z.int(), ["Ship"])
     .state("Ship", z.int(), ["Done"])
@@ -45,7 +46,7 @@ describe("a migration with an async `undo` function that refunds the charge of a
     return [(await orders.get(id)).status, (await orders.toUndo(id)).length]
   }
 
-  it("a rollback waits for the migration's async `undo` function to finish", async () => {
+  it("a rollback waits for `undo` to finish", async () => {
     const refunds: Array<number> = []
     expect(await cancelled((cents) => new Promise(setImmediate).then(() => refunds.push(cents)))).toEqual([
       "cancelled",
@@ -54,7 +55,8 @@ describe("a migration with an async `undo` function that refunds the charge of a
     expect(refunds).toEqual([5])
   })
 
-  it("if the `undo` function rejects while a cancelled run rolls back, the run fails and `toUndo` still lists one step", async () => {
+  // The step stays in `toUndo`, since it has not been undone.
+  it("a cancelled run fails if `undo` rejects", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })

@@ -60,7 +60,7 @@ describe("the `provide` and `alongside` options", () => {
     expect(() => Guard.layer({ failures: 0 })).toThrow("failures")
   })
 
-  it("if `open` gets a scheduler in `alongside`, calling `toPromise(Jobs.trigger(...))` starts a run of the job's workflow with the given input", async () => {
+  it("a job can be triggered if its scheduler is passed in `alongside`", async () => {
     class Jobs extends Scheduler.define("Jobs", { restock: Scheduler.job(Order, { every: "1 day", input: "lamp" }) }) {}
     await using orders = await open(order, { journal, alongside: [Jobs.layer({ shutdownTimeout: 0 })] })
     const { id } = await toPromise(Jobs.trigger("restock", { input: "desk" }), { provide: [orders.layer] })
@@ -110,7 +110,7 @@ describe("the fetch handler", () => {
     await expect(handler(get("/runs"))).rejects.toThrow("are closed")
   })
 
-  it("`handler` warns if `endpoints` is omitted, and rejects invalid combinations of options", async () => {
+  it("`handler` warns about a missing `endpoints` option and rejects invalid options", async () => {
     const lines = logged()
     await using orders = await open.client(Order, { journal })
     expect((await orders.handler({ api: "/orders" })(get("/orders"))).status).toBe(200)

@@ -70,6 +70,7 @@ class WithoutSymbol {
   readonly runInAsyncScope = AsyncLocalStorage.snapshot()
 }
 
+// `work()` hides the caller's AsyncLocalStorage values from handlers, or warns if it cannot.
 it.each([
   ["an internal symbol is renamed: values stay hidden", WithOtherSymbol, undefined, []],
   [
@@ -79,7 +80,7 @@ it.each([
     [expect.stringContaining("outside of any request")]
   ]
 ])(
-  "if Node changes `AsyncResource`, `work()` still hides AsyncLocalStorage values from handlers, or warns that it cannot (%s)",
+  "`work()` copes with changes to the internals of Node's `AsyncResource` (change: %s)",
   async (_, AsyncResource, store, warnings) => {
     const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
     onTestFinished(() => hooks.mockRestore())

@@ -29,7 +29,7 @@ const journal = MemoryJournal.layer
 const working = () => work(other, { journal }).then(() => "worked", String)
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
 
-describe("calling the `work()` function from inside or outside a durable run", () => {
+describe("where `work()` may be called", () => {
   it("`work()` rejects inside an async handler or compensation, even after an `await`", async () => {
     const results: Array<string> = []
     const calling = async () => {
@@ -44,7 +44,8 @@ describe("calling the `work()` function from inside or outside a durable run", (
     expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
   })
 
-  it("`work()` succeeds in a fiber that was started outside any run, even if a running handler calls the callback that resumes the fiber", async () => {
+  // The fiber was started outside any run, so it does not count as being inside the handler.
+  it("`work()` succeeds in an unrelated fiber, even if a handler wakes that fiber", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {
@@ -66,7 +67,7 @@ describe("calling the `work()` function from inside or outside a durable run", (
     expect([...results, await working()]).toEqual(Array(4).fill("worked"))
   })
 
-  it("`work()` succeeds in a callback that a run's handler scheduled, if that run has already ended", async () => {
+  it("`work()` succeeds in a callback left over from a finished run", async () => {
     const ended = Latch.makeUnsafe()
     let later: Promise<string> | undefined
     const task = taskOf(async () => {

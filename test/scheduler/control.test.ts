@@ -56,7 +56,7 @@ describe("triggering a job manually", () => {
     )
   )
 
-  it.effect("awaiting a triggered run that fails returns the workflow's error", () =>
+  it.effect("a triggered run's `await` gives the workflow's error if the run fails", () =>
     Effect.gen(function* () {
       const run = yield* Jobs.trigger("queue")
       const exit = yield* run.await
@@ -382,7 +382,7 @@ describe("stopping a scheduler", () => {
       )
   )
 
-  it.effect("`stop` drops a tick that is waiting for a backoff to end", () => {
+  it.effect("`stop` drops a scheduled run that is waiting for the job's backoff to end", () => {
     class Failing extends Scheduler.define("Failing", {
       job: Scheduler.job(Work, { every: "10 minutes", input: dueAt, backoff: Schedule.spaced("15 minutes") })
     }) {}
@@ -431,7 +431,7 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect("interrupting the program that uses the Layer waits until a job's run in progress has completed", () => {
+  it.effect("an interrupted program waits for the scheduler's current run to finish", () => {
     const time = new Timeline()
     const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
     return Effect.gen(function* () {

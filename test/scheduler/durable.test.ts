@@ -114,7 +114,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("a job's failure count, backoff, tripped state and paused state all survive a restart", () =>
+  it.effect("a restart preserves a job's failure count, backoff, and `tripped` and `paused` flags", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const bad = report("1 minute", "1970-01-02", "1970-01-03")
@@ -235,18 +235,16 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect(
-    "as soon as a job's run ends in one process, it no longer counts toward the job's queue limit for triggers in the other process",
-    () =>
-      Effect.gen(function* () {
-        const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
-        const { await: ended } = yield* inFirst(Queue.trigger("queue"))
-        yield* inSecond(Queue.status("queue"))
-        yield* Effect.all([ended, TestClock.adjust("1 minute")], { concurrency: 2 })
-        const trigger = Effect.result(Queue.trigger("queue"))
-        const told = yield* inSecond(Effect.all([trigger, trigger, trigger], { concurrency: 3 }))
-        expect(told.map(({ _tag }) => _tag)).toEqual(["Success", "Success", "Failure"])
-      })
+  it.effect("a finished run immediately frees its place in the job's queue for the other process", () =>
+    Effect.gen(function* () {
+      const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
+      const { await: ended } = yield* inFirst(Queue.trigger("queue"))
+      yield* inSecond(Queue.status("queue"))
+      yield* Effect.all([ended, TestClock.adjust("1 minute")], { concurrency: 2 })
+      const trigger = Effect.result(Queue.trigger("queue"))
+      const told = yield* inSecond(Effect.all([trigger, trigger, trigger], { concurrency: 3 }))
+      expect(told.map(({ _tag }) => _tag)).toEqual(["Success", "Success", "Failure"])
+    })
   )
 
   it.effect("pausing or resuming a job in one process takes effect in both", () =>
@@ -288,7 +286,7 @@ describe("the `missed` option", () => {
     { missed: "last", expected: ["1970-01-05"] },
     { missed: "none", expected: [] },
     { missed: "all", expected: ["1970-01-03", "1970-01-04", "1970-01-05"] }
-  ] as const)("after three days of downtime, a daily job runs $missed of its missed ticks", ({ expected, missed }) =>
+  ] as const)("the option decides which missed ticks are run after downtime (value: $missed)", ({ expected, missed }) =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         report: Scheduler.job(Report, { cron: midnight, input: day, missed, overlap: "queue" })
@@ -309,7 +307,7 @@ describe("the `missed` option", () => {
   )
 })
 
-describe("the input passed to `trigger`", () => {
+describe("the input of a triggered run", () => {
   // JSON cannot tell `null` from `undefined`, so each gets its own workflow.
   const Maybe = Schema.UndefinedOr(Schema.Union([Schema.Finite, Schema.String]))
   class Any extends Workflow.define("Any").state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
@@ -353,17 +351,15 @@ describe("the input passed to `trigger`", () => {
       }).pipe(provided)
     )
 
-    it.effect(
-      "if the input is `undefined` and the workflow's schema does not allow that, the run gets the job's default input",
-      () =>
-        Effect.gen(function* () {
-          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-        }).pipe(provided)
+    it.effect("an `undefined` input falls back to the job's default if the schema rejects `undefined`", () =>
+      Effect.gen(function* () {
+        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+      }).pipe(provided)
     )
 
-    it.effect("if the job's `input` function throws, `trigger` succeeds and the run fails", () =>
+    it.effect("an exception in the job's `input` function fails the run, not the `trigger` call", () =>
       Effect.gen(function* () {
         const run = yield* Jobs.trigger("broken")
         expect(Exit.isFailure(yield* run.await)).toBe(true)

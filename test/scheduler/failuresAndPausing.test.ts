@@ -41,7 +41,7 @@ describe("a scheduled run that fails", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, fail))))
   )
 
-  it.effect("a run that fails and is then interrupted still increases the job's failure count", () => {
+  it.effect("a failed run counts as a failure even if its rollback is interrupted", () => {
     // A failed run ends with this cause if it is interrupted during its rollback.
     const both = Cause.combine(Cause.fail(new Broken({ why: "test" })), Cause.interrupt())
     class Tripping extends Scheduler.define("Tripping", {
@@ -231,7 +231,7 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect('with `overlap: "cancel"`, only the newest tick runs when the backoff ends', () =>
+  it.effect('with `overlap: "cancel"`, only the newest scheduled run starts when the backoff ends', () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("36 minutes")
       expect(briefly(yield* Jobs.history("newest"))).toEqual([
@@ -242,21 +242,19 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect(
-    "a manually triggered run starts during the backoff, and the scheduled run that was waiting for the backoff to end is skipped",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("21 minutes")
-        const run = yield* Jobs.trigger("skipping", { input: "now" })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: "now" }))
-        expect(starts(yield* Jobs.history("skipping"))).toEqual(["00:10:00", "00:21:00"])
-        const { backoffUntil, missed } = yield* Jobs.status("skipping")
-        expect(missed).toBe(1)
-        expect(backoffUntil).toEqual(Option.none())
-      }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
+  it.effect("a manual run replaces the scheduled run that is waiting for the backoff to end", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("21 minutes")
+      const run = yield* Jobs.trigger("skipping", { input: "now" })
+      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: "now" }))
+      expect(starts(yield* Jobs.history("skipping"))).toEqual(["00:10:00", "00:21:00"])
+      const { backoffUntil, missed } = yield* Jobs.status("skipping")
+      expect(missed).toBe(1)
+      expect(backoffUntil).toEqual(Option.none())
+    }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
   )
 
-  it.effect("a queued manual run does not wait for the backoff, unlike a queued tick", () =>
+  it.effect("a queued run skips the backoff only if it was triggered manually", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("24 minutes")
       const run = yield* Jobs.trigger("queueing", { input: "now" })
@@ -271,7 +269,7 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
   )
 
-  it.effect("`reset` ends the backoff, so a waiting tick runs immediately", () =>
+  it.effect("resetting the job ends the backoff immediately", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
       yield* Jobs.reset("skipping")
@@ -283,7 +281,7 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("the previous delay is reused if the backoff's `Schedule` throws while inspecting a failure", () =>
+  it.effect("the last delay is reused if the backoff's `Schedule` throws", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("45 minutes")
       expect(briefly(yield* Jobs.history("telling"))).toEqual([
@@ -296,7 +294,7 @@ describe("a job's `backoff`", () => {
   )
 })
 
-describe("a job's `trip` option, which stops the job after too many consecutive failures", () => {
+describe("a job's failure limit (`trip`)", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { ...every10, input: dueAt, trip: 3 }),
     queue: Scheduler.job(Work, { input: "x", overlap: "queue", trip: 1 })
@@ -328,7 +326,7 @@ describe("a job's `trip` option, which stops the job after too many consecutive 
     }).pipe(running(Jobs.layer(), working(inTurn(fail, fail, Effect.void, Effect.void, fail, fail, fail))))
   )
 
-  it.effect("triggering a job that has reached its failure limit fails with `EntryTripped`", () =>
+  it.effect("`trigger` fails with `EntryTripped` once the job has reached the limit", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("30 minutes")
       const refused = yield* Effect.flip(Jobs.trigger("job"))
@@ -339,7 +337,7 @@ describe("a job's `trip` option, which stops the job after too many consecutive 
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("a job drops its queued runs when it reaches the failure limit", () =>
+  it.effect("a job drops its queued runs when it reaches the limit", () =>
     Effect.gen(function* () {
       const first = yield* Jobs.trigger("queue")
       const second = yield* Jobs.trigger("queue")
@@ -356,19 +354,17 @@ describe("a job's `trip` option, which stops the job after too many consecutive 
     )
   )
 
-  it.effect(
-    "after `reset`, a job that had reached its failure limit runs at its next tick and counts failures from zero",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("45 minutes")
-        yield* Jobs.reset("job")
-        expect((yield* Jobs.status("job")).failures).toBe(0)
-        yield* TestClock.adjust("10 minutes")
-        expect(starts(yield* Jobs.history("job")).at(-1)).toBe("00:50:00")
-        expect((yield* Jobs.status("job")).tripped).toBe(false)
-        yield* TestClock.adjust("20 minutes")
-        expect((yield* Jobs.status("job")).tripped).toBe(true)
-      }).pipe(running(Jobs.layer(), fails))
+  it.effect("`reset` restarts a stopped job with a failure count of zero", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("45 minutes")
+      yield* Jobs.reset("job")
+      expect((yield* Jobs.status("job")).failures).toBe(0)
+      yield* TestClock.adjust("10 minutes")
+      expect(starts(yield* Jobs.history("job")).at(-1)).toBe("00:50:00")
+      expect((yield* Jobs.status("job")).tripped).toBe(false)
+      yield* TestClock.adjust("20 minutes")
+      expect((yield* Jobs.status("job")).tripped).toBe(true)
+    }).pipe(running(Jobs.layer(), fails))
   )
 })
 

@@ -30,7 +30,7 @@ const fans = Durable.layer(Fan.implement({ Start: ({ to }) => Effect.as(failing,
   Layer.provideMerge([MemoryJournal.layer, Logger.layer([])])
 )
 
-it.effect("a job counts a run that fails with `JournalUnavailable` as an ordinary failure, and keeps running", () =>
+it.effect("a job treats a run's `JournalUnavailable` error as an ordinary failure", () =>
   Effect.gen(function* () {
     yield* TestClock.adjust("35 minutes")
     expect(yield* Jobs.status("fan")).toMatchObject({ failures: 3, missed: 0 })

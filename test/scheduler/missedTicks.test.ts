@@ -142,40 +142,37 @@ describe('`missed: "all"`', () => {
       })
   )
 
-  it.effect(
-    "ticks missed during downtime still run if one of them fails and the job is triggered manually during the resulting backoff",
-    () =>
-      Effect.gen(function* () {
-        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
-        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-        yield* upUntil(5)
-        yield* downUntil(35)
-        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-      })
+  it.effect("a manual trigger during a backoff does not discard the ticks missed during downtime", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+      yield* upUntil(5)
+      yield* downUntil(35)
+      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+    })
   )
 })
 
-describe("ticks across a deploy", () => {
-  it.effect(
-    "a durable job's queued ticks still run in order after its process stops, even if a `Durable.work` call runs the scheduler before the restart",
-    () =>
-      Effect.gen(function* () {
-        const { billed, deploy } = setUp("25 minutes")
-        const { upUntil, work } = deploy({ overlap: "queue" })
-        expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
-        yield* Effect.andThen(downUntil(61), work)
-        expect(yield* upUntil(111)).toMatchObject({ missed: 1 })
-        expect(billed()).toEqual([10, 20, 30, 40, 60])
-      })
+describe("a job's schedule across a deploy", () => {
+  // Between the stop and the restart, a `Durable.work` call also runs the scheduler.
+  it.effect("a durable job's queue keeps its order across a restart", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = setUp("25 minutes")
+      const { upUntil, work } = deploy({ overlap: "queue" })
+      expect(yield* upUntil(41)).toMatchObject({ waiting: 2 })
+      yield* Effect.andThen(downUntil(61), work)
+      expect(yield* upUntil(111)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, 20, 30, 40, 60])
+    })
   )
 
   it.effect.each([
     { missed: "all", every: "10 minutes", expected: [10, 20, 30, 60] },
     { missed: "last", every: Duration.minutes(10), expected: [10, 30, 60] }
   ] as const)(
-    "the option `missed: '$missed'` still applies to ticks missed before a deploy changed the interval",
+    "a job catches up after downtime even if its interval has changed (`missed` option: $missed)",
     ({ every, expected, missed }) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 minute")
@@ -186,7 +183,7 @@ describe("ticks across a deploy", () => {
       })
   )
 
-  it.effect("a run that resumes after a restart does not cause a due tick to be skipped", () =>
+  it.effect("a job's next run is not skipped when the previous run resumes after a restart", () =>
     Effect.gen(function* () {
       const { billed, deploy } = setUp("3 minutes")
       const { up, upUntil } = deploy({})
@@ -233,7 +230,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "pausing or cancelling a job while it catches up on missed ticks logs the remaining ticks and counts them as missed (operation: `%s`)",
+    "stopping a job from catching up warns about the remaining missed ticks (operation: `%s`)",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -264,7 +261,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "a run triggered by a short-lived script does not block the job's later runs (finished runs are %s)",
+    "triggering a job from a short-lived script does not block later runs (history of finished runs: %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -280,7 +277,7 @@ describe("manually triggered runs", () => {
   )
 
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a queued manual run either starts, or is dropped with exactly one warning (disruption before it can start: %s)",
+    "a queued run either starts or is dropped with one warning (event while queued: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")
@@ -317,7 +314,7 @@ const life = fc.record({
   )
 })
 
-it("no tick goes unaccounted for in random sequences of starts, stops and crashes", async () => {
+it("every tick is run, queued or counted as missed, despite random restarts and crashes", async () => {
   const seen = { billed: 0, missed: 0 }
   const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
     Effect.gen(function* () {

@@ -34,7 +34,7 @@ describe('the overlap policy "skip"', () => {
     }).pipe(running(Jobs.layer(), working(workFor("599 seconds"))))
   )
 
-  it.effect("a trigger during a run fails with `EntryBusy`, which names the run in progress", () =>
+  it.effect("triggering a busy job fails with an `EntryBusy` error that names the current run", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("15 minutes")
       const refused = yield* Effect.flip(Jobs.trigger("job"))
@@ -146,21 +146,19 @@ describe('the overlap policy "cancel"', () => {
     }
   )
 
-  it.effect(
-    "if several ticks occur while an interrupted run is cleaning up, only the newest one starts a run and the others count as missed",
-    () => {
-      const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
-      return Effect.gen(function* () {
-        yield* TestClock.adjust("46 minutes")
-        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
-        const { missed, running: run } = yield* Jobs.status("job")
-        expect(missed).toBe(2)
-        expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
-      }).pipe(running(Jobs.layer(), work))
-    }
-  )
+  // The other ticks that occur during the cleanup count as missed.
+  it.effect("only the newest scheduled run starts after an interrupted run has cleaned up", () => {
+    const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
+    return Effect.gen(function* () {
+      yield* TestClock.adjust("46 minutes")
+      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
+      const { missed, running: run } = yield* Jobs.status("job")
+      expect(missed).toBe(2)
+      expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
+    }).pipe(running(Jobs.layer(), work))
+  })
 
-  it.effect("a run that ends before the next tick is not interrupted", () =>
+  it.effect("a run is not interrupted if it ends before the next run is due", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("29 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -217,34 +215,30 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect(
-    "if two triggers coincide with a tick and the queue's capacity is 1, one run starts, one is queued and one is turned away",
-    () =>
-      Effect.gen(function* () {
-        const trigger = Jobs.trigger("queue")
-        const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
-        yield* TestClock.adjust("10 minutes")
-        const { missed, running: run, waiting } = yield* Jobs.status("queue")
-        expect([Option.isSome(run), waiting]).toEqual([true, 1])
-        // One of the three found no room.
-        const refused = Option.getOrThrow(Exit.getSuccess(ended(meeting))).filter((told) => told === "EntryBusy")
-        expect(refused.length + missed).toBe(1)
-      }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
+  it.effect("manual and scheduled runs share the queue's capacity when they are due together", () =>
+    Effect.gen(function* () {
+      const trigger = Jobs.trigger("queue")
+      const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
+      yield* TestClock.adjust("10 minutes")
+      const { missed, running: run, waiting } = yield* Jobs.status("queue")
+      expect([Option.isSome(run), waiting]).toEqual([true, 1])
+      // One of the three found no room.
+      const refused = Option.getOrThrow(Exit.getSuccess(ended(meeting))).filter((told) => told === "EntryBusy")
+      expect(refused.length + missed).toBe(1)
+    }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect(
-    "while a failed job is backing off and a tick fills its queue, the first manual trigger is still accepted but the second is rejected",
-    () =>
-      Effect.gen(function* () {
-        yield* TestClock.adjust("25 minutes")
-        expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
-        const trigger = Jobs.trigger("held")
-        expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
-      }).pipe(
-        running(
-          Jobs.layer(),
-          working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
-        )
+  it.effect("during a backoff, a job accepts only one manual trigger if its queue is full", () =>
+    Effect.gen(function* () {
+      yield* TestClock.adjust("25 minutes")
+      expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
+      const trigger = Jobs.trigger("held")
+      expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
+    }).pipe(
+      running(
+        Jobs.layer(),
+        working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
       )
+    )
   )
 })

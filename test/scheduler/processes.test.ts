@@ -104,7 +104,8 @@ const check = ({ overlap, runs, steps }: Scenario) =>
     return begun
   }).pipe(Effect.provide([patientClock, Logger.layer([])]))
 
-it("a job's runs never overlap while several processes randomly start, stop, and trigger, cancel, pause, resume or reset the job", async () => {
+// The processes start and stop, and they trigger, cancel, pause, resume and reset the job.
+it("a job's runs never overlap while several processes control the job at random", async () => {
   let begun = 0
   await fc.assert(
     fc.asyncProperty(scenario, async (scenario) => {

@@ -36,19 +36,17 @@ const localDates = (ticks: ReadonlyArray<DateTime.DateTime>) => new Set(ticks.ma
 const onDays = (ticks: ReadonlyArray<DateTime.DateTime>, ...days: ReadonlyArray<string>) =>
   ticks.map(DateTime.formatIso).filter((time) => days.includes(time.slice(0, 10)))
 
-describe("a cron schedule in Berlin, on the night the clocks go forward", () => {
+describe("cron when Berlin's clocks go forward", () => {
   it.effect.each([
     ["30 2 * * *", "01:10", ["01:30"]],
     ["30 2 * * *", "01:40", []],
     ["0,20,40 2 * * *", "00:00", ["01:00", "01:20", "01:40"]],
     ["0,30 2,3 * * *", "00:00", ["01:00", "01:30"]],
     ["0 3 * * *", "00:00", ["01:00"]]
-  ] as const)(
-    "the schedule '%s' neither loses nor repeats a tick (scheduler started at %s UTC)",
-    ([text, from, times]) =>
-      Effect.map(daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
-        expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
-      )
+  ] as const)("no tick is lost or repeated (schedule: '%s', start time in UTC: %s)", ([text, from, times]) =>
+    Effect.map(daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
+      expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
+    )
   )
 })
 
@@ -75,8 +73,8 @@ describe("a cron schedule in Berlin, on the night the clocks go back", () => {
   )
 })
 
-describe("a cron schedule in Berlin, across daylight saving changes", () => {
-  it.effect("a daily job runs exactly once on each day of a year, including the days when the clocks change", () =>
+describe("cron across Berlin's daylight saving changes", () => {
+  it.effect("a daily job starts exactly once on every day of the year", () =>
     Effect.gen(function* () {
       const { missed, runs, ticks } = yield* daysInBerlin({ cron: "0 2 * * *", zone: "Europe/Berlin" }, 365)
       expect(ticks).toHaveLength(365)
@@ -115,7 +113,7 @@ describe("a cron schedule in Berlin, across daylight saving changes", () => {
   )
 
   it.effect.each(["2026-03-14T23:00:00Z", "2026-10-14T22:00:00Z"])(
-    'with `onDstOverlap: "both"`, an hourly job ticks exactly once an hour for 30 days from %s',
+    'with `onDstOverlap: "both"`, an hourly job starts exactly once an hour (first day: %s)',
     (midnight) =>
       Effect.gen(function* () {
         const both = { cron: "0 * * * *", zone: "Europe/Berlin", onDstOverlap: "both" } as const
@@ -222,7 +220,7 @@ describe("interval schedules", () => {
     })
   )
 
-  it.effect("a job never ticks if its first tick would be beyond the largest possible date", () =>
+  it.effect("a job is never scheduled beyond the largest possible date", () =>
     Effect.gen(function* () {
       class Never extends Scheduler.define("Never", {
         job: Scheduler.job(Work, { every: "200000000 days", input: dueAt })
@@ -247,7 +245,7 @@ describe("a manual job", () => {
   )
 })
 
-describe("a scheduler on a computer that is suspended or whose clock jumps", () => {
+describe("system sleep and clock jumps", () => {
   class Jobs extends Scheduler.define("Jobs", {
     job: Scheduler.job(Work, { cron: "*/10 * * * *", input: dueAt, overlap: "queue" })
   }) {}
@@ -261,30 +259,27 @@ describe("a scheduler on a computer that is suspended or whose clock jumps", () 
     return { history, missed, sleep }
   })
 
-  it.effect(
-    "a tick that was due during the suspension starts within a minute of waking, and keeps its scheduled time",
-    () =>
-      Effect.gen(function* () {
-        const { history, missed, sleep } = yield* started
-        yield* TestClock.adjust("5 minutes")
-        yield* sleep(8)
-        yield* TestClock.adjust("2 minutes")
-        expect(yield* history).toEqual(["00:10:00: 00:14:00 to 00:15:00, done"])
-        expect(yield* missed).toBe(0)
-      })
+  it.effect("an overdue run starts within a minute after the computer wakes", () =>
+    Effect.gen(function* () {
+      const { history, missed, sleep } = yield* started
+      yield* TestClock.adjust("5 minutes")
+      yield* sleep(8)
+      yield* TestClock.adjust("2 minutes")
+      expect(yield* history).toEqual(["00:10:00: 00:14:00 to 00:15:00, done"])
+      expect(yield* missed).toBe(0)
+    })
   )
 
-  it.effect(
-    "if several ticks were due during the suspension, only the last one runs and the others count as missed",
-    () =>
-      Effect.gen(function* () {
-        const { history, missed, sleep } = yield* started
-        yield* TestClock.adjust("5 minutes")
-        yield* sleep(60)
-        yield* TestClock.adjust("8 minutes")
-        expect(yield* history).toEqual(["01:00:00: 01:06:00 to 01:07:00, done", "01:10:00: 01:10:00 to 01:11:00, done"])
-        expect(yield* missed).toBe(5)
-      })
+  // The earlier ticks count as missed.
+  it.effect("only the latest overdue run starts after the computer wakes", () =>
+    Effect.gen(function* () {
+      const { history, missed, sleep } = yield* started
+      yield* TestClock.adjust("5 minutes")
+      yield* sleep(60)
+      yield* TestClock.adjust("8 minutes")
+      expect(yield* history).toEqual(["01:00:00: 01:06:00 to 01:07:00, done", "01:10:00: 01:10:00 to 01:11:00, done"])
+      expect(yield* missed).toBe(5)
+    })
   )
 
   it.effect("a tick does not run twice when the clock is set back", () =>
@@ -395,25 +390,23 @@ describe("setting the system clock back", () => {
     })
   )
 
-  it.effect(
-    "a failed job still runs again after its 15-minute backoff if the clock goes back a day during that backoff",
-    () =>
-      Effect.gen(function* () {
-        const { clock, sleep } = yield* sleepyClock
-        class Jobs extends Scheduler.define("Jobs", {
-          job: Scheduler.job(Work, { ...tenMinutes, input: dueAt, backoff: Schedule.spaced("15 minutes") })
-        }) {}
-        const context = yield* Layer.build(
-          Layer.provide(
-            Jobs.layer(),
-            working(() => fail)
-          )
-        ).pipe(Effect.provideService(Clock.Clock, clock))
-        yield* TestClock.adjust("11 minutes")
-        yield* sleep(-24 * 60)
-        yield* TestClock.adjust("17 minutes")
-        expect(yield* Effect.map(Effect.provide(Jobs.history("job"), context), (runs) => runs.length)).toBe(2)
-      })
+  it.effect("a job's backoff still ends on time if the clock goes back a day", () =>
+    Effect.gen(function* () {
+      const { clock, sleep } = yield* sleepyClock
+      class Jobs extends Scheduler.define("Jobs", {
+        job: Scheduler.job(Work, { ...tenMinutes, input: dueAt, backoff: Schedule.spaced("15 minutes") })
+      }) {}
+      const context = yield* Layer.build(
+        Layer.provide(
+          Jobs.layer(),
+          working(() => fail)
+        )
+      ).pipe(Effect.provideService(Clock.Clock, clock))
+      yield* TestClock.adjust("11 minutes")
+      yield* sleep(-24 * 60)
+      yield* TestClock.adjust("17 minutes")
+      expect(yield* Effect.map(Effect.provide(Jobs.history("job"), context), (runs) => runs.length)).toBe(2)
+    })
   )
 })
 
@@ -439,24 +432,23 @@ describe("a scheduler under `TestClock`", () => {
 })
 
 describe("the id of a scheduled run", () => {
-  it.effect(
-    "the id consists of the scheduler, job and tick time, and is the same in every instance of the scheduler",
-    () =>
-      Effect.gen(function* () {
-        const ids: Array<string> = []
-        class Jobs extends Scheduler.define("Jobs", {
-          report: Scheduler.job(Work, { cron: "0 2 * * *", zone: "Europe/Berlin", input: ({ id }) => id })
-        }) {}
-        const layer = Jobs.layer().pipe(
-          Layer.provide(working((input, id) => Effect.sync(() => void ids.push(input, id))))
-        )
-        yield* TestClock.setTime(Date.parse("2026-07-01T00:00:00Z"))
-        const context = yield* Layer.build(layer)
-        yield* Layer.build(layer)
-        yield* TestClock.adjust("1 day")
-        const id = "Jobs/report/2026-07-02T00:00:00.000Z"
-        expect(ids).toEqual([id, id, id, id])
-        expect((yield* Effect.provide(Jobs.history("report"), context)).map((run) => run.id)).toEqual([id])
-      })
+  // Every instance of the scheduler therefore computes the same id.
+  it.effect("the id consists of the scheduler's name, the job's name and the scheduled time", () =>
+    Effect.gen(function* () {
+      const ids: Array<string> = []
+      class Jobs extends Scheduler.define("Jobs", {
+        report: Scheduler.job(Work, { cron: "0 2 * * *", zone: "Europe/Berlin", input: ({ id }) => id })
+      }) {}
+      const layer = Jobs.layer().pipe(
+        Layer.provide(working((input, id) => Effect.sync(() => void ids.push(input, id))))
+      )
+      yield* TestClock.setTime(Date.parse("2026-07-01T00:00:00Z"))
+      const context = yield* Layer.build(layer)
+      yield* Layer.build(layer)
+      yield* TestClock.adjust("1 day")
+      const id = "Jobs/report/2026-07-02T00:00:00.000Z"
+      expect(ids).toEqual([id, id, id, id])
+      expect((yield* Effect.provide(Jobs.history("report"), context)).map((run) => run.id)).toEqual([id])
+    })
   )
 })

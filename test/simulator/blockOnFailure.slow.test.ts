@@ -30,7 +30,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "a run that is blocked in a `split` and retried after a deploy completes with each payment made exactly once (change: '%s', payments: %j)",
+  "retrying a blocked `split` after a deploy makes each payment exactly once (change: '%s', payments: %j)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",
@@ -47,7 +47,8 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   }
 )
 
-it("if one deploy adds a timer to a run's state and another delays a timer, the run is blocked but can still be cancelled", async () => {
+// The first deploy adds a timer to the run's state. The second delays a timer, which blocks the run.
+it("a run can still be cancelled after changes to its timers have blocked it", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -82,7 +83,7 @@ it.each([
     "export const retry = Durable.get, cancel = Durable.get",
     { retry: "retried, and still blocked", cancel: "cancelled, and still open" }
   ]
-])("the simulator detects a broken build in which %s", async (_, code, laws) => {
+])("the simulator detects a deliberate bug in the engine (bug: %s)", async (_, code, laws) => {
   await using broken = new OtherBuild(replacing(code))
   for (const forward of ["retry", "cancel"] as const) {
     expect((await played({ ...lostAnswer, forward })).violation).toBeUndefined()

@@ -19,7 +19,8 @@ const withNeedlessBlock = replacing(
   "export const layer = (workflow, options) => Durable.layer(workflow, { ...options, maxRecoveries: 0 })"
 )
 
-it("the simulator's comparison of two builds fails if only the new build blocks a run on its first recovery", () =>
+// The broken build blocks a run the first time that the run is recovered.
+it("comparing two builds fails when the new build blocks runs needlessly", () =>
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(

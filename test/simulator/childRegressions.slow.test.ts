@@ -212,7 +212,7 @@ it.each([
   { guard: "hedge", kind: "forEach", join: "any" },
   { guard: "again", retry: "long" }
 ] as const)(
-  "a parent whose child keeps failing causes the same number of payments whether or not it is removed from memory while it waits (step: %j)",
+  "unloading a waiting parent from memory does not change how often its child workflow pays (step: %j)",
   (features) =>
     withStorages(async (storages) => {
       const child = {

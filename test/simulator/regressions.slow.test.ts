@@ -606,7 +606,8 @@ it.each(Object.entries(lives))("%s", async (_, life) => {
   expect(violation).toBeUndefined()
 })
 
-it("a parent's timed-out step does not start its child runs again if the parent is removed from memory while those children roll back", async () => {
+// The children roll back because the parent's step has timed out.
+it("unloading a parent from memory does not restart child workflows that are rolling back", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -640,7 +641,8 @@ it("a process drops a pending journal write once it no longer owns the run", asy
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
 
-it("no invariant is violated if a deploy interrupts a run's paying step and the migration removes that step's state", async () => {
+// The deploy interrupts the step while it is making a payment.
+it("a deploy can safely remove a state whose step is in progress", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -674,7 +676,8 @@ it.each([
   }
 )
 
-it("if a deploy adds names to `forEach` items in progress, the run ends up blocked despite a retry, because their children might repeat payments", async () => {
+// The items' child workflows might repeat their payments, so even a retry leaves the run blocked.
+it("a run stays blocked if a deploy gives names to `forEach` items in progress", async () => {
   const life: Life = {
     steps: [
       {

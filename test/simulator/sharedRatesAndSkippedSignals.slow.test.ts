@@ -30,7 +30,7 @@ it.each(["sharedRate", "backsOff"])(
   }
 )
 
-it("ten simulated scenarios in which an operator skips signals violate no invariant", async () => {
+it("skipping signals violates no invariant in ten simulated scenarios", async () => {
   let skips = 0
   for (const life of firstLivesWith("act=skipSignal", { forward: true })) {
     const { trace, violation } = await played(life)

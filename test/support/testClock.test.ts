@@ -2,19 +2,17 @@ import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Fiber } from "effect"
 import { TestClock } from "effect/testing"
 
-it.effect(
-  "the test clock does not advance while a woken fiber is still running, even if the process stalls for over a second",
-  () =>
-    Effect.gen(function* () {
-      const woken = Effect.gen(function* () {
-        yield* Effect.sleep(10)
-        yield* Effect.yieldNow
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100)
-        yield* Effect.replicateEffect(Effect.yieldNow, 20)
-        return yield* Clock.currentTimeMillis
-      })
-      const fiber = yield* Effect.forkChild(woken)
-      yield* TestClock.adjust("1 hour")
-      expect(yield* Fiber.join(fiber)).toBe(10)
+it.effect("the test clock waits for a busy fiber, even after a second of real time", () =>
+  Effect.gen(function* () {
+    const woken = Effect.gen(function* () {
+      yield* Effect.sleep(10)
+      yield* Effect.yieldNow
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100)
+      yield* Effect.replicateEffect(Effect.yieldNow, 20)
+      return yield* Clock.currentTimeMillis
     })
+    const fiber = yield* Effect.forkChild(woken)
+    yield* TestClock.adjust("1 hour")
+    expect(yield* Fiber.join(fiber)).toBe(10)
+  })
 )

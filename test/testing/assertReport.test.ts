@@ -110,7 +110,7 @@ describe("`Testing.assertReport` with a matching report", () => {
   )
 })
 
-describe("`Testing.assertReport` with a report that does not match", () => {
+describe("`Testing.assertReport` with a mismatch", () => {
   it.effect("the `AssertionError` names the workflow and explains the + and - markers", () =>
     Effect.gen(function* () {
       const { message, name } = yield* mismatch("ride", { outcome: "There", path: [] })
@@ -215,7 +215,7 @@ describe("`Testing.assertReport` with a report that does not match", () => {
     })
   )
 
-  it.effect("the error's `actual` and `expected` properties include the matching fields too", () =>
+  it.effect("the error's `actual` and `expected` contain every checked field, not just those that differ", () =>
     Effect.gen(function* () {
       const error = yield* mismatch("ride", {
         path: ["Book"],

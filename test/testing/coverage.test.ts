@@ -106,7 +106,7 @@ describe("recording coverage from a run's report", () => {
     }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect("an interrupted run covers no exit, and no edge that it did not take", () =>
+  it.effect("an interrupted run covers only the part of the workflow that it reached", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       coverage.add(yield* Testing.run(checkout, order, { interruptAt: 1 }))
@@ -135,33 +135,31 @@ describe("collecting coverage with a Layer", () => {
   )
 })
 
-describe("coverage of edges to a fallback target", () => {
-  it.effect(
-    "coverage lists a state's declared edge (`Deliver > GivenUp`) separately from the fallback edge from any state to the same exit (`* > GivenUp`)",
-    () =>
-      Effect.gen(function* () {
-        const coverage = Testing.coverage(checkout)
-        const approved = {
-          Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
-        }
-        coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
-        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
-        const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
-        coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
-        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
-      }).pipe(Effect.provide(openShop().layer))
+// A fallback transition leads from any state to a target. Coverage writes it as `* > Target`.
+describe("coverage of fallback transitions", () => {
+  it.effect("a declared transition is counted separately from a fallback transition to the same exit", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(checkout)
+      const approved = {
+        Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
+      }
+      coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
+      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
+      const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
+      coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
+      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
+    }).pipe(Effect.provide(openShop().layer))
   )
 
-  it.effect(
-    "if a run goes to an exit that triggers a rollback and a compensation fails, the edge is covered but the exit is not",
-    () =>
-      Effect.gen(function* () {
-        const coverage = Testing.coverage(checkout)
-        const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
-        expect(report.path).toContain("Deliver")
-        coverage.add(report)
-        expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
-      }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
+  // The transition to the exit still counts as covered.
+  it.effect("an exit is not covered if the rollback on the way to it fails", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(checkout)
+      const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
+      expect(report.path).toContain("Deliver")
+      coverage.add(report)
+      expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
+    }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
   )
 
   class Either extends Workflow.define("Either")
@@ -180,35 +178,31 @@ describe("coverage of edges to a fallback target", () => {
     { policy: (step) => step.catch(({ to }) => to.Broken()) }
   )
 
-  it.effect(
-    "a transition made by the workflow-wide `catch` policy covers the fallback edge, even if the failed state declares an edge to the same target",
-    () =>
-      Effect.gen(function* () {
-        const coverage = Testing.coverage(either)
-        coverage.add(yield* Testing.run(either, false))
-        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-        coverage.add(yield* Testing.run(either, true))
-        expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
-      })
+  it.effect("a workflow-wide `catch` covers the fallback transition, not the declared one", () =>
+    Effect.gen(function* () {
+      const coverage = Testing.coverage(either)
+      coverage.add(yield* Testing.run(either, false))
+      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+      coverage.add(yield* Testing.run(either, true))
+      expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
+    })
   )
 
-  it.effect(
-    "if a step succeeds on retry and goes to a fallback target, the run covers the edge declared on that state, not the fallback edge",
-    () =>
-      Effect.gen(function* () {
-        const retrying = Either.implement(
-          {
-            Try: Either.task("Try", ({ attempt, to }) => {
-              if (attempt === 1) return Effect.fail("no")
-              return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
-            }).retry({ times: 1 })
-          },
-          { policy: (step) => step.catch(({ to }) => to.Broken()) }
-        )
-        const coverage = Testing.coverage(retrying)
-        coverage.add(yield* Testing.run(retrying, true))
-        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-      })
+  it.effect("a successful retry covers the declared transition, not the fallback one", () =>
+    Effect.gen(function* () {
+      const retrying = Either.implement(
+        {
+          Try: Either.task("Try", ({ attempt, to }) => {
+            if (attempt === 1) return Effect.fail("no")
+            return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
+          }).retry({ times: 1 })
+        },
+        { policy: (step) => step.catch(({ to }) => to.Broken()) }
+      )
+      const coverage = Testing.coverage(retrying)
+      coverage.add(yield* Testing.run(retrying, true))
+      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+    })
   )
 })
 
@@ -272,19 +266,17 @@ describe("`Testing.assertCovered`", () => {
     }
   }
 
-  it.effect(
-    "a `split` branch that fails and recovers through `catch` covers both the branch's `failed` and `succeeded` outcomes",
-    () =>
-      Effect.gen(function* () {
-        const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
-          .policy({ one: (branch) => branch.catch(() => 1) })
-          .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
-        const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
-        coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
-        expect(coverage.toJSON().exercised).toEqual(
-          expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
-        )
-      })
+  it.effect("a recovered `split` branch counts as both `failed` and `succeeded`", () =>
+    Effect.gen(function* () {
+      const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
+        .policy({ one: (branch) => branch.catch(() => 1) })
+        .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
+      const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
+      coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
+      expect(coverage.toJSON().exercised).toEqual(
+        expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
+      )
+    })
   )
 
   it.effect("the error lists the missing states, exits, edges and branches", () =>

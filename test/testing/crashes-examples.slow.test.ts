@@ -30,8 +30,8 @@ const market = Layer.mergeAll(
   })
 )
 
-describe("crash tests of examples whose external services take no idempotency keys", () => {
-  it.effect("the ad auction example has the same outcome as without a crash, no matter when its process crashes", () =>
+describe("crashing examples without idempotency keys", () => {
+  it.effect("the ad auction reaches the same outcome no matter when the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(adExchange, request, { world: market })
       expect(report.run.state).toBe("Filled")

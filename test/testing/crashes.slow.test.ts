@@ -263,15 +263,14 @@ describe("logging in `Testing.crashes`", () => {
     })
   })
 
-  it.effect(
-    "the console shows the log of the run without a crash, and one copy of each warning that only the crashed runs logged",
-    () =>
-      Effect.gen(function* () {
-        const lines: Array<unknown> = []
-        const log = (_prefix: string, message: unknown) => void lines.push(message)
-        yield* Effect.provideService(crashes, Console.Console, { ...console, log })
-        expect(lines).toEqual(["writing", "little ink", "written twice"])
-      })
+  // A warning is new if only the crashed runs logged it.
+  it.effect("the console shows the crash-free run's log, plus each new warning once", () =>
+    Effect.gen(function* () {
+      const lines: Array<unknown> = []
+      const log = (_prefix: string, message: unknown) => void lines.push(message)
+      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+      expect(lines).toEqual(["writing", "little ink", "written twice"])
+    })
   )
 
   it.effect("a logger that the test provides receives the log lines of every run", () =>

@@ -131,7 +131,7 @@ describe("`Testing.explore`", () => {
     `)
   })
 
-  it("if a charge ignores its idempotency key, `explore` finds a sequence of events in which the order is charged but never shipped", async () => {
+  it("`explore` finds the bug in a service that ignores idempotency keys", async () => {
     expect(await violationOf({ forgetsKey: true })).toMatchInlineSnapshot(`
       "GivenUp: charged, and not shipped:
         charge: paid, without an answer · refund: done"

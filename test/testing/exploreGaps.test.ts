@@ -37,9 +37,9 @@ const outcomeOf = async <A>(test: Effect.Effect<A>) => {
   return { log, answer: Exit.isSuccess(exit) ? exit.value : (Cause.squash(exit.cause) as Error).message }
 }
 
-describe("the scope and limits of the search in `Testing.explore`", () => {
+describe("the scope of `Testing.explore`", () => {
   it.each(["10 seconds", "30 seconds", "400 days"] as const)(
-    "the search includes the case in which a step times out after charging but before finishing (timeout: %s)",
+    "the search tries a timeout after a step's side effect (timeout: %s)",
     async (limit) => {
       const Pay = paying(Effect.andThen(charge, confirm))
         .timeout(limit)
@@ -54,7 +54,8 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     }
   )
 
-  it("the search finds a broken invariant even if the good and bad states of the fake services differ only inside a Map", async () => {
+  // The Map is part of the fake services' `world`.
+  it("the search distinguishes values that differ only inside a Map", async () => {
     const { answer } = await outcomeOf(
       Testing.explore(Order.implement({ Pay: paying(charge) }), undefined, {
         world,
@@ -78,20 +79,17 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
         )
       )
     }
-  ])(
-    "the search finds a charge that breaks the invariant, even if the step waits before and after charging (the step $what)",
-    async ({ wait, what }) => {
-      const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
-      const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
-        outcomeOf(Testing.explore(order, undefined, { world, invariant }))
-      expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
-        answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
-      })
-      expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
-    }
-  )
+  ])("the search finds a violation in a step that waits (kind of wait: $what)", async ({ wait, what }) => {
+    const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
+    const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
+      outcomeOf(Testing.explore(order, undefined, { world, invariant }))
+    expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
+      answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
+    })
+    expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
+  })
 
-  it("a step's timeout does not fire during the search while the step's handler awaits a slow Promise", async () => {
+  it("a step does not time out while awaiting a slow Promise", async () => {
     const Pay = paying(Effect.andThen(later(150), charge))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -103,7 +101,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("if every explored run fails, the result lists successful runs among the cases that were not checked (`leftOut`)", async () => {
+  it("the result says that success went unchecked if every explored run fails", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -112,7 +110,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     )
   })
 
-  it("the search reports a hanging step unless a supplied signal can end it", async () => {
+  it("the search reports a hanging step unless one of the `signals` can end the step", async () => {
     const order = Order.implement({ Pay: paying(Effect.never) })
     const explore = (signals: ReadonlyArray<{ signal: "Abort" }>) =>
       outcomeOf(Testing.explore(order, undefined, { world, signals, invariant: () => true }))
@@ -120,7 +118,7 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("a search that reaches its maximum number of simulated processes returns and logs the cases that it did not check", async () => {
+  it("the search says what it left unchecked when it reaches the `processes` limit", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -137,17 +135,18 @@ describe("the scope and limits of the search in `Testing.explore`", () => {
   })
 })
 
-describe("`Testing.explore` with a looping workflow that has no exits", () => {
+describe("`Testing.explore` with an endless workflow", () => {
   class Plan extends Workflow.define("Plan").state("Bill", Schema.Void, ["Bill"]).start("Bill") {}
   const explore = (plan: Parameters<typeof Testing.explore<typeof Plan, never, never, typeof world.initial>>[0]) =>
     outcomeOf(Testing.explore(plan, undefined, { world, surprises: 1, invariant: () => "never holds" }))
 
-  it("the invariant is checked whenever the run waits for a delayed transition", async () => {
+  it("`explore` checks its `invariant` option whenever the run waits for a delayed transition", async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill.after("30 days")) })
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  it('`explore` fails with "checked nothing" if the run never waits, because it checks the invariant only when a run waits or ends', async () => {
+  // The invariant is checked only when a run waits or ends.
+  it('`explore` fails with "checked nothing" if the run never waits', async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
@@ -155,8 +154,9 @@ describe("`Testing.explore` with a looping workflow that has no exits", () => {
   })
 })
 
-describe("the scope and limits of `Testing.crashes`", () => {
-  it("a step's timeout does not fire while its handler awaits a short real-time Promise, with or without a crash", async () => {
+describe("the scope of `Testing.crashes`", () => {
+  // The timeout uses virtual time, and the Promise takes real time.
+  it("a step does not time out while briefly awaiting a Promise", async () => {
     const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())

@@ -23,7 +23,7 @@ describe("`Testing.paths`", () => {
     expect(written(Testing.paths(Errand))).toEqual(["Go Try Home", "Go Home"])
   })
 
-  it("a workflow and its definition have the same paths, and the result can be iterated more than once", () => {
+  it("`paths` accepts a definition or an implemented workflow, and returns a reusable iterable", () => {
     const all = Testing.paths(checkout)
     expect(written(all)).toEqual(written(Testing.paths(Checkout)))
     expect(written(all)).toEqual(written(all))

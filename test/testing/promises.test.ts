@@ -86,7 +86,8 @@ it("virtual time does not advance while a child workflow's async handlers are ru
   Testing.assertReport(report, { outcome: { _tag: "Sold", payload: true }, duration: 0 })
 })
 
-it("if a step's async functions hang, `Testing.run` resumes virtual time after its real-time `patience`, so the step times out and aborts them", async () => {
+// Virtual time resumes once `patience` has passed in real time. The timeout then aborts the async functions.
+it("`Testing.run` lets a hanging async step time out", async () => {
   const signals: Array<AbortSignal> = []
   const { order } = make((what, _, signal) => {
     if (what === "charge" || what === "refund") return Promise.resolve()
@@ -110,7 +111,7 @@ it("stubs may be async functions, and a stub's rejection reaches the state's `ca
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
-it("in a crash test, a Promise that outlives its process cannot change the run's store", async () => {
+it("a leftover Promise cannot change the run's store after a simulated crash", async () => {
   let keys: Array<string> = []
   const { Charge } = make(async (_, key) => {
     await after(1)

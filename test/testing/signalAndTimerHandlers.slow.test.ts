@@ -69,22 +69,20 @@ describe("`Testing.run` with signal and timer handlers", () => {
     })
   )
 
-  it.effect(
-    "a run's timeline and diagram distinguish a signal that ended the current step from one that let the step continue",
-    () =>
-      Effect.gen(function* () {
-        const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
-        expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
+  it.effect("timelines and diagrams show whether a signal ended the current step", () =>
+    Effect.gen(function* () {
+      const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
+      expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
         "            0 ms               1 d                 2 d                 3 d
         Order test  ███████████████████████████████████████████████████████████░░░░░░░░░░░░░░░░░░░/  4 d  Cancelled
           Pack      !███████████████████████████████████████████████████████████                     3 d  → Approve, signal Move
           Approve                                                              ░░░░░░░░░░░░░░░░░░░!  1 d  → Cancelled on Cancel
         █ ran  ░ waited  / interrupted  ! signal"
       `)
-        const svg = Timeline.svg(events, { width: 1600 })
-        for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
-          expect(svg).toContain(text)
-        expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
+      const svg = Timeline.svg(events, { width: 1600 })
+      for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
+        expect(svg).toContain(text)
+      expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
         "---
         title: "Order, 4 d"
         ---
@@ -113,7 +111,7 @@ describe("`Testing.run` with signal and timer handlers", () => {
           linkStyle 2,3,4 opacity:0.5
         "
       `)
-      })
+    })
   )
 })
 
@@ -206,8 +204,8 @@ const sale = Sale.implement(
 const world = Layer.sync(Bank, () => new Map<string, number>())
 const effects = Bank.useSync((bank) => [...bank.values()])
 
-describe("`Testing.crashes` with signals that arrive during a step and expect a reply", () => {
-  it.effect("each signal gets the same reply as without a crash, no matter when the process crashes", () =>
+describe("`Testing.crashes` with signals during a step", () => {
+  it.effect("a crash never changes the reply to a signal", () =>
     Effect.gen(function* () {
       const signals = ["10 minutes", "10 minutes", "50 minutes", "90 minutes"].map(
         (at, n) => ({ at: at as "1 hour", signal: "Add", payload: 10 ** n }) as const
@@ -222,7 +220,7 @@ describe("`Testing.crashes` with signals that arrive during a step and expect a 
     })
   )
 
-  it.effect("an order that is cancelled by a signal ends up with no charge, no matter when the process crashes", () =>
+  it.effect("a signal cancels the run cleanly no matter when the process crashes", () =>
     Effect.gen(function* () {
       const signals = [
         { at: "10 minutes", signal: "Add", payload: 7 },
@@ -241,7 +239,7 @@ describe("`Testing.crashes` with signals that arrive during a step and expect a 
   )
 })
 
-it("generated scenarios trigger the signal handlers and timers of running steps", async () => {
+it("`scenarios` generates cases in which signals and timers fire during a step", async () => {
   const seen = new Set<string>()
   const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {
     const report = await Effect.runPromise(Testing.run(order, input, options))

@@ -49,7 +49,7 @@ const delivered = Testing.layer(Delivery, ({ to }) => to.NoBox())
 
 type Stubs = Types.Stubs<typeof Patient>
 
-describe("the report of a run that hangs", () => {
+describe("the report of a hanging run", () => {
   it.effect.each<[string, Stubs, string, string]>([
     [
       "`stuck` names the state whose stub never ends",
@@ -125,14 +125,12 @@ describe("the report of a run that hangs", () => {
     })
   )
 
-  it.effect(
-    "if a state's timer handler hangs, the report's `stuck` field names that state and says 'its work has not ended'",
-    () =>
-      Effect.gen(function* () {
-        const late = Wait.after("1 hour", () => Effect.never)
-        const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
-        expect(stuck?.detail).toBe("in state 'Wait', its work has not ended")
-      }).pipe(Effect.provide(delivered))
+  it.effect("`stuck` names the state whose timer handler never ends", () =>
+    Effect.gen(function* () {
+      const late = Wait.after("1 hour", () => Effect.never)
+      const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
+      expect(stuck?.detail).toBe("in state 'Wait', its work has not ended")
+    }).pipe(Effect.provide(delivered))
   )
 
   const leaving = Patient.task("Split", ({ to }) => (Math.random() > 2 ? to.Split() : to.Each()))
@@ -170,7 +168,7 @@ describe("the report of a run that hangs", () => {
   )
 })
 
-describe("how long `Testing.run` waits in real time", () => {
+describe("real-time waiting in `Testing.run`", () => {
   /** Returns a stand-in for the real clock, a function that provides that clock, and a workflow that sleeps on it. */
   const inRealTime = () => {
     const { clock, now } = steppedClock()
@@ -206,26 +204,25 @@ describe("how long `Testing.run` waits in real time", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect(
-    "a run that is waiting only for a stub that never returns, or a signal that is never sent, is reported as stuck almost immediately",
-    () =>
-      Effect.gen(function* () {
-        const { now, real } = inRealTime()
-        const hangs = [
-          Testing.run(patient, undefined),
-          Testing.run(patient, undefined, { stubs: { Split: Effect.never } }),
-          Testing.run(patient, undefined, { stubs: { Split: Testing.branches(Split, { one: Effect.never }) } }),
-          Testing.run(patient, undefined, { stubs: { Each: Testing.items(Each, Effect.never) } }),
-          Testing.run(patient, undefined, { from: { Call: undefined } }).pipe(
-            Effect.provide(Testing.layer(Delivery, Effect.never))
-          )
-        ]
-        for (const hang of hangs) {
-          const begin = now()
-          expect((yield* real(hang)).stuck?.reason).toBe("hangs")
-          expect(now() - begin).toBeLessThan(20)
-        }
-      }).pipe(Effect.provide(delivered))
+  // Each run waits for a stub that never returns, or for a signal that is never sent.
+  it.effect("a run is reported as stuck almost immediately if nothing can wake it", () =>
+    Effect.gen(function* () {
+      const { now, real } = inRealTime()
+      const hangs = [
+        Testing.run(patient, undefined),
+        Testing.run(patient, undefined, { stubs: { Split: Effect.never } }),
+        Testing.run(patient, undefined, { stubs: { Split: Testing.branches(Split, { one: Effect.never }) } }),
+        Testing.run(patient, undefined, { stubs: { Each: Testing.items(Each, Effect.never) } }),
+        Testing.run(patient, undefined, { from: { Call: undefined } }).pipe(
+          Effect.provide(Testing.layer(Delivery, Effect.never))
+        )
+      ]
+      for (const hang of hangs) {
+        const begin = now()
+        expect((yield* real(hang)).stuck?.reason).toBe("hangs")
+        expect(now() - begin).toBeLessThan(20)
+      }
+    }).pipe(Effect.provide(delivered))
   )
 
   it.effect("a stub that awaits a Promise is not reported as stuck", () =>
@@ -237,7 +234,7 @@ describe("how long `Testing.run` waits in real time", () => {
   )
 })
 
-describe("how `Testing.run` stops a run that takes too long or loops", () => {
+describe("overlong and looping runs in `Testing.run`", () => {
   const asking = patientWith({
     Split: Patient.poll(
       "Split",
@@ -261,17 +258,15 @@ describe("how `Testing.run` stops a run that takes too long or loops", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect(
-    "a two-hour run is stopped if the `limit` option is 119 minutes, but completes if it is exactly two hours",
-    () =>
-      Effect.gen(function* () {
-        const signals = [{ at: "2 hours", signal: "Stop" }] as const
-        const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
-        expect(stopped.stuck).toMatchObject({ reason: "limit", state: "Wait" })
-        expect(stopped.duration).toEqual(Duration.minutes(119))
-        const ended = yield* Testing.run(patient, undefined, { signals, limit: "2 hours" })
-        expect(ended.outcome).toEqual({ _tag: "Done", payload: undefined })
-      }).pipe(Effect.provide(delivered))
+  it.effect("a run is stopped only if it exceeds the `limit` option", () =>
+    Effect.gen(function* () {
+      const signals = [{ at: "2 hours", signal: "Stop" }] as const
+      const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
+      expect(stopped.stuck).toMatchObject({ reason: "limit", state: "Wait" })
+      expect(stopped.duration).toEqual(Duration.minutes(119))
+      const ended = yield* Testing.run(patient, undefined, { signals, limit: "2 hours" })
+      expect(ended.outcome).toEqual({ _tag: "Done", payload: undefined })
+    }).pipe(Effect.provide(delivered))
   )
 
   it.effect("a run is reported as looping after 10,000 consecutive transitions with no wait", () =>
@@ -289,7 +284,7 @@ describe("how `Testing.run` stops a run that takes too long or loops", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run with 12,000 transitions is not reported as looping if it waits once halfway through", () =>
+  it.effect("a wait resets the count of transitions that is used to detect loops", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { z } from "zod"
 import { makePayout, Payout } from "./bank.ts"
 
-describe("a crash test whose options are plain functions instead of Effects", () => {
+describe("crash tests with plain callbacks", () => {
   const ledger: Array<number> = []
   const careless = makePayout((_, cents) => ledger.push(cents))
   const reset = async () => void ledger.splice(0)
@@ -19,7 +19,7 @@ describe("a crash test whose options are plain functions instead of Effects", ()
     ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
   ])(
-    "`assertSurvives` detects a double payment in any form in which the `effects` callback reports the payments (form: %s)",
+    "`assertSurvives` detects a repeated side effect in any form that `effects` returns (form: %s)",
     async (_, effects) => {
       const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
       expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
@@ -33,13 +33,13 @@ describe("a crash test whose options are plain functions instead of Effects", ()
     ["a Promise", () => ({ paid: Promise.resolve(ledger) })],
     ["a `Bank` without public fields", () => new (class Bank {})()]
   ])(
-    "`Testing.crashes` fails if the `effects` callback returns a value that cannot be compared between runs (value: %s)",
+    "`Testing.crashes` fails if `effects` returns a value that cannot be compared (value: %s)",
     async (what, effects) => {
       await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
     }
   )
 
-  it("if the test's ledger is not emptied between simulated crashes, the error from `assertSurvives` suggests checking the `reset` option", async () => {
+  it("`assertSurvives` suggests checking `reset` if side effects carry over between runs", async () => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
     expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
   })
@@ -54,7 +54,8 @@ describe("a crash test whose options are plain functions instead of Effects", ()
     }
   )
 
-  it("a grandchild workflow that runs in the same crashing process as its ancestors (the `process` option) makes its bank payment only once", async () => {
+  // The `process` option puts the grandchild in the same crashing process as its ancestors.
+  it("a grandchild workflow performs its side effect only once despite crashes", async () => {
     class Wage extends Workflow.define("Wage")
       .state("Call", z.int(), ["Done"])
       .exit("Done")

@@ -27,7 +27,7 @@ const membersOf = (type: string | undefined): ReadonlyArray<ReadonlyArray<string
         .sort()
     )
 
-describe("in a project that installs Sluice from its npm tarball", () => {
+describe("Sluice installed from its npm tarball", () => {
   let project: string
   beforeAll(() => {
     project = makeProject()
@@ -64,7 +64,7 @@ describe("in a project that installs Sluice from its npm tarball", () => {
 
     const declarationsOf = (name: string) => readFileSync(join(consumer, "right", `${name}.d.ts`), "utf8")
 
-    it("the correct programs emit their declarations without errors", () => {
+    it("valid programs emit their declarations without errors", () => {
       assert.deepStrictEqual(emitting, [])
     })
 
@@ -80,7 +80,7 @@ describe("in a project that installs Sluice from its npm tarball", () => {
       )
     })
 
-    it("in the emitted `.d.ts` file, an exported workflow's type has just three type arguments: its definition, errors and services", () => {
+    it("a workflow's emitted type has just three arguments: the definition, the errors and the services", () => {
       const declarations = declarationsOf("workflow")
       assert.deepStrictEqual(membersOf(typeOf(declarations, "shop")), [
         ["JoinTimeout", "OutOfStock"],
@@ -89,18 +89,15 @@ describe("in a project that installs Sluice from its npm tarball", () => {
       assert.deepStrictEqual(membersOf(typeOf(declarations, "plain")), [["OutOfStock"], ["Stock"]])
     })
 
-    it("a definition's state types are inlined only in its own `.d.ts` file, not in those of the modules that import it", () => {
+    it("a definition's state types appear only in its own `.d.ts` file", () => {
       const texts = filesIn("right").map((name) => declarationsOf(name.replace(".ts", "")))
       assert.strictEqual(texts.join("\n").match(/State<"Gather"/g)?.length, 1)
       assert.include(declarationsOf("shop"), 'State<"Gather"')
     })
 
-    it.each(cases)(
-      "a deliberately wrong program still gets its expected compiler errors when it imports emitted `.d.ts` files instead of sources (file: %s)",
-      (file) => {
-        assert.deepStrictEqual(problemsOf(file, consuming), [])
-      }
-    )
+    it.each(cases)("an invalid program gets the same errors from `.d.ts` files as from sources (file: %s)", (file) => {
+      assert.deepStrictEqual(problemsOf(file, consuming), [])
+    })
 
     it("the emitted declarations match the snapshot", async () => {
       const texts = filesIn("right").map((name) => `// ${name}\n${declarationsOf(name.replace(".ts", ""))}`)

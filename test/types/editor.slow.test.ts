@@ -63,7 +63,7 @@ class LanguageServer {
   }
 }
 
-describe("in a project that installs Sluice from its npm tarball", () => {
+describe("Sluice installed from its npm tarball", () => {
   let project: string
   let server: LanguageServer
   beforeAll(() => {
@@ -178,7 +178,8 @@ describe("in a project that installs Sluice from its npm tarball", () => {
   const members = { definition: "Shop.|", workflow: "shop.|" }
   inFiles(Object.entries(members))
 
-  it("editor autocompletion on a workflow definition offers exactly its public members, not counting deprecated ones", async () => {
+  // Deprecated members are not counted.
+  it("autocompletion offers exactly the public members of a workflow definition", async () => {
     // A definition is a class, and every class is a function, so ignore what it inherits. It overrides `call`.
     const inherited = [...Object.getOwnPropertyNames(Function.prototype), "prototype"].filter((name) => name !== "call")
     assert.deepStrictEqual(
@@ -204,7 +205,8 @@ describe("in a project that installs Sluice from its npm tarball", () => {
     )
   })
 
-  it("editor autocompletion on an implemented workflow offers exactly its public members, not counting deprecated ones", async () => {
+  // Deprecated members are not counted.
+  it("autocompletion offers exactly the public members of an implemented workflow", async () => {
     assert.deepStrictEqual(await completions(members.workflow), ["fork", "graph", "run", "signal", "step"])
   })
 

@@ -29,7 +29,7 @@ it("every mistake that compiler-errors.md lists has a case file", () => {
   )
 })
 
-describe("in a project that installs Sluice from its npm tarball", () => {
+describe("Sluice installed from its npm tarball", () => {
   let project: string
   beforeAll(() => {
     project = makeProject()
@@ -52,7 +52,7 @@ describe("in a project that installs Sluice from its npm tarball", () => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 
-    it("the compiler's error messages for the deliberately wrong programs in `cases/` match the snapshot", async () => {
+    it("the compiler's error messages match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
     })
   })

@@ -229,7 +229,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   }
 }
 
-describe("in a project that installs Sluice from its npm tarball", () => {
+describe("Sluice installed from its npm tarball", () => {
   const names = Object.keys(mistakes)
   let project: string
   beforeAll(() => {
@@ -258,11 +258,11 @@ describe("in a project that installs Sluice from its npm tarball", () => {
     const diagnosticsOf = (program: string | number) =>
       diagnostics.filter(({ file }) => file.startsWith(`programs/${program}/`))
 
-    it("the sample program compiles without errors before the test edits a mistake into it", () => {
+    it("the unmodified sample program compiles without errors", () => {
       assert.deepStrictEqual(diagnosticsOf("right"), [])
     })
 
-    it.each(names)("a program with %s gets exactly one error, in the file with the mistake", (name) => {
+    it.each(names)("one mistake causes exactly one error, in the same file (mistake: %s)", (name) => {
       const { file, says } = mistakes[name] as Mistake
       const found = diagnosticsOf(names.indexOf(name))
       assert.deepStrictEqual(

@@ -132,67 +132,68 @@ const problemsAtRunTime = (source: string): ReadonlyArray<string> => {
   }
 }
 
-describe.each(seeds)(
-  "`.never` rules, which forbid paths through a workflow's states, on random definitions (seed: %i)",
-  (seed) => {
-    const withRules = shapes.chain((shape) =>
-      fc.tuple(fc.constant(shape), fc.array(rulesFor(shape), { minLength: 5, maxLength: 5 }))
-    )
-    const cases = fc.sample(withRules, { seed, numRuns: 200, unbiased: true }).flatMap(([shape, rules]) =>
-      rules.map((rule) => ({
-        definition: builderSource(shape) + startSource(shape),
-        source: `${builderSource(shape)}.never(${ruleSource(rule)})${startSource(shape)}`,
-        rule: ruleSource(rule),
-        accepted: bruteForce(shape, rule)
-      }))
-    )
+// A `.never` rule forbids certain paths through a workflow's states.
+describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => {
+  const withRules = shapes.chain((shape) =>
+    fc.tuple(fc.constant(shape), fc.array(rulesFor(shape), { minLength: 5, maxLength: 5 }))
+  )
+  const cases = fc.sample(withRules, { seed, numRuns: 200, unbiased: true }).flatMap(([shape, rules]) =>
+    rules.map((rule) => ({
+      definition: builderSource(shape) + startSource(shape),
+      source: `${builderSource(shape)}.never(${ruleSource(rule)})${startSource(shape)}`,
+      rule: ruleSource(rule),
+      accepted: bruteForce(shape, rule)
+    }))
+  )
 
-    /** Returns the cases for which a check has not reported exactly one of the accepted messages, or has rejected a rule that holds. */
-    const disagreements = (reportOf: (index: number) => ReadonlyArray<string>) =>
-      cases
-        .map(({ accepted, source }, index) => ({ source, accepted, reported: reportOf(index) }))
-        .filter(({ accepted, reported }) =>
-          accepted.length === 0 ? reported.length > 0 : reported.length !== 1 || !accepted.includes(reported[0]!)
-        )
+  /** Returns the cases for which a check has not reported exactly one of the accepted messages, or has rejected a rule that holds. */
+  const disagreements = (reportOf: (index: number) => ReadonlyArray<string>) =>
+    cases
+      .map(({ accepted, source }, index) => ({ source, accepted, reported: reportOf(index) }))
+      .filter(({ accepted, reported }) =>
+        accepted.length === 0 ? reported.length > 0 : reported.length !== 1 || !accepted.includes(reported[0]!)
+      )
 
-    it("the generated cases include over 200 rules that their definition satisfies, and over 200 that it violates", () => {
-      const broken = cases.filter(({ accepted }) => accepted.length > 0).length
-      expect(Math.min(broken, cases.length - broken)).toBeGreaterThan(200)
+  it("the generated cases include over 200 satisfied rules and over 200 broken ones", () => {
+    const broken = cases.filter(({ accepted }) => accepted.length > 0).length
+    expect(Math.min(broken, cases.length - broken)).toBeGreaterThan(200)
+  })
+
+  // The error must show a shortest forbidden path.
+  it("`.start` throws exactly when the workflow has a forbidden path", () => {
+    expect(disagreements((index) => problemsAtRunTime(cases[index]!.source))).toEqual([])
+  })
+
+  describe.each(newest)("TypeScript %s", (compiler) => {
+    let project: string
+    beforeAll(() => {
+      project = makeProject()
+    })
+    afterAll(() => rmSync(project, { recursive: true }))
+
+    /** Compiles one line for each case, and returns the rule messages in the errors of a line. Any other error is returned whole. */
+    const check = async (lines: ReadonlyArray<string>) => {
+      const imports = 'import { Schema } from "effect"; import { Workflow } from "sluice"'
+      writeFileSync(join(project, "rules.ts"), [imports, ...lines].join("\n"))
+      const diagnostics = await compile(compiler, project, ["rules.ts"], { noEmit: true, noErrorTruncation: true })
+      return (index: number) =>
+        diagnostics
+          .filter(({ line }) => line === index + 2)
+          .flatMap(({ text: [first = ""] }) => first.match(/rule broken: [^"]*/g) ?? [first])
+    }
+
+    // The error must show a shortest forbidden path.
+    it("`.start` fails to compile exactly when the workflow has a forbidden path", async () => {
+      expect(disagreements(await check(cases.map(({ source }) => source)))).toEqual([])
     })
 
-    it("`.start` throws if and only if the definition allows a forbidden path, and the error shows a shortest such path", () => {
-      expect(disagreements((index) => problemsAtRunTime(cases[index]!.source))).toEqual([])
+    // Otherwise the type is `never`.
+    it("the type `Workflow.BrokenRule` gives an error message exactly when the rule is broken", async () => {
+      const lines = cases.map(
+        ({ definition, rule }) =>
+          `{ const D = ${definition}; const holds: never = {} as Workflow.BrokenRule<typeof D, ${rule}> }`
+      )
+      expect(disagreements(await check(lines))).toEqual([])
     })
-
-    describe.each(newest)("TypeScript %s", (compiler) => {
-      let project: string
-      beforeAll(() => {
-        project = makeProject()
-      })
-      afterAll(() => rmSync(project, { recursive: true }))
-
-      /** Compiles one line for each case, and returns the rule messages in the errors of a line. Any other error is returned whole. */
-      const check = async (lines: ReadonlyArray<string>) => {
-        const imports = 'import { Schema } from "effect"; import { Workflow } from "sluice"'
-        writeFileSync(join(project, "rules.ts"), [imports, ...lines].join("\n"))
-        const diagnostics = await compile(compiler, project, ["rules.ts"], { noEmit: true, noErrorTruncation: true })
-        return (index: number) =>
-          diagnostics
-            .filter(({ line }) => line === index + 2)
-            .flatMap(({ text: [first = ""] }) => first.match(/rule broken: [^"]*/g) ?? [first])
-      }
-
-      it("`.start` fails to compile if and only if the definition allows a forbidden path, and the error shows a shortest such path", async () => {
-        expect(disagreements(await check(cases.map(({ source }) => source)))).toEqual([])
-      })
-
-      it("the type `Workflow.BrokenRule` is an error message if the definition violates the rule, and `never` otherwise", async () => {
-        const lines = cases.map(
-          ({ definition, rule }) =>
-            `{ const D = ${definition}; const holds: never = {} as Workflow.BrokenRule<typeof D, ${rule}> }`
-        )
-        expect(disagreements(await check(lines))).toEqual([])
-      })
-    })
-  }
-)
+  })
+})

@@ -93,7 +93,8 @@ const service = async () => {
   }
 }
 
-it("'Cancel all' acts only on the runs that the operator confirmed, even if their status has since changed", async () => {
+// The selection is fixed when the confirmation is shown, even if a run's status changes afterwards.
+it("'Cancel all' acts on exactly the runs that the operator selected", async () => {
   const { ask, documents, start, until } = await service()
   const odd = 'c "<&>\n ü'
   for (const id of ["a", "b", odd, "d"]) await start(id, "big")
@@ -123,7 +124,7 @@ it("'Cancel all' skips a run listed in its confirmation form if the run has sinc
   await until("d-1", "done")
 })
 
-it("'Cancel all' offers to cancel only as many runs as its form can submit within the request size limit, and says that there may be more", async () => {
+it("'Cancel all' offers no more runs than fit in one request", async () => {
   const { ask, show, start } = await service()
   for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
   expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
