@@ -99,7 +99,7 @@ describe("`Workflow.call` as a state's handler", () => {
   )
 })
 
-describe("`Workflow.call` and the handlers that map the child's exit states to the parent's transitions", () => {
+describe("handlers for a child's exit states", () => {
   const problems = (make: () => unknown) => {
     try {
       make()
@@ -109,7 +109,7 @@ describe("`Workflow.call` and the handlers that map the child's exit states to t
     return []
   }
 
-  it("`implement` rejects a state that calls a child without these handlers", () => {
+  it("`implement` rejects a state that calls a child without handling the child's exit states", () => {
     const Pay = Workflow.call(Payment, () => 1)
     expect(problems(() => Order.implement({ Pay: Pay as never, Pack }))).toEqual([
       "state 'Pay': no function for exit 'Paid' of 'Payment': add one",
@@ -117,7 +117,7 @@ describe("`Workflow.call` and the handlers that map the child's exit states to t
     ])
   })
 
-  it("`implement` rejects these handlers if the child is called from a `split` branch rather than a state", () => {
+  it("`implement` rejects a `split` branch that handles a child's exit states", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' handles the exits of its child workflow, which only a state can do"

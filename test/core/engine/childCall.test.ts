@@ -464,7 +464,7 @@ describe("a workflow that calls itself", () => {
   )
 })
 
-describe("parent runs that share a child workflow", () => {
+describe("calling a child from several runs", () => {
   it.effect("concurrent parents each get their own child run, and the children run in parallel", () =>
     Effect.gen(function* () {
       const ids = ["a", "b", "c"]
@@ -479,7 +479,7 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect("starting a duplicate parent run does not disturb the running child", () =>
+  it.effect("reusing a running parent's id does not disturb that parent's child", () =>
     Effect.gen(function* () {
       class Consent extends Workflow.define("Consent")
         .signal("Yes", Schema.Void)
@@ -505,24 +505,22 @@ describe("parent runs that share a child workflow", () => {
     })
   )
 
-  it.effect(
-    "if the child succeeds but the parent's handler for its result fails, `Workflow.failureContext` reports the parent's run and state",
-    () =>
-      Effect.gen(function* () {
-        const failing = Order.implement({
-          Pay: Workflow.call(Payment, () => 20, {
-            Paid: ({ result, to }) =>
-              result === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Boom({ id: "own" })),
-            Declined: ({ to }) => to.Kept("")
-          })
-        })
-        const exit = yield* settle(Effect.provide(failing.run(cheap, { id: "a" }), payment))
-        expect(errorOf(exit)).toEqual(new Boom({ id: "own" }))
-        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
-          workflow: "Order",
-          runId: "a",
-          state: "Pay"
+  it.effect("`Workflow.failureContext` names the parent if handling the child's result fails", () =>
+    Effect.gen(function* () {
+      const failing = Order.implement({
+        Pay: Workflow.call(Payment, () => 20, {
+          Paid: ({ result, to }) =>
+            result === "" ? Effect.succeed(to.Shipped("")) : Effect.fail(new Boom({ id: "own" })),
+          Declined: ({ to }) => to.Kept("")
         })
       })
+      const exit = yield* settle(Effect.provide(failing.run(cheap, { id: "a" }), payment))
+      expect(errorOf(exit)).toEqual(new Boom({ id: "own" }))
+      expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
+        workflow: "Order",
+        runId: "a",
+        state: "Pay"
+      })
+    })
   )
 })

@@ -172,7 +172,7 @@ describe("the `run` property of a handler's context", () => {
   )
 })
 
-describe("calling `workflow.step` without the run's input", () => {
+describe("`workflow.step` without the run's input", () => {
   class Two extends Workflow.define("Two")
     .state("Begin", Schema.String, ["End"])
     .state("End", Schema.Void, ["Done"])
@@ -181,7 +181,8 @@ describe("calling `workflow.step` without the run's input", () => {
   const two = (End: (context: Workflow.Context<typeof Two, "End">) => Transition<typeof Two, "Done">) =>
     Two.implement({ Begin: ({ to }) => to.End(), End })
 
-  it.effect("the handler can copy its context with a rest pattern even though `input` is missing", () =>
+  // Reading a missing `input` throws, so the copy must not read it.
+  it.effect("copying the handler's context with `...rest` does not throw", () =>
     Effect.gen(function* () {
       const step = yield* two(({ payload, ...rest }) => rest.to.Done(rest.state)).step("End", undefined)
       expect(step).toEqual({ _tag: "Done", payload: "End" })

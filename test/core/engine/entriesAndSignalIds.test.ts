@@ -35,7 +35,7 @@ const layers = {
   journal: Layer.provide(Durable.layer(rows), MemoryJournal.layer)
 }
 
-describe.each(["memory", "journal"] as const)("options for starting and signalling a run (storage: %s)", (place) => {
+describe.each(["memory", "journal"] as const)("run and signal options (storage: %s)", (place) => {
   const running = <A, E>(test: Effect.Effect<A, E, Import | Scope.Scope>) => Effect.provide(test, layers[place])
   const time = TestClock.adjust("1 second")
 
@@ -53,7 +53,8 @@ describe.each(["memory", "journal"] as const)("options for starting and signalli
     )
   )
 
-  it.effect("`fork` with the `from` option, like the deprecated `forkFrom`, starts a run in the named state", () =>
+  // The deprecated `forkFrom` must do the same.
+  it.effect("`fork` starts a run in the state that the `from` option names", () =>
     running(
       Effect.gen(function* () {
         const handles = [
@@ -75,7 +76,7 @@ describe.each(["memory", "journal"] as const)("options for starting and signalli
     [{ Done: 1 }, "a run cannot be entered at 'Done': its entries are 'Begin', 'Step'"],
     [{}, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"],
     [{ Begin: "", Step: 1 }, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"]
-  ])("a run dies unless `from` names exactly one of the states listed in `.start` (case: %j)", ([from, problem]) =>
+  ])("a run dies unless the `from` option names exactly one entry state (`from`: %j)", ([from, problem]) =>
     running(
       Effect.gen(function* () {
         const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))
@@ -136,7 +137,8 @@ describe.each(["memory", "journal"] as const)("options for starting and signalli
     )
   )
 
-  it.effect("a signal without a payload can be sent by name alone, or with an `id`", () =>
+  // The second signal checks that an `id` can still be given.
+  it.effect("a signal needs no payload if it was declared without one", () =>
     running(
       Effect.gen(function* () {
         const [first, second] = [yield* Import.fork("a.csv", { id: "1" }), yield* Import.fork("b.csv", { id: "2" })]

@@ -54,7 +54,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("a failure context is still complete after an asynchronous step", () =>
+  it.effect("a failure context is the same when an earlier step is asynchronous", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -112,21 +112,19 @@ describe("`Workflow.failureContext`", () => {
       })
   )
 
-  it.effect(
-    "the result names the failed state when a handler returns no transition, or its finalizer ends with a defect",
-    () =>
-      Effect.gen(function* () {
-        const nothing = paying(() => Effect.succeed(undefined as never))
-        expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
-        const finalizer = Order.implement({
-          Check: ({ payload, to }) => to.Pay(payload),
-          *Pay({ to }) {
-            yield* Effect.addFinalizer(() => Effect.die("dead"))
-            return to.Done()
-          }
-        })
-        expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
+  it.effect("a failure context names the state after a missing transition or a defect in a finalizer", () =>
+    Effect.gen(function* () {
+      const nothing = paying(() => Effect.succeed(undefined as never))
+      expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
+      const finalizer = Order.implement({
+        Check: ({ payload, to }) => to.Pay(payload),
+        *Pay({ to }) {
+          yield* Effect.addFinalizer(() => Effect.die("dead"))
+          return to.Done()
+        }
       })
+      expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
+    })
   )
 
   it.effect("a failure context lists only the last 32 states of a long run", () =>

@@ -71,7 +71,7 @@ describe("the forms of a handler", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "a run follows the transitions that its handlers return and ends with their payload (handler form: $form)",
+    "a run follows its handlers' transitions to an exit state (handler form: $form)",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* valueOf(workflow.run(4))).toEqual({ _tag: "Done", payload: "8" })
@@ -266,7 +266,7 @@ describe("runs with very many transitions", () => {
   )
 })
 
-describe("fairness of a run that loops without waiting", () => {
+describe("runs in a busy loop", () => {
   // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
   const many = 20_000_000
 
@@ -303,8 +303,9 @@ describe("fairness of a run that loops without waiting", () => {
       })
   }
 
+  // The loop must also be interruptible.
   it.effect.each(Object.entries(loops).map(([form, loop]) => ({ form, loop })))(
-    "a busy loop lets other fibers run and can be interrupted when its handler is $form",
+    "a busy loop lets other fibers take turns (handler form: $form)",
     ({ loop }) =>
       Effect.gen(function* () {
         let steps = 0

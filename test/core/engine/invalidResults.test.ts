@@ -80,11 +80,11 @@ const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unkno
   ["the input of 'Sub'", (make) => loose.call("Work", Sub, () => given(make()), { End: next })]
 ]
 
-describe("values returned by a `split` branch, a `forEach` item, or the function that computes a child's input", () => {
+describe("branch results and child inputs", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
   it.effect.each(cases)(
-    "a run dies with `InvalidResult` if the value is invalid (source: $giver, returned: $what)",
+    "a run dies with `InvalidResult` on an invalid value (source: $giver, value: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))
@@ -95,7 +95,8 @@ describe("values returned by a `split` branch, a `forEach` item, or the function
       })
   )
 
-  it.effect("a branch may return an iterator or a generator-like object as an ordinary value", () =>
+  // The same goes for an object that only looks like a generator.
+  it.effect("a branch may return an iterator as an ordinary value", () =>
     Effect.gen(function* () {
       const cursor = { next: "page 2", *[Symbol.iterator]() {} }
       const values = () => new Map([[1, 2]]).values()

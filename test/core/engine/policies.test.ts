@@ -389,7 +389,7 @@ describe("the `catch` policy", () => {
     })
   )
 
-  it.effect("a run dies if its catch handler throws, even with a `retry` after the catch", () =>
+  it.effect("an error thrown by a catch handler becomes a defect and is not retried", () =>
     Effect.gen(function* () {
       const boom = new Error("boom")
       const workflow = implement(

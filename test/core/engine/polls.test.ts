@@ -225,20 +225,18 @@ describe("polling in a `poll` state", () => {
   )
 })
 
-describe("a poll that reaches the end of its schedule", () => {
-  it.effect(
-    "if no call has produced a result, the run fails with `PollExhausted`, which reports the number of calls",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        const error = yield* failureOf(answeringAt(99, time, { schedule: Schedule.recurs(3) }).run(7))
-        expect(error).toEqual(new PollExhausted({ state: "Ask", asked: 4 }))
-        expect(error.message).toBe("State 'Ask' polled 4 times without a result, and its schedule ended")
-        expect(time.entries).toEqual(["0 asked 1", "0 asked 2", "0 asked 3", "0 asked 4"])
-      })
+describe("the end of a poll's schedule", () => {
+  it.effect("a poll fails with `PollExhausted` if no call produces a result", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      const error = yield* failureOf(answeringAt(99, time, { schedule: Schedule.recurs(3) }).run(7))
+      expect(error).toEqual(new PollExhausted({ state: "Ask", asked: 4 }))
+      expect(error.message).toBe("State 'Ask' polled 4 times without a result, and its schedule ended")
+      expect(time.entries).toEqual(["0 asked 1", "0 asked 2", "0 asked 3", "0 asked 4"])
+    })
   )
 
-  it.effect("a poll gives up immediately after its last call, with a `PollExhausted` error that can be caught", () =>
+  it.effect("a poll gives up immediately after its last call", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
@@ -264,7 +262,8 @@ describe("a poll that reaches the end of its schedule", () => {
     })
   )
 
-  it.effect("`PollExhausted` counts tolerated failures as calls, and includes the last failure", () =>
+  // Failed calls also count towards `asked`, the number of calls.
+  it.effect("`PollExhausted` includes the error of the last failed call", () =>
     Effect.gen(function* () {
       const workflow = Track.implement({
         Ask: Track.poll(
@@ -439,7 +438,7 @@ describe("policies around a poll", () => {
     })
   )
 
-  it.effect("each retry of a poll starts counting failed calls from zero towards the `failures` limit", () =>
+  it.effect("retrying a poll resets its count of failed calls", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = Track.implement({

@@ -59,7 +59,7 @@ const forms = {
 
 const start = <A, E>(effect: Effect.Effect<A, E>) => Effect.forkChild(effect, { startImmediately: true })
 
-describe.each(Object.entries(forms))("a handler that returns a Promise (form: %s)", (_, form) => {
+describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, form) => {
   it.effect("a rejected Promise becomes a `Rejected` failure, which `retry` and `catchTag` can handle", () =>
     Effect.gen(function* () {
       const [partner, declined] = [new Partner(), new Error("declined")]
@@ -91,27 +91,23 @@ describe.each(Object.entries(forms))("a handler that returns a Promise (form: %s
     })
   )
 
-  it.effect(
-    "if an attempt times out but completes later, it is compensated and the retry gets a new idempotency key",
-    () =>
-      Effect.gen(function* () {
-        const partner = new Partner()
-        const Pay = Order.task("Pay", form(partner))
-          .compensate({ Ship: partner.refund })
-          .timeout(10)
-          .retry({ times: 1 })
-        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
-        yield* TestClock.adjust("1 day")
-        expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
-        yield* partner.answer(0)
-        yield* partner.answer(1)
-        expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
-        expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
-      })
+  // The first attempt was undone, so the retry must get a new idempotency key.
+  it.effect("an attempt is compensated if it completes after its timeout", () =>
+    Effect.gen(function* () {
+      const partner = new Partner()
+      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
+      const fiber = yield* start(Order.implement({ Pay, Ship }).run())
+      yield* TestClock.adjust("1 day")
+      expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
+      yield* partner.answer(0)
+      yield* partner.answer(1)
+      expect([(yield* Fiber.join(fiber)).payload.receipt, partner.log]).toEqual(["receipt 1", ["refund 0"]])
+      expect(partner.calls[1]!.key).not.toBe(partner.calls[0]!.key)
+    })
   )
 
   it.effect.each(["state", "branch", "callee"])(
-    "after a timeout, the step's `unfinished` compensation runs only once the Promise has settled (Promise returned in: %s)",
+    "compensating a timed-out step waits until the Promise has settled (Promise returned by: %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()
@@ -207,7 +203,7 @@ it.effect("`Join.any` waits for a losing async branch only if that branch has a 
   })
 )
 
-describe("`store` and `emit` in handlers that return a Promise", () => {
+describe("`store` and `emit` outside Effect handlers", () => {
   it.effect("a store operation takes effect exactly once, with or without `await`", () =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", async ({ store, to }) => {
@@ -251,7 +247,7 @@ describe("`store` and `emit` in handlers that return a Promise", () => {
     })
   )
 
-  it.effect("a handler that was abandoned after a timeout can no longer change or read the store", () =>
+  it.effect("a handler loses access to the store after timing out", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", async ({ attempt, store, to, ...rest }) => {
@@ -290,7 +286,7 @@ describe("`store` and `emit` in handlers that return a Promise", () => {
     })
   )
 
-  it.effect("a synchronous handler logs one warning if it never runs a store Effect", () =>
+  it.effect("a synchronous handler gets one warning for discarding the Effect from `store.set`", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const Pay = Order.task("Pay", ({ store, to }) => {

@@ -25,15 +25,13 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect(
-    "if a Layer provides the workflow, the definition's `signal` method delivers a signal to a run by its id and returns the reply",
-    () =>
-      Effect.gen(function* () {
-        const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
-        yield* TestClock.adjust(10)
-        expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
-        expect(yield* handle.state).toBe("Send")
-      }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
+  it.effect("calling `signal` on the definition returns the run's reply", () =>
+    Effect.gen(function* () {
+      const handle = yield* Onboarding.fork({ token: "t" }, { id: "ada" })
+      yield* TestClock.adjust(10)
+      expect(yield* Onboarding.signal("ada", "Resend")).toBeUndefined()
+      expect(yield* handle.state).toBe("Send")
+    }).pipe(Effect.provide(Workflow.layer(Onboarding.implement({ Send, Confirm, Create }))))
   )
 
   it.effect("a request that the current state does not handle fails with `NotWaiting` and is not queued", () =>
@@ -186,17 +184,18 @@ describe("signals that expect a reply", () => {
   )
 })
 
-describe("resending a rejected request with the same `id`", () => {
+describe("resending a request", () => {
   class Account extends Workflow.define("Account")
     .signal("Pay", Schema.Void, { reply: Schema.String })
     .state("Open", Schema.Void, ["Closed"])
     .state("Closed", Schema.Void, ["Open"])
     .start("Open") {}
 
+  // The timeout rejects the first request. The sender then resends it with the same `id`.
   it.effect.each([
     { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
     { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
-  ])("a payment request that is resent after a timeout pays only once (already paid: $hasPaid)", (given) => {
+  ])("a request takes effect only once when resent after a timeout (first attempt took effect: $hasPaid)", (given) => {
     const bank = new Set<string>()
     const warnings: Array<string> = []
     let calls = 0

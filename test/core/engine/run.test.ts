@@ -211,7 +211,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("`step` uses the start state's payload as the run's input by default", () =>
+  it.effect("the `input` option defaults to the given payload when `step` executes the start state", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
@@ -223,7 +223,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("`step` ignores `input: undefined` unless the input schema allows `undefined`", () =>
+  it.effect("`input: undefined` counts as a missing input unless the schema allows `undefined`", () =>
     Effect.gen(function* () {
       class Maybe extends Workflow.define("Maybe")
         .state("Begin", Schema.UndefinedOr(Schema.String), ["End"])

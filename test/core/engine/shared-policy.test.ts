@@ -159,7 +159,7 @@ describe("a workflow-wide policy", () => {
       })
   )
 
-  it.effect("a workflow-wide `retry` shares the attempt counter with a handler's own `retry`", () =>
+  it.effect("attempt numbers keep rising across a handler's own retries and workflow-wide retries", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const plain = Plain.implement(
@@ -379,7 +379,7 @@ describe("a workflow-wide policy", () => {
   )
 })
 
-describe("fallback states, to which a workflow-wide `catch` can send a failed run", () => {
+describe("fallback states", () => {
   it.effect("a workflow-wide `catch` handler receives the full context of whichever state failed", () =>
     Effect.gen(function* () {
       class Recorded extends Workflow.define("Noted")
@@ -427,57 +427,55 @@ describe("fallback states, to which a workflow-wide `catch` can send a failed ru
     })
   )
 
-  it.effect(
-    "a workflow-wide `catchTag` moves the run to the fallback state on a matching error, while other errors fail the run",
-    () =>
-      Effect.gen(function* () {
-        const job = Job.implement(
-          {
-            First: ({ payload, to }) =>
-              payload === "worse" ? Effect.fail(new Bust({ by: 3 })) : Effect.succeed(to.Second(payload)),
-            Second
-          },
-          { policy: (step) => step.catchTag("Boom", ({ error, to }) => to.Broken(error.id)) }
-        )
-        expect(yield* valueOf(job.run("bad"))).toEqual({ _tag: "Broken", payload: "second" })
-        const error: Bust = yield* failureOf(job.run("worse"))
-        expect(error).toEqual(new Bust({ by: 3 }))
-        const exit = yield* settle(job.run("worse", { id: "a" }))
-        expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
-          runId: "a",
-          state: "First"
-        })
+  it.effect("a workflow-wide `catchTag` sends only matching errors to the fallback state", () =>
+    Effect.gen(function* () {
+      const job = Job.implement(
+        {
+          First: ({ payload, to }) =>
+            payload === "worse" ? Effect.fail(new Bust({ by: 3 })) : Effect.succeed(to.Second(payload)),
+          Second
+        },
+        { policy: (step) => step.catchTag("Boom", ({ error, to }) => to.Broken(error.id)) }
+      )
+      expect(yield* valueOf(job.run("bad"))).toEqual({ _tag: "Broken", payload: "second" })
+      const error: Bust = yield* failureOf(job.run("worse"))
+      expect(error).toEqual(new Bust({ by: 3 }))
+      const exit = yield* settle(job.run("worse", { id: "a" }))
+      expect(Option.getOrUndefined(Workflow.failureContext(causeOf(exit)))).toMatchObject({
+        runId: "a",
+        state: "First"
       })
+    })
   )
 
-  it.effect(
-    "a workflow-wide `catchTags` moves the run to a fallback state after either a handler's error or a `StateTimeout`",
-    () =>
-      Effect.gen(function* () {
-        const job = Job.implement(
-          {
-            First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
-            Second
-          },
-          {
-            policy: (step) =>
-              step.timeout(100).catchTags({
-                Boom: ({ error, to }) => to.Broken(error.id),
-                StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
-              })
-          }
-        )
-        expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
-        expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
-        const handle = yield* job.fork("slow")
-        yield* TestClock.adjust(1_099)
-        expect(handle.fiber.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust(1)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
-      })
+  // A handler's own error takes the same route.
+  it.effect("a workflow-wide `catchTags` can send a timed-out run to a fallback state", () =>
+    Effect.gen(function* () {
+      const job = Job.implement(
+        {
+          First: ({ payload, to }) => succeedAfter(payload === "slow" ? 1_000 : 1, to.Second(payload)),
+          Second
+        },
+        {
+          policy: (step) =>
+            step.timeout(100).catchTags({
+              Boom: ({ error, to }) => to.Broken(error.id),
+              StateTimeout: ({ error, to }) => to.Broken.after("1 second", `late in ${error.state}`)
+            })
+        }
+      )
+      expect((yield* valueOf(job.run("good")))._tag).toBe("Done")
+      expect((yield* valueOf(job.run("bad"))).payload).toBe("second")
+      const handle = yield* job.fork("slow")
+      yield* TestClock.adjust(1_099)
+      expect(handle.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(1)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Broken", payload: "late in First" }))
+    })
   )
 
-  it.effect("if the workflow-wide catch handler itself fails or dies, the run ends with that error", () =>
+  // A defect in the catch handler ends the run in the same way.
+  it.effect("a run ends with the error of a failed workflow-wide catch handler", () =>
     Effect.gen(function* () {
       const failing = Job.implement(
         { First, Second },
@@ -540,7 +538,7 @@ describe("fallback states, to which a workflow-wide `catch` can send a failed ru
       }
     )
 
-  it.effect("a fallback may be a state, from which the run continues", () =>
+  it.effect("a run can continue from a fallback state instead of ending there", () =>
     Effect.gen(function* () {
       const attempts: Array<string> = []
       expect(yield* rescue(attempts).run("bad")).toEqual({ _tag: "Done", payload: "good" })
@@ -549,21 +547,20 @@ describe("fallback states, to which a workflow-wide `catch` can send a failed ru
     })
   )
 
-  it.effect(
-    "a workflow-wide `retry` does not retry the fallback state itself, but does retry the states that follow it",
-    () =>
-      Effect.gen(function* () {
-        const attempts: Array<string> = []
-        const error: Bust = yield* failureOf(rescue(attempts).run("beyond repair"))
-        expect(error).toEqual(new Bust({ by: 1 }))
-        expect(attempts).toEqual(["Work 1", "Work 2", "Repair 1"])
-        const others: Array<string> = []
-        expect((yield* rescue(others).run("dirty")).payload).toBe("dirty")
-        expect(others).toEqual(["Work 1", "Work 2", "Repair 1", "Clean 1", "Clean 2"])
-      })
+  // It still applies to the states that follow the fallback state.
+  it.effect("a workflow-wide `retry` does not apply to a fallback state", () =>
+    Effect.gen(function* () {
+      const attempts: Array<string> = []
+      const error: Bust = yield* failureOf(rescue(attempts).run("beyond repair"))
+      expect(error).toEqual(new Bust({ by: 1 }))
+      expect(attempts).toEqual(["Work 1", "Work 2", "Repair 1"])
+      const others: Array<string> = []
+      expect((yield* rescue(others).run("dirty")).payload).toBe("dirty")
+      expect(others).toEqual(["Work 1", "Work 2", "Repair 1", "Clean 1", "Clean 2"])
+    })
   )
 
-  it.effect("a handler can go to a fallback directly, and that transition can be compensated like any other", () =>
+  it.effect("a step can be compensated after going directly to a fallback state", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       class Trade extends Workflow.define("Trade")
@@ -586,7 +583,7 @@ describe("fallback states, to which a workflow-wide `catch` can send a failed ru
     })
   )
 
-  it("the graph records fallback targets and workflow-wide policies separately from state policies", () => {
+  it("`workflow.graph` lists fallback states and workflow-wide policies at the top level", () => {
     const policy = Job.implement(
       { First, Second: Job.task("Second", Second).retry({ times: 3 }) },
       {
@@ -620,7 +617,7 @@ describe("fallback states, to which a workflow-wide `catch` can send a failed ru
   })
 })
 
-describe("a workflow-wide `catch` combined with compensations or child workflows", () => {
+describe("workflow-wide `catch`, compensations and children", () => {
   class Booking extends Workflow.define("Booking")
     .fallback(["Broken", "Kept"])
     .state("Hotel", Schema.String, ["Flight"])
@@ -654,14 +651,12 @@ describe("a workflow-wide `catch` combined with compensations or child workflows
       }
     )
 
-  it.effect(
-    "if the catch handler goes to an exit state with `rollback: true`, the completed step is compensated once",
-    () =>
-      Effect.gen(function* () {
-        const undone: Array<string> = []
-        expect(yield* valueOf(booking(undone).run("full"))).toEqual({ _tag: "Broken", payload: "full" })
-        expect(undone).toEqual(["hotel full"])
-      })
+  it.effect("completed steps are undone once if the catch handler goes to an exit with `rollback: true`", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      expect(yield* valueOf(booking(undone).run("full"))).toEqual({ _tag: "Broken", payload: "full" })
+      expect(undone).toEqual(["hotel full"])
+    })
   )
 
   it.effect("if the catch handler goes to an exit state without `rollback`, no compensation runs", () =>
@@ -673,38 +668,36 @@ describe("a workflow-wide `catch` combined with compensations or child workflows
     })
   )
 
-  it.effect(
-    "when a `split` fails, its successful branch is compensated before the workflow-wide policy retries or catches the failure",
-    () =>
-      Effect.gen(function* () {
-        const time = new Timeline()
-        class Fan extends Workflow.define("Fan")
-          .fallback(["Broken"])
-          .state("Work", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .exit("Broken", Schema.String)
-          .start("Work") {}
-        const split = (undo: Effect.Effect<void, Boom>) =>
-          Fan.implement(
-            {
-              Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
-                .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
-                .join(Join.all, ({ to }) => to.Done())
-            },
-            {
-              policy: (step) =>
-                step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
-            }
-          )
-        expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
-        expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
+  it.effect("a failed `split` undoes its successful branches before the policy retries or catches the failure", () =>
+    Effect.gen(function* () {
+      const time = new Timeline()
+      class Fan extends Workflow.define("Fan")
+        .fallback(["Broken"])
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .exit("Broken", Schema.String)
+        .start("Work") {}
+      const split = (undo: Effect.Effect<void, Boom>) =>
+        Fan.implement(
+          {
+            Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
+              .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
+              .join(Join.all, ({ to }) => to.Done())
+          },
+          {
+            policy: (step) =>
+              step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
+          }
+        )
+      expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
+      expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
 
-        // A failed compensation ends the run, and is neither retried nor caught.
-        const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
-        expect(error._tag).toBe("CompensationFailed")
-        expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
-        expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
-      })
+      // A failed compensation ends the run, and is neither retried nor caught.
+      const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
+      expect(error._tag).toBe("CompensationFailed")
+      expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
+      expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
+    })
   )
 
   it.effect("a workflow-wide policy neither retries nor catches a child workflow's `CompensationFailed` error", () =>
@@ -763,34 +756,33 @@ describe("a workflow-wide `catch` combined with compensations or child workflows
     })
   )
 
-  it.effect(
-    "if two parallel child workflows die, the parent reports both defects and does not go to its fallback state",
-    () =>
-      Effect.gen(function* () {
-        class Called extends Workflow.define("Called")
-          .state("Work", Schema.Number, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Work") {}
-        class Both extends Workflow.define("Both")
-          .fallback(["Broken"])
-          .state("Work", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .exit("Broken", Schema.Void)
-          .start("Work") {}
-        // The first child is still cleaning up after its defect when the second child dies.
-        const called = Workflow.layer(
-          Called.implement({
-            Work: ({ payload, to }) => {
-              if (payload === 0) return Effect.succeed(to.Done())
-              return payload === 1 ? Effect.ensuring(Effect.die("first"), Effect.sleep(20)) : dieAfter(10, "second")
-            }
-          })
-        )
-        const call = (which: number) => Workflow.call(Called, () => which)
-        const work = Both.split("Work", { first: call(1), second: call(2) }).join(Join.all, ({ to }) => to.Done())
-        const both = Both.implement({ Work: work }, { policy: (step) => step.catch(({ to }) => to.Broken()) })
-        const exit = yield* settle(Effect.provide(both.run(), called))
-        expect(defectsOf(exit).toSorted()).toEqual(["first", "second"])
-      })
+  // The parent must not go to its fallback state.
+  it.effect("a parent dies with the defects of both parallel children", () =>
+    Effect.gen(function* () {
+      class Called extends Workflow.define("Called")
+        .state("Work", Schema.Number, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Work") {}
+      class Both extends Workflow.define("Both")
+        .fallback(["Broken"])
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .exit("Broken", Schema.Void)
+        .start("Work") {}
+      // The first child is still cleaning up after its defect when the second child dies.
+      const called = Workflow.layer(
+        Called.implement({
+          Work: ({ payload, to }) => {
+            if (payload === 0) return Effect.succeed(to.Done())
+            return payload === 1 ? Effect.ensuring(Effect.die("first"), Effect.sleep(20)) : dieAfter(10, "second")
+          }
+        })
+      )
+      const call = (which: number) => Workflow.call(Called, () => which)
+      const work = Both.split("Work", { first: call(1), second: call(2) }).join(Join.all, ({ to }) => to.Done())
+      const both = Both.implement({ Work: work }, { policy: (step) => step.catch(({ to }) => to.Broken()) })
+      const exit = yield* settle(Effect.provide(both.run(), called))
+      expect(defectsOf(exit).toSorted()).toEqual(["first", "second"])
+    })
   )
 })

@@ -72,7 +72,7 @@ const build = (accepts?: () => boolean) =>
     }).join(Join.all, ({ results, to }) => to.Published(results))
   })
 
-describe("branches that wait for a signal", () => {
+describe("branches that await signals", () => {
   it.effect("each branch receives the first signal that its filter accepts, and non-matching signals are ignored", () =>
     Effect.gen(function* () {
       const run = yield* payment.fork(directors)
@@ -114,22 +114,22 @@ describe("branches that wait for a signal", () => {
     })
   )
 
-  it.effect(
-    "if the predicate with which a branch selects its signal throws, the run dies with that error, but sending the signal succeeds",
-    () =>
-      Effect.gen(function* () {
-        const run = yield* build(() => {
-          throw new Error("bug")
-        }).fork()
-        yield* run.signal("Tested", 7)
-        assert.deepStrictEqual(defectsOf(yield* Fiber.await(run.fiber)), [new Error("bug")])
-      })
+  // The sender is not affected: sending the signal still succeeds.
+  it.effect("a run dies if a branch's signal filter throws", () =>
+    Effect.gen(function* () {
+      const run = yield* build(() => {
+        throw new Error("bug")
+      }).fork()
+      yield* run.signal("Tested", 7)
+      assert.deepStrictEqual(defectsOf(yield* Fiber.await(run.fiber)), [new Error("bug")])
+    })
   )
 })
 
-describe("branches that wait for a signal in a durable run", () => {
+describe("signal branches in durable runs", () => {
+  // The run is reloaded after it is removed from memory while waiting, or after its process crashes.
   it.effect.each([undefined, [true], [false, true, true]])(
-    "a branch keeps the signal it received, even if the waiting run is removed from memory or its process crashes (crash pattern: %j)",
+    "a branch keeps a received signal when the run is reloaded (crash pattern: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()
@@ -166,7 +166,7 @@ describe("branches that wait for a signal in a durable run", () => {
   it.effect.each([
     ["the items come from a slow stream", streamed],
     ["the first signal is for a branch that starts later", oneByOne]
-  ] as const)("a run delivers all signals to their branches within 10 journal commits (%s)", ([, workflow]) =>
+  ] as const)("delivering three signals to branches takes at most 10 journal commits (case: %s)", ([, workflow]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       let commits = 0
@@ -189,22 +189,20 @@ describe("branches that wait for a signal in a durable run", () => {
     })
   )
 
-  it.effect(
-    "a `split` joins the results of two branches that wait for signals and one ordinary branch that takes an hour",
-    () =>
-      Effect.gen(function* () {
-        const memory = new MemoryDatabase()
-        const done = yield* passing(
-          Effect.gen(function* () {
-            yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
-            yield* Durable.start(Build, undefined, { id: "b" })
-            yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
-            yield* Effect.sleep("2 hours")
-            yield* Durable.signal(Build, "b", { signal: "Tested", payload: 7 })
-            return yield* Durable.wait(Build, "b")
-          }).pipe(Effect.provide(Layer.provide(Durable.client(Build), Layer.succeed(Durable.Journal, make(memory)))))
-        )
-        assert.deepStrictEqual(done, { _tag: "Published", payload: { tested: 7, signed: "Ada", notes: "notes" } })
-      })
+  it.effect("a `split` can combine signal branches with a slow ordinary branch", () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const done = yield* passing(
+        Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
+          yield* Durable.start(Build, undefined, { id: "b" })
+          yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
+          yield* Effect.sleep("2 hours")
+          yield* Durable.signal(Build, "b", { signal: "Tested", payload: 7 })
+          return yield* Durable.wait(Build, "b")
+        }).pipe(Effect.provide(Layer.provide(Durable.client(Build), Layer.succeed(Durable.Journal, make(memory)))))
+      )
+      assert.deepStrictEqual(done, { _tag: "Published", payload: { tested: 7, signed: "Ada", notes: "notes" } })
+    })
   )
 })

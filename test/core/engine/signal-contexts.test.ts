@@ -25,8 +25,9 @@ const collect = (filterCalls: Array<{ readonly item: number; readonly signal: nu
   )
 })
 
+// The filter either destructures its context (`byName`) or keeps the context object (`whole`).
 it.effect.each(["byName", "whole"] as const)(
-  "each `forEach` item receives the signal that its predicate accepts, even if signals arrive in reverse item order (predicate reads its context: %s)",
+  "each `forEach` item receives its matching signal, even out of order (filter style: %s)",
   (kind) =>
     Effect.gen(function* () {
       const filterCalls: Parameters<typeof collect>[0] = []

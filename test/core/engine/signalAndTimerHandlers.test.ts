@@ -55,7 +55,7 @@ const make = () => {
   return { log, order }
 }
 
-describe("handling signals with `.on` while a state is running", () => {
+describe("handling signals with `.on`", () => {
   it.effect("a running step is interrupted and compensated when a signal handler returns a transition", () =>
     Effect.gen(function* () {
       const { log, order } = make()
@@ -88,7 +88,7 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect("a run does not move to the next state until a running signal handler has finished", () =>
+  it.effect("a run stays in its state until a signal handler has finished", () =>
     Effect.gen(function* () {
       const { order } = make()
       const run = yield* order.fork("book")
@@ -102,19 +102,17 @@ describe("handling signals with `.on` while a state is running", () => {
     })
   )
 
-  it.effect(
-    "signals that are sent right after the run starts all get replies from the first state's `.on` handlers",
-    () =>
-      Effect.gen(function* () {
-        const { log, order } = make()
-        const run = yield* order.fork("book")
-        const asked = yield* Effect.forkChild(run.signal("Ask", 1))
-        const cancelled = yield* Effect.forkChild(run.signal("Cancel", "no"))
-        yield* TestClock.adjust("1 minute")
-        assert.strictEqual(yield* Fiber.join(asked), 2)
-        assert.strictEqual(yield* Fiber.join(cancelled), "cancelled at Charge")
-        assert.include(log.join(), "cancel Charge")
-      })
+  it.effect("the first state replies to signals sent right after the run starts", () =>
+    Effect.gen(function* () {
+      const { log, order } = make()
+      const run = yield* order.fork("book")
+      const asked = yield* Effect.forkChild(run.signal("Ask", 1))
+      const cancelled = yield* Effect.forkChild(run.signal("Cancel", "no"))
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual(yield* Fiber.join(asked), 2)
+      assert.strictEqual(yield* Fiber.join(cancelled), "cancelled at Charge")
+      assert.include(log.join(), "cancel Charge")
+    })
   )
 
   it.effect("a signal handler's failure is caught by the state's `catch` policy without being retried", () =>
@@ -257,7 +255,7 @@ describe("`.after` timers on a state", () => {
     .exit("Escalated", Schema.String)
     .start("Pack") {}
 
-  it.effect("a timer handler that stays in the state gets a new idempotency key each time it fires", () =>
+  it.effect("a repeating timer gets a new idempotency key each time it fires", () =>
     Effect.gen(function* () {
       const reminders: Array<readonly [string, string]> = []
       const remind = (who: string, key: string) =>

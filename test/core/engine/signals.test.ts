@@ -56,7 +56,7 @@ describe("sending a signal", () => {
     })
   )
 
-  it.effect("a signal can be sent through a run handle, an implementation or a definition", () =>
+  it.effect("`signal` works on a run handle, an implemented workflow and a workflow definition", () =>
     Effect.gen(function* () {
       const first = yield* waiting("first")
       yield* first.signal("Approval", { by: "the handle" })
@@ -212,7 +212,7 @@ describe("queued signals", () => {
     })
   )
 
-  it.effect("a wait that loops back to itself handles signals in the order they arrive", () =>
+  it.effect("a state handles signals in arrival order across repeated visits", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       yield* TestClock.adjust(10)
@@ -223,7 +223,7 @@ describe("queued signals", () => {
     })
   )
 
-  it.effect("a wait takes the oldest queued signal that it can handle", () =>
+  it.effect("a waiting state takes the oldest queued signal that it can handle", () =>
     Effect.gen(function* () {
       const handle = yield* collect.fork()
       yield* handle.signal("Stop")
@@ -330,56 +330,52 @@ describe("signal handlers", () => {
   )
 })
 
-describe("policies such as `retry` and `timeout` on a state that waits for a signal", () => {
-  it.effect(
-    "if a `.guard` wrapper starts two concurrent attempts of the state, only one of them handles the signal",
-    () =>
-      Effect.gen(function* () {
-        const taken: Array<string> = []
-        const twice = Request.wait("Review", {
-          Approval: ({ signal, to }) => {
-            taken.push(signal.by)
-            return to.Approved(signal.by)
-          }
-        })
-          .after("1 hour", ({ to }) => to.Closed("late"))
-          .guard((wait) =>
-            Effect.gen(function* () {
-              const first = yield* Effect.forkChild(wait)
-              const second = yield* Effect.forkChild(wait)
-              return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
-            })
-          )
-        const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-        yield* TestClock.adjust(100)
-        yield* signalled.signal("Approval", { by: "Ada" })
-        expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
-        expect(taken).toEqual(["Ada"])
-
-        const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
-        yield* TestClock.adjust("1 hour")
-        expect(late.fiber.pollUnsafe()).toBeUndefined()
-        yield* TestClock.adjust(100)
-        expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+describe("failures and policies in waiting states", () => {
+  it.effect("only one attempt handles a signal when `.guard` starts two at once", () =>
+    Effect.gen(function* () {
+      const taken: Array<string> = []
+      const twice = Request.wait("Review", {
+        Approval: ({ signal, to }) => {
+          taken.push(signal.by)
+          return to.Approved(signal.by)
+        }
       })
-  )
-
-  it.effect(
-    "if a `.guard` wrapper starts two concurrent attempts of the state and interrupts the second, the first still receives a signal",
-    () =>
-      Effect.gen(function* () {
-        const review = Review.guard((wait) =>
+        .after("1 hour", ({ to }) => to.Closed("late"))
+        .guard((wait) =>
           Effect.gen(function* () {
             const first = yield* Effect.forkChild(wait)
-            yield* Effect.timeoutOption(wait, "1 second")
-            return yield* Fiber.join(first)
+            const second = yield* Effect.forkChild(wait)
+            return yield* Effect.race(Fiber.join(first), Effect.delay(Fiber.join(second), "1 minute"))
           })
         )
-        const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
-        yield* TestClock.adjust("1 minute")
-        yield* run.signal("Withdrawal")
-        expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
-      })
+      const signalled = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+      yield* TestClock.adjust(100)
+      yield* signalled.signal("Approval", { by: "Ada" })
+      expect(yield* Fiber.join(signalled.fiber)).toEqual({ _tag: "Approved", payload: "Ada" })
+      expect(taken).toEqual(["Ada"])
+
+      const late = yield* Request.implement({ Draft, Review: twice }).fork("plan")
+      yield* TestClock.adjust("1 hour")
+      expect(late.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(100)
+      expect(yield* Fiber.join(late.fiber)).toEqual({ _tag: "Closed", payload: "late" })
+    })
+  )
+
+  it.effect("an attempt still receives signals after a concurrent attempt is interrupted", () =>
+    Effect.gen(function* () {
+      const review = Review.guard((wait) =>
+        Effect.gen(function* () {
+          const first = yield* Effect.forkChild(wait)
+          yield* Effect.timeoutOption(wait, "1 second")
+          return yield* Fiber.join(first)
+        })
+      )
+      const run = yield* Request.implement({ Draft, Review: review }).fork("plan")
+      yield* TestClock.adjust("1 minute")
+      yield* run.signal("Withdrawal")
+      expect(yield* Fiber.join(run.fiber)).toEqual({ _tag: "Closed", payload: "plan" })
+    })
   )
 
   const flaky = Request.wait("Review", {
@@ -390,7 +386,7 @@ describe("policies such as `retry` and `timeout` on a state that waits for a sig
     Withdrawal: ({ payload, to }) => to.Closed(payload)
   })
 
-  it.effect("if a signal handler fails, `retry` calls it again with that signal rather than the next queued one", () =>
+  it.effect("`retry` calls a failed signal handler again with the same signal", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const Review = Request.wait("Review", {
@@ -421,7 +417,7 @@ describe("policies such as `retry` and `timeout` on a state that waits for a sig
     })
   )
 
-  it.effect("an uncaught failure of a signal handler fails the run", () =>
+  it.effect("a run fails if a signal handler's failure is not caught", () =>
     Effect.gen(function* () {
       const handle = yield* Request.implement({ Draft, Review: flaky }).fork("plan")
       yield* handle.signal("Approval", { by: "nobody" })
@@ -430,7 +426,7 @@ describe("policies such as `retry` and `timeout` on a state that waits for a sig
     })
   )
 
-  it.effect("`timeout` fails a wait with `StateTimeout` if no signal arrives in time", () =>
+  it.effect("a state fails with `StateTimeout` if no signal arrives within its `timeout`", () =>
     Effect.gen(function* () {
       const limited = Request.implement({ Draft, Review: Review.timeout("1 second") })
       const late = yield* limited.fork("plan")
@@ -446,49 +442,48 @@ describe("policies such as `retry` and `timeout` on a state that waits for a sig
     })
   )
 
-  it.effect(
-    "a signal that arrives just as or after the state times out is still handled, by that state or the next",
-    () =>
-      Effect.gen(function* () {
-        class Escalate extends Workflow.define("Escalate")
-          .signal("Answer", Schema.String)
-          .state("Ask", Schema.Void, ["AskBoss", "Done"])
-          .state("AskBoss", Schema.Void, ["Done"])
-          .exit("Done", Schema.String)
-          .start("Ask") {}
-        const escalate = Escalate.implement({
-          Ask: Escalate.wait("Ask", { Answer: ({ signal, to }) => to.Done(signal) })
-            .timeout(100)
-            .catchTag("StateTimeout", ({ to }) => succeedAfter(50, to.AskBoss())),
-          AskBoss: Escalate.wait("AskBoss", { Answer: ({ signal, to }) => to.Done(`boss: ${signal}`) })
-        })
-        const handle = yield* escalate.fork()
-        yield* TestClock.adjust(120)
-        yield* handle.signal("Answer", "yes")
-        yield* TestClock.adjust(30)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "boss: yes" }))
-
-        // A signal that is sent at the exact moment of the timeout is handled by one of the two waits, whichever event
-        // comes first.
-        const sender = (id: string) =>
-          Effect.forkChild(
-            Effect.andThen(Effect.sleep(100), Effect.orDie(escalate.signal(id, "Answer", "on the stroke")))
-          )
-        yield* sender("before")
-        yield* Effect.yieldNow
-        const before = yield* escalate.fork(undefined, { id: "before" })
-        const after = yield* escalate.fork(undefined, { id: "after" })
-        yield* Effect.yieldNow
-        yield* sender("after")
-        yield* TestClock.adjust(150)
-        for (const { fiber } of [before, after]) {
-          const exit = ended(fiber)
-          expect(Exit.isSuccess(exit) && exit.value.payload).toMatch(/^(boss: )?on the stroke$/)
-        }
+  // The signal arrives at or just after the timeout. Either that state or the next one must handle it.
+  it.effect("a signal is not lost when the waiting state times out", () =>
+    Effect.gen(function* () {
+      class Escalate extends Workflow.define("Escalate")
+        .signal("Answer", Schema.String)
+        .state("Ask", Schema.Void, ["AskBoss", "Done"])
+        .state("AskBoss", Schema.Void, ["Done"])
+        .exit("Done", Schema.String)
+        .start("Ask") {}
+      const escalate = Escalate.implement({
+        Ask: Escalate.wait("Ask", { Answer: ({ signal, to }) => to.Done(signal) })
+          .timeout(100)
+          .catchTag("StateTimeout", ({ to }) => succeedAfter(50, to.AskBoss())),
+        AskBoss: Escalate.wait("AskBoss", { Answer: ({ signal, to }) => to.Done(`boss: ${signal}`) })
       })
+      const handle = yield* escalate.fork()
+      yield* TestClock.adjust(120)
+      yield* handle.signal("Answer", "yes")
+      yield* TestClock.adjust(30)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload: "boss: yes" }))
+
+      // A signal that is sent at the exact moment of the timeout is handled by one of the two waits, whichever event
+      // comes first.
+      const sender = (id: string) =>
+        Effect.forkChild(
+          Effect.andThen(Effect.sleep(100), Effect.orDie(escalate.signal(id, "Answer", "on the stroke")))
+        )
+      yield* sender("before")
+      yield* Effect.yieldNow
+      const before = yield* escalate.fork(undefined, { id: "before" })
+      const after = yield* escalate.fork(undefined, { id: "after" })
+      yield* Effect.yieldNow
+      yield* sender("after")
+      yield* TestClock.adjust(150)
+      for (const { fiber } of [before, after]) {
+        const exit = ended(fiber)
+        expect(Exit.isSuccess(exit) && exit.value.payload).toMatch(/^(boss: )?on the stroke$/)
+      }
+    })
   )
 
-  it.effect("a state that times out and is retried still handles a signal that arrives during a later attempt", () =>
+  it.effect("a state still handles signals when it is retried after a timeout", () =>
     Effect.gen(function* () {
       const again = Request.implement({
         Draft,
@@ -592,8 +587,8 @@ describe("a run that is waiting for a signal", () => {
   )
 })
 
-describe("sending a signal to a run that cannot be found", () => {
-  it.effect("a signal to an unknown id fails with `RunNotFound`, which names the workflow and the run", () =>
+describe("signalling a missing run", () => {
+  it.effect("a signal fails with `RunNotFound` if the run id is unknown", () =>
     Effect.gen(function* () {
       const error = yield* Effect.flip(request.signal("nobody", "Withdrawal"))
       expect(error).toEqual(notFound("nobody"))
@@ -627,23 +622,22 @@ describe("sending a signal to a run that cannot be found", () => {
     })
   )
 
-  it.effect(
-    "if one definition is implemented twice, signalling one implementation's run through the other fails with `RunNotFound`",
-    () =>
-      Effect.gen(function* () {
-        const other = Request.implement({ Draft, Review })
-        yield* waiting("a")
-        expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-        const elsewhere = Effect.provide(
-          Request.signal("a", "Withdrawal"),
-          Workflow.layer(Request.implement({ Draft, Review }))
-        )
-        expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
-        yield* request.signal("a", "Withdrawal")
-      })
+  it.effect("a signal cannot reach a run through another implementation of the same definition", () =>
+    Effect.gen(function* () {
+      const other = Request.implement({ Draft, Review })
+      yield* waiting("a")
+      expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
+      const elsewhere = Effect.provide(
+        Request.signal("a", "Withdrawal"),
+        Workflow.layer(Request.implement({ Draft, Review }))
+      )
+      expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
+      yield* request.signal("a", "Withdrawal")
+    })
   )
 
-  it.effect("a signal fails with `RunNotFound` until the run's Effect is executed", () =>
+  // Calling `run` only builds an Effect. The run starts when that Effect is executed.
+  it.effect("a signal fails with `RunNotFound` if the run has not started yet", () =>
     Effect.gen(function* () {
       const run = request.run("plan", { id: "a" })
       expect(yield* Effect.flip(request.signal("a", "Withdrawal"))).toEqual(notFound("a"))
@@ -689,23 +683,23 @@ describe("two runs with the same id", () => {
     })
   )
 
-  it.effect(
-    "an id can be reused once its run has ended, or at the same time in another implementation of the definition",
-    () =>
-      Effect.gen(function* () {
-        for (const _ of [1, 2]) {
-          const handle = yield* waiting("a")
-          yield* request.signal("a", "Withdrawal")
-          yield* Fiber.join(handle.fiber)
-        }
-        const other = Request.implement({ Draft, Review })
-        const first = yield* waiting("a")
-        const second = yield* other.fork("plan", { id: "a" })
-        yield* TestClock.adjust(100)
-        yield* other.signal("a", "Approval", { by: "Bob" })
-        expect((yield* Fiber.join(second.fiber)).payload).toBe("plan by Bob")
-        expect(first.fiber.pollUnsafe()).toBeUndefined()
-      })
+  // The reservation covers one implementation. Another implementation of the definition can use the id at the same
+  // time.
+  it.effect("an id is reserved only while its run is in progress", () =>
+    Effect.gen(function* () {
+      for (const _ of [1, 2]) {
+        const handle = yield* waiting("a")
+        yield* request.signal("a", "Withdrawal")
+        yield* Fiber.join(handle.fiber)
+      }
+      const other = Request.implement({ Draft, Review })
+      const first = yield* waiting("a")
+      const second = yield* other.fork("plan", { id: "a" })
+      yield* TestClock.adjust(100)
+      yield* other.signal("a", "Approval", { by: "Bob" })
+      expect((yield* Fiber.join(second.fiber)).payload).toBe("plan by Bob")
+      expect(first.fiber.pollUnsafe()).toBeUndefined()
+    })
   )
 
   it.effect("a duplicate run id is rejected even if the workflow declares no signals", () =>

@@ -60,7 +60,7 @@ describe("the `snapshot` of a run handle", () => {
     })
   )
 
-  describe("the status while a run is idle", () => {
+  describe("idle runs", () => {
     class Parcel extends Workflow.define("Parcel")
       .signal("Scan", Schema.Void)
       .state("Move", Schema.Void, ["Done"])
@@ -89,7 +89,7 @@ describe("the `snapshot` of a run handle", () => {
     }
 
     it.effect.each(Object.entries(handlers))(
-      "the status is `waiting` until the next handler starts (idle during %s)",
+      "the status is `waiting` until the next handler starts (reason: %s)",
       ([_, Move]) =>
         Effect.gen(function* () {
           const run = yield* Parcel.implement({ Move }).fork(undefined)
@@ -122,7 +122,7 @@ describe("the `snapshot` of a run handle", () => {
     })
   )
 
-  it.effect("at an exit that rolls back, the status is `undoing` and then `undone`", () =>
+  it.effect("a rollback changes the status to `undoing` and then `undone`", () =>
     Effect.gen(function* () {
       const run = yield* request.fork("a")
       yield* TestClock.adjust(115)

@@ -39,8 +39,8 @@ const briefs = (changes: Stream.Stream<Parameters<typeof brief>[0]>) =>
 describe.each([
   ["in memory", Workflow.layer(Request.implement(handlers))],
   ["that is durable", Durable.layer(request).pipe(Layer.provide(MemoryJournal.layer))]
-])("the `changes` stream of a run %s", (_, live) => {
-  it.effect("the stream starts with the current snapshot and ends when the run ends", () =>
+])("the `changes` stream (run: %s)", (_, live) => {
+  it.effect("the stream starts with the current snapshot and ends with the run", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
       const seen = yield* Effect.forkChild(briefs(run.changes))

@@ -147,7 +147,7 @@ describe("a signal handler that returns `stay()`", () => {
   )
 })
 
-describe("the deadline of a waiting state that a run enters more than once", () => {
+describe("deadlines across visits to a state", () => {
   const inAll = Payments.implement({
     Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
     Pay
@@ -169,7 +169,7 @@ describe("the deadline of a waiting state that a run enters more than once", () 
       return (yield* Stream.runCollect(handle.events)).at(-1)?.time
     })
 
-  it.effect('a wait\'s time limit restarts on each entry unless `since: "first"` is set', () =>
+  it.effect('a time limit restarts on each visit unless `since: "first"` is set', () =>
     Effect.gen(function* () {
       expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
       const begun = yield* Clock.currentTimeMillis
@@ -177,24 +177,23 @@ describe("the deadline of a waiting state that a run enters more than once", () 
     })
   )
 
-  it.effect(
-    'with `since: "first"`, the deadline counts from the first entry, but a run that returns after it still handles an earlier queued signal',
-    () =>
-      Effect.gen(function* () {
-        const slow = Payments.implement({
-          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-          )
-        })
-        const handle = yield* slow.fork([1, 2, 3])
-        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-        yield* TestClock.adjust("2 days")
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+  // With `since: "first"`, the deadline counts from the first visit. The signal arrived before that deadline.
+  it.effect("a state still handles a queued signal when revisited after its deadline", () =>
+    Effect.gen(function* () {
+      const slow = Payments.implement({
+        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+        )
       })
+      const handle = yield* slow.fork([1, 2, 3])
+      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust("2 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+    })
   )
 
-  it("the workflow's graph shows a timer's `since: \"first\"` option, and `implement` rejects an unknown `since` value", () => {
+  it("a timer's `since` option is validated and shown in the graph", () => {
     const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")
@@ -204,7 +203,7 @@ describe("the deadline of a waiting state that a run enters more than once", () 
   })
 })
 
-describe("signals that arrive before their wait begins", () => {
+describe("early signals", () => {
   const dropping = Payments.implement({
     Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" }).after(
       "1 day",
@@ -225,22 +224,20 @@ describe("signals that arrive before their wait begins", () => {
     })
   )
 
-  it.effect(
-    'a waiting state with `early: "drop"` still handles a signal that arrives while the failed state is waiting to be retried',
-    () =>
-      Effect.gen(function* () {
-        const again = Payments.implement({
-          Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
-            .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
-            .retry({ times: 1, schedule: Schedule.spaced(10) }),
-          Pay
-        })
-        const handle = yield* again.fork([7])
-        yield* TestClock.adjust(15)
-        yield* handle.signal("Approval", { of: 7 })
-        yield* TestClock.adjust("1 minute")
-        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+  it.effect('`early: "drop"` keeps a signal that arrives between retries of the waiting state', () =>
+    Effect.gen(function* () {
+      const again = Payments.implement({
+        Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
+          .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
+          .retry({ times: 1, schedule: Schedule.spaced(10) }),
+        Pay
       })
+      const handle = yield* again.fork([7])
+      yield* TestClock.adjust(15)
+      yield* handle.signal("Approval", { of: 7 })
+      yield* TestClock.adjust("1 minute")
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+    })
   )
 
   it('`implement` rejects an `early` value other than "keep" or "drop"', () => {

@@ -154,7 +154,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failure is logged if a call to `handle.await` timed out earlier", () =>
+  it.effect("a failure is logged if the caller has given up on `handle.await`", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {

@@ -62,7 +62,7 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("a wait's signal handler and its `.after` handler get a different idempotency key on every call", () =>
+  it.effect("each call of a signal handler or timer handler gets its own idempotency key", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       const workflow = implement(
@@ -251,7 +251,7 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("a timer handler can be asynchronous, and its failures can be caught like any other", () =>
+  it.effect("a timer handler can be asynchronous, and its failures can be caught", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const waits = implement(
@@ -698,7 +698,7 @@ describe("delayed transitions (`to.State.after`)", () => {
   )
 })
 
-describe("invalid time limits that are only known at run time", () => {
+describe("invalid time limits at run time", () => {
   const invalid = (workflow: string, state: string, problem: string) => new InvalidLimit({ workflow, state, problem })
 
   it.effect.each([
@@ -728,7 +728,7 @@ describe("invalid time limits that are only known at run time", () => {
     })
   )
 
-  it.effect("a run dies with `InvalidLimit` if a transition's delay is negative or not a valid time", () =>
+  it.effect("a run dies with `InvalidLimit` if a transition's delay is invalid", () =>
     Effect.gen(function* () {
       const going = (delay: Duration.Input | DateTime.DateTime) =>
         Later.implement({
@@ -750,7 +750,7 @@ describe("invalid time limits that are only known at run time", () => {
     })
   )
 
-  it.effect("a run dies with `InvalidLimit` if the transition to a fallback has an invalid delay", () =>
+  it.effect("a run dies with `InvalidLimit` if a workflow-wide catch handler returns an invalid delay", () =>
     Effect.gen(function* () {
       class Fallen extends Workflow.define("Fallen")
         .fallback(["Lost"])
@@ -798,7 +798,7 @@ describe("invalid time limits that are only known at run time", () => {
   )
 })
 
-describe("waiting while the host computer sleeps or its clock changes", () => {
+describe("computer sleep and clock changes", () => {
   /** Builds one workflow for each way of waiting. */
   const waiting = (limit: Duration.Input | DateTime.DateTime) => ({
     pause: Later.implement({
@@ -830,7 +830,7 @@ describe("waiting while the host computer sleeps or its clock changes", () => {
   const kinds = ["pause", "wait", "transition"] as const
 
   it.effect.each(kinds)(
-    "a wait until a fixed time ends at most a minute late after the host has slept (kind of wait: %s)",
+    "a run notices a missed deadline within a minute after the computer wakes (kind of wait: %s)",
     (kind) =>
       Effect.gen(function* () {
         const { handle, sleep } = yield* started(kind, instant(8 * 3_600_000))
@@ -848,49 +848,43 @@ describe("waiting while the host computer sleeps or its clock changes", () => {
       })
   )
 
-  it.effect.each(kinds)(
-    "time that the host spends asleep counts towards a wait's duration (kind of wait: %s)",
-    (kind) =>
-      Effect.gen(function* () {
-        const { handle, sleep } = yield* started(kind, "2 days")
-        yield* TestClock.adjust("1 hour")
-        yield* sleep(46 * 60)
-        yield* TestClock.adjust("59 minutes")
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(handle)).toBe(false)
-      })
+  it.effect.each(kinds)("computer sleep counts towards a wait's duration (kind of wait: %s)", (kind) =>
+    Effect.gen(function* () {
+      const { handle, sleep } = yield* started(kind, "2 days")
+      yield* TestClock.adjust("1 hour")
+      yield* sleep(46 * 60)
+      yield* TestClock.adjust("59 minutes")
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(handle)).toBe(false)
+    })
   )
 
-  it.effect.each(kinds)(
-    "setting the system clock back does not lengthen a wait for a fixed duration (kind of wait: %s)",
-    (kind) =>
-      Effect.gen(function* () {
-        const { handle, sleep } = yield* started(kind, "2 hours")
-        yield* TestClock.adjust("1 hour")
-        yield* sleep(-24 * 60)
-        yield* TestClock.adjust("59 minutes")
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(handle)).toBe(false)
-      })
+  it.effect.each(kinds)("setting the clock back does not lengthen a wait for a duration (kind of wait: %s)", (kind) =>
+    Effect.gen(function* () {
+      const { handle, sleep } = yield* started(kind, "2 hours")
+      yield* TestClock.adjust("1 hour")
+      yield* sleep(-24 * 60)
+      yield* TestClock.adjust("59 minutes")
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(handle)).toBe(false)
+    })
   )
 
-  it.effect.each(kinds)(
-    "a wait until a fixed time follows the system clock when the clock is set back (kind of wait: %s)",
-    (kind) =>
-      Effect.gen(function* () {
-        const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
-        yield* TestClock.adjust("1 hour")
-        yield* sleep(-60)
-        yield* TestClock.adjust("119 minutes")
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust("1 minute")
-        expect(isRunning(handle)).toBe(false)
-      })
+  it.effect.each(kinds)("setting the clock back lengthens a wait until a fixed time (kind of wait: %s)", (kind) =>
+    Effect.gen(function* () {
+      const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
+      yield* TestClock.adjust("1 hour")
+      yield* sleep(-60)
+      yield* TestClock.adjust("119 minutes")
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust("1 minute")
+      expect(isRunning(handle)).toBe(false)
+    })
   )
 
-  it.effect("a waiting run handles a signal immediately, rather than at its next once-a-minute check of the time", () =>
+  it.effect("a waiting run handles a signal without waiting for the next clock check", () =>
     Effect.gen(function* () {
       const { handle } = yield* started("wait", instant(8 * 3_600_000))
       yield* TestClock.adjust(90_500)
@@ -899,31 +893,30 @@ describe("waiting while the host computer sleeps or its clock changes", () => {
     })
   )
 
-  it.effect(
-    "a waiting run wakes every minute to check the time, except under `TestClock`, where it sets a single timer",
-    () =>
-      Effect.gen(function* () {
-        const sleepy = yield* started("pause", instant(3_600_000))
-        const test = yield* Clock.Clock
-        let timers = 0
-        const counting: Clock.Clock = {
-          ...test,
-          sleep: (duration) => {
-            timers++
-            return test.sleep(duration)
-          }
+  it.effect("a waiting run checks the clock every minute, except under `TestClock`", () =>
+    Effect.gen(function* () {
+      const sleepy = yield* started("pause", instant(3_600_000))
+      const test = yield* Clock.Clock
+      let timers = 0
+      const counting: Clock.Clock = {
+        ...test,
+        sleep: (duration) => {
+          timers++
+          return test.sleep(duration)
         }
-        const year = yield* waiting(instant(366 * 86_400_000))
-          .pause.fork("a")
-          .pipe(Effect.provideService(Clock.Clock, counting))
-        yield* TestClock.adjust("366 days")
-        expect([isRunning(sleepy.handle), isRunning(year)]).toEqual([false, false])
-        expect([sleepy.timers(), timers]).toEqual([60, 1])
-      })
+      }
+      const year = yield* waiting(instant(366 * 86_400_000))
+        .pause.fork("a")
+        .pipe(Effect.provideService(Clock.Clock, counting))
+      yield* TestClock.adjust("366 days")
+      expect([isRunning(sleepy.handle), isRunning(year)]).toEqual([false, false])
+      expect([sleepy.timers(), timers]).toEqual([60, 1])
+    })
   )
 
+  // Under a test clock, a waiting run sets a single timer instead of checking the time every minute.
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a waiting run sets a single timer under a copy of `TestClock` that overrides `currentTimeMillisUnsafe` (overridden with: %s)",
+    "a modified copy of `TestClock` still counts as a test clock (override written as: %s)",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock
@@ -949,26 +942,23 @@ describe("waiting while the host computer sleeps or its clock changes", () => {
       })
   )
 
-  it.effect(
-    "under a custom clock that lacks `TestClock`'s `adjust` method, a waiting run notices a jump past its deadline after one minute",
-    () =>
-      Effect.gen(function* () {
-        const test = yield* TestClock.testClockWith(Effect.succeed)
-        const { adjust: _, ...withoutAdjust } = test
-        let slept = 0
-        const clock: Clock.Clock = {
-          ...withoutAdjust,
-          currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
-        }
-        const handle = yield* waiting(instant(3_600_000))
-          .pause.fork("a")
-          .pipe(Effect.provideService(Clock.Clock, clock))
-        slept = 3_600_000
-        yield* TestClock.adjust(59_999)
-        expect(isRunning(handle)).toBe(true)
-        yield* TestClock.adjust(1)
-        expect(isRunning(handle)).toBe(false)
-      })
+  // The engine recognizes `TestClock` by its `adjust` method, so this clock omits that method.
+  it.effect("a run checks a custom clock every minute to notice jumps in time", () =>
+    Effect.gen(function* () {
+      const test = yield* TestClock.testClockWith(Effect.succeed)
+      const { adjust: _, ...withoutAdjust } = test
+      let slept = 0
+      const clock: Clock.Clock = {
+        ...withoutAdjust,
+        currentTimeMillisUnsafe: () => test.currentTimeMillisUnsafe() + slept
+      }
+      const handle = yield* waiting(instant(3_600_000)).pause.fork("a").pipe(Effect.provideService(Clock.Clock, clock))
+      slept = 3_600_000
+      yield* TestClock.adjust(59_999)
+      expect(isRunning(handle)).toBe(true)
+      yield* TestClock.adjust(1)
+      expect(isRunning(handle)).toBe(false)
+    })
   )
 })
 

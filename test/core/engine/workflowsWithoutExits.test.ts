@@ -120,7 +120,7 @@ describe("tooling for a workflow without exits", () => {
     })
   )
 
-  it("every random test scenario either ends the run or leaves it waiting", () =>
+  it("random test scenarios get stuck only when the run is waiting", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))

@@ -29,7 +29,7 @@ const problemsOf = (builder: unknown, rules: ReadonlyArray<object>, entries = ["
   }
 }
 
-describe("checking `.never` path rules in `.start`", () => {
+describe("forbidding paths with `.never`", () => {
   it.each([
     [
       { reach: "Shipped", without: "Approve -> Ship" },
@@ -41,7 +41,7 @@ describe("checking `.never` path rules in `.start`", () => {
     ],
     [{ reach: "Edit", after: "Edit" }, "'Edit' can be reached after 'Edit': Edit → Approve → Edit"],
     [{ reach: "Check" }, "'Check' can be reached: Check"]
-  ])("the error for a broken rule shows the shortest path that breaks it: %j", (rule, message) => {
+  ])("the error shows the shortest path that violates a rule (rule: %j)", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`rule broken: ${message}`])
   })
 
@@ -66,7 +66,7 @@ describe("checking `.never` path rules in `.start`", () => {
     [{ reach: "Ship", without: ["Approve", "Ship"] }, "without: 'Ship', which it also has as reach"],
     [{ reach: "Ship", afer: "Edit", without: "Approve" }, "'afer', which is not 'reach', 'after' or 'without'"],
     [{ without: "Approve" }, "reach: 'undefined', which is not declared"]
-  ])("`.start` rejects the malformed rule %j", (rule, message) => {
+  ])("`.start` rejects a malformed rule (rule: %j)", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`a rule has ${message}`])
   })
 
@@ -81,13 +81,13 @@ describe("checking `.never` path rules in `.start`", () => {
     ])
   })
 
-  it("a rule is checked against paths that go through a fallback", () => {
+  it("a path through a fallback state can violate a rule", () => {
     expect(problemsOf(draft.fallback(["Dropped"]), [{ reach: "Dropped", without: "Approve" }])).toEqual([
       "rule broken: 'Dropped' can be reached without 'Approve': Check → Dropped"
     ])
   })
 
-  it("a rule is checked against states and exits that are declared after the rule", () => {
+  it("a rule also applies to states that are declared later", () => {
     const shared = Workflow.define("Order").never({ reach: "Shipped", without: "Approve" })
     const extended = shared
       .state("Check", Schema.Void, ["Approve", "Shipped"])
@@ -97,22 +97,20 @@ describe("checking `.never` path rules in `.start`", () => {
     ])
   })
 
-  describe.each(["any exit", "A -> B"] as const)(
-    "an exit state whose name looks like rule syntax (name: '%s')",
-    (name) => {
-      const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
+  describe.each(["any exit", "A -> B"] as const)("ambiguous exit names (name: '%s')", (name) => {
+    const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
 
-      it("a rule that mentions that exit state is rejected as ambiguous", () => {
-        const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
-        expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
-        expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
-      })
+    // In a rule, "any exit" and "A -> B" already have a meaning of their own.
+    it("a rule is rejected if it mentions the ambiguous name", () => {
+      const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
+      expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
+      expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
+    })
 
-      it("the definition is accepted if its rules mention only other states", () => {
-        expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
-      })
-    }
-  )
+    it("a rule is accepted if it avoids the ambiguous name", () => {
+      expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
+    })
+  })
 })
 
 it("the graph lists the `.never` rules, and omits `rules` if there are none", () => {

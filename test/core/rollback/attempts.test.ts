@@ -44,7 +44,7 @@ const twice = (log: Array<string>) =>
     .join(Join.all, ({ to }) => to.Next("joined"))
 
 describe("compensations inside a `.guard` wrapper", () => {
-  it.effect("an interrupted split undoes its completed branches before it is retried", () =>
+  it.effect("a timed-out `split` undoes its completed branches before the retry", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
       const cutOff = failAfter(50, "cut off")
@@ -110,7 +110,7 @@ describe("compensations inside a `.guard` wrapper", () => {
       })
   )
 
-  it.effect("a rollback undoes both executions of a task that a wrapper ran twice", () =>
+  it.effect("a rollback undoes both executions of a repeated task", () =>
     Effect.gen(function* () {
       const { log, task } = starts((effect) => Effect.andThen(effect, effect))
       const run = job(task, Effect.fail(later)).run()
@@ -133,34 +133,33 @@ describe("compensations inside a `.guard` wrapper", () => {
     })
   )
 
-  it.effect(
-    "if a wrapper or `.timeout` stops a child workflow whose rollback then fails, the parent fails with `CompensationFailed` despite its `retry` and `catch`",
-    () =>
-      Effect.gen(function* () {
-        const call = Job.task(
-          "Work",
-          Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
-        )
-        const catching = [
-          call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
-          call
-            .guard((effect) => Effect.timeout(effect, "50 millis"))
-            .retry({ times: 2 })
-            .catch(({ to }) => to.Aside("caught")),
-          call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
-        ]
-        for (const Work of catching) {
-          const exit = yield* settle(Effect.provide(job(Work).run(), sub))
-          const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
-          expect(failure).toBeInstanceOf(CompensationFailed)
-          expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
-        }
-      })
+  // The parent fails with `CompensationFailed`, whether the timeout comes from `.guard` or from `.timeout`.
+  it.effect("a parent cannot retry or catch the failed rollback of a timed-out child", () =>
+    Effect.gen(function* () {
+      const call = Job.task(
+        "Work",
+        Workflow.call(Sub, () => undefined, { End: ({ to }) => to.Next("ended") })
+      )
+      const catching = [
+        call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
+        call
+          .guard((effect) => Effect.timeout(effect, "50 millis"))
+          .retry({ times: 2 })
+          .catch(({ to }) => to.Aside("caught")),
+        call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
+      ]
+      for (const Work of catching) {
+        const exit = yield* settle(Effect.provide(job(Work).run(), sub))
+        const failure = Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
+        expect(failure).toBeInstanceOf(CompensationFailed)
+        expect((failure as CompensationFailed).failures).toMatchObject([{ workflow: "Sub", state: "One" }])
+      }
+    })
   )
 })
 
-describe("a polling state whose function returns a transition", () => {
-  it.effect("a completed poll is undone if the run is interrupted during the poll's finalizers", () =>
+describe("successful polls", () => {
+  it.effect("a successful poll is compensated if the run is interrupted during the handler's finalizers", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Work = Job.poll(
@@ -182,7 +181,7 @@ describe("a polling state whose function returns a transition", () => {
     })
   )
 
-  it.effect("the state succeeds on its function's first call, even if advancing its schedule would fail or hang", () =>
+  it.effect("a poll ignores its schedule if the first call succeeds", () =>
     Effect.gen(function* () {
       const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
       for (const step of steps) {

@@ -31,7 +31,7 @@ describe("a timeout on a join", () => {
     })
   )
 
-  it.effect("a join that times out undoes its successful branches before each retry", () =>
+  it.effect("a timed-out `split` undoes its successful branches before each retry", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = oneOfTwo(ledger).timeout(50).retry({ times: 2 })
@@ -40,7 +40,7 @@ describe("a timeout on a join", () => {
     })
   )
 
-  it.effect("a join timeout counts as a failure for `rollback: Cause.hasFails`", () =>
+  it.effect("successful branches are undone after a timeout with `rollback: Cause.hasFails`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Round.implement(
@@ -144,14 +144,15 @@ describe("rolling back a `forEach` with limited concurrency", () => {
   )
 })
 
-describe("uninterruptible branches that finish late", () => {
+describe("late results from uninterruptible branches", () => {
   /** A quick branch that decides the join, and a slow branch that cannot be interrupted. */
   const tooLate = (ledger: Ledger) =>
     Round.split("Work", { quick: () => succeedAfter(10, "quick"), slow: () => succeedAfter(50, "slow") })
       .compensate({ quick: ({ value }) => ledger.undo(value) })
       .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
 
-  it.effect("a branch that succeeds too late for `Join.any` is not undone twice by a later rollback", () =>
+  // The branch succeeds after losing `Join.any`, and is undone right away. The rollback must not undo it again.
+  it.effect("a losing branch is undone only once when the run later fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -180,7 +181,7 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect("a branch is undone if it succeeds after an interruption or a timeout", () =>
+  it.effect("a branch is undone if it succeeds after its state is interrupted or times out", () =>
     Effect.gen(function* () {
       const stubborn = (ledger: Ledger) =>
         Round.split("Work", { slow: () => succeedAfter(50, "slow"), never: () => Effect.as(Effect.never, "never") })
@@ -200,21 +201,20 @@ describe("uninterruptible branches that finish late", () => {
     })
   )
 
-  it.effect(
-    "a `forEach` item that succeeds after losing `Join.any` is undone first, and the winning item is undone next",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.forEach(
-          "Work",
-          () => [10, 50],
-          ({ item }) => succeedAfter(item, item)
-        )
-          .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
-          .join(Join.any, ({ to }) => to.After("joined"))
-        yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
-        expect(ledger.undone).toEqual(["50", "10", "before"])
-      })
+  // The loser succeeds after losing `Join.any`. The winner is undone because a later state fails.
+  it.effect("a losing `forEach` item is undone before the winning item", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.forEach(
+        "Work",
+        () => [10, 50],
+        ({ item }) => succeedAfter(item, item)
+      )
+        .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
+        .join(Join.any, ({ to }) => to.After("joined"))
+      yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
+      expect(ledger.undone).toEqual(["50", "10", "before"])
+    })
   )
 })
 

@@ -23,7 +23,7 @@ const hasCompensationFailure = (workflow: string, cause: Cause.Cause<unknown>): 
     return workflows.includes(workflow) || hasCompensationFailure(workflow, why.cause)
   })
 
-describe("a parent that cannot undo the steps of a completed child", () => {
+describe("failing to undo a completed child", () => {
   it.effect(
     "the parent's `CompensationFailed` lists the child's failed compensations under the child's workflow name",
     () =>
@@ -46,7 +46,7 @@ describe("a parent that cannot undo the steps of a completed child", () => {
       })
   )
 
-  it.effect("the parent's error lists child steps as `untried` if the rollback times out before reaching them", () =>
+  it.effect("the parent's error lists a child's remaining steps as `untried` if the rollback times out", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
@@ -65,58 +65,56 @@ describe("a parent that cannot undo the steps of a completed child", () => {
     })
   )
 
-  it.effect(
-    "a failed `forEach` compensation in a grandchild workflow is reported with its workflow name and item index",
-    () =>
-      Effect.gen(function* () {
-        class Inner extends Workflow.define("Inner")
-          .failure(CompensationFailed)
-          .state("Fan", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Fan") {}
-        class Middle extends Workflow.define("Middle")
-          .failure(CompensationFailed)
-          .state("Inner", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Inner") {}
-        class Outer extends Workflow.define("Outer")
-          .state("Middle", Schema.Void, ["Last"])
-          .state("Last", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("Middle") {}
-        const inner = Workflow.layer(
-          Inner.implement({
-            Fan: Inner.forEach(
-              "Fan",
-              () => ["a", "b"],
-              ({ item }) => item
-            )
-              .compensate(({ value }) => Effect.fail(`not ${value}`))
-              .join(Join.all, ({ to }) => to.Done())
-          })
-        )
-        const middle = Workflow.layer(
-          Middle.implement({
-            Inner: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() })
-          })
-        )
-        const outer = Outer.implement({
-          Middle: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Last() }),
-          Last: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
+  it.effect("the parent's error identifies a grandchild's failed compensations by workflow and item index", () =>
+    Effect.gen(function* () {
+      class Inner extends Workflow.define("Inner")
+        .failure(CompensationFailed)
+        .state("Fan", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Fan") {}
+      class Middle extends Workflow.define("Middle")
+        .failure(CompensationFailed)
+        .state("Inner", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Inner") {}
+      class Outer extends Workflow.define("Outer")
+        .state("Middle", Schema.Void, ["Last"])
+        .state("Last", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Middle") {}
+      const inner = Workflow.layer(
+        Inner.implement({
+          Fan: Inner.forEach(
+            "Fan",
+            () => ["a", "b"],
+            ({ item }) => item
+          )
+            .compensate(({ value }) => Effect.fail(`not ${value}`))
+            .join(Join.all, ({ to }) => to.Done())
         })
-        const run = Effect.provide(outer.run(), Layer.provide(middle, inner))
-        expect(errorOf(yield* settle(run))).toMatchObject({
-          workflow: "Outer",
-          failures: [
-            { workflow: "Inner", state: "Fan", branch: 1, payload: "b" },
-            { workflow: "Inner", state: "Fan", branch: 0, payload: "a" }
-          ]
+      )
+      const middle = Workflow.layer(
+        Middle.implement({
+          Inner: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() })
         })
+      )
+      const outer = Outer.implement({
+        Middle: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Last() }),
+        Last: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
       })
+      const run = Effect.provide(outer.run(), Layer.provide(middle, inner))
+      expect(errorOf(yield* settle(run))).toMatchObject({
+        workflow: "Outer",
+        failures: [
+          { workflow: "Inner", state: "Fan", branch: 1, payload: "b" },
+          { workflow: "Inner", state: "Fan", branch: 0, payload: "a" }
+        ]
+      })
+    })
   )
 })
 
-describe("a failed child whose own rollback fails", () => {
+describe("a failed rollback inside a child", () => {
   it.effect("the child fails with `CompensationFailed`, which the parent can catch", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -133,16 +131,14 @@ describe("a failed child whose own rollback fails", () => {
     })
   )
 
-  it.effect(
-    "a parent that catches the child's `CompensationFailed` and fails later ends with only its own later error",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
-        const run = journey(ledger, call, refused, Effect.fail(boom)).run("Rome")
-        expect(yield* failureOf(Effect.provide(run, closed(noTable)))).toBe(boom)
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("a caught `CompensationFailed` does not reappear when the parent later fails", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))
+      const run = journey(ledger, call, refused, Effect.fail(boom)).run("Rome")
+      expect(yield* failureOf(Effect.provide(run, closed(noTable)))).toBe(boom)
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 
   it.effect("an uncaught `CompensationFailed` from the child rolls back and fails the parent", () =>

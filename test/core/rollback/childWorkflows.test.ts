@@ -28,7 +28,7 @@ const refused: Pay<Boom> = () => Effect.fail(boom)
 const withStay = <A, E>(ledger: Ledger, table: Table, run: Effect.Effect<A, E, Stay>) =>
   Effect.provide(run, Layer.provide(stay(table), Desk.writing(ledger)))
 
-describe("rolling back a child workflow that has completed", () => {
+describe("rolling back a completed child workflow", () => {
   it.effect("a failed parent undoes its own steps and its child's steps together, in reverse order", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -61,20 +61,16 @@ describe("rolling back a child workflow that has completed", () => {
     })
   )
 
-  it.effect(
-    "the child's steps are undone if the parent ends in an exit state with `rollback: true`, but not in an ordinary exit state",
-    () =>
-      Effect.gen(function* () {
-        const off = new Ledger()
-        yield* valueOf(
-          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
-        )
-        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-        const done = new Ledger()
-        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-        expect(done.undone).toEqual([])
-      })
+  it.effect("a parent's exit state undoes the child's steps only if marked `rollback: true`", () =>
+    Effect.gen(function* () {
+      const off = new Ledger()
+      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
+      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+      const done = new Ledger()
+      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+      expect(done.undone).toEqual([])
+    })
   )
 
   it.effect("the child's compensations use the child's services rather than the parent's", () =>

@@ -6,7 +6,8 @@ class Sale extends Workflow.define("Sale").state("Pay", Schema.Int, ["Paid"]).ex
 
 const refund = async (): Promise<void> => {}
 
-it("`.compensate` on a task or split throws if it is given a function instead of a record", () => {
+// A task needs an object with one function per target, and a split needs one function per branch.
+it("`.compensate` on a task or split rejects a bare function", () => {
   // @ts-expect-error Only a forEach takes a function.
   expect(() => Sale.task("Pay", ({ to }) => to.Paid()).compensate(refund)).toThrow("by target")
   // @ts-expect-error Only a forEach takes a function.

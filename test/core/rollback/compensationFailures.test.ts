@@ -181,7 +181,7 @@ describe("the `CompensationFailed` error", () => {
   )
 })
 
-describe("a failed compensation in an interrupted run", () => {
+describe("failed compensations in interrupted runs", () => {
   it.effect("the run ends with both the interruption and a single `CompensationFailed` defect", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -198,7 +198,7 @@ describe("a failed compensation in an interrupted run", () => {
     })
   )
 
-  it.effect("a branch whose compensation fails produces exactly one `CompensationFailed` defect", () =>
+  it.effect("the run ends with one `CompensationFailed` defect if a `split` branch cannot be undone", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
@@ -324,7 +324,7 @@ describe("executing a compensation", () => {
   )
 })
 
-describe("a `split` branch whose compensation always fails", () => {
+describe("failing compensations in a `split`", () => {
   /** A join that fails because of branch `b`, after which the compensation of branch `a` fails. */
   const stuck = () =>
     Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
@@ -347,21 +347,19 @@ describe("a `split` branch whose compensation always fails", () => {
       })
   )
 
-  it.effect(
-    "when the state times out, the run ends with `CompensationFailed`, and the state's `retry` and `catch` are skipped",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
-          .compensate({ a: () => Effect.fail(noRefund) })
-          .join(Join.all, ({ to }) => to.After("joined"))
-          .timeout(50)
-          .retry({ times: 1 })
-          .catch(({ to }) => to.Recovered("never"))
-        const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
-        expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
-        expect(ledger.undone).toEqual(["before"])
-      })
+  it.effect("a timed-out `split` ends the run with `CompensationFailed`, skipping `retry` and `catch`", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
+        .compensate({ a: () => Effect.fail(noRefund) })
+        .join(Join.all, ({ to }) => to.After("joined"))
+        .timeout(50)
+        .retry({ times: 1 })
+        .catch(({ to }) => to.Recovered("never"))
+      const failure = compensationFailure(yield* settle(round(ledger, work).run("x")))
+      expect(failure.failures).toMatchObject([{ state: "Work", branch: "a", payload: "a" }])
+      expect(ledger.undone).toEqual(["before"])
+    })
   )
 
   it.effect("later compensations still receive the run's original error after a branch's compensation fails", () =>
@@ -380,14 +378,12 @@ describe("a `split` branch whose compensation always fails", () => {
     })
   )
 
-  it.effect(
-    "if the run is interrupted before the branch succeeds, there is nothing to compensate, so the run simply ends as interrupted",
-    () =>
-      Effect.gen(function* () {
-        const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
-        yield* TestClock.adjust(5)
-        yield* Fiber.interrupt(fiber)
-        expect(isInterrupted(ended(fiber))).toBe(true)
-      })
+  it.effect("an interrupted run skips the compensation of an unfinished branch", () =>
+    Effect.gen(function* () {
+      const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
+      yield* TestClock.adjust(5)
+      yield* Fiber.interrupt(fiber)
+      expect(isInterrupted(ended(fiber))).toBe(true)
+    })
   )
 })

@@ -91,7 +91,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a run with nothing to undo returns the outcome of its rollback exit", () =>
+  it.effect("a run returns its outcome when there is nothing to undo", () =>
     Effect.gen(function* () {
       class Bare extends Workflow.define("Bare")
         .state("Only", Schema.Void, ["Off"])
@@ -101,7 +101,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a join that goes to a rollback exit undoes its successful branches", () =>
+  it.effect("successful branches are undone when a `split` leads straight to the exit", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       class Fan extends Workflow.define("Fan")
@@ -118,7 +118,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a run fails with `CompensationFailed` if a compensation fails at a rollback exit", () =>
+  it.effect("a run fails with `CompensationFailed` if a compensation fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, cancelled)
@@ -139,7 +139,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("`CompensationFailed` has no `exit` field if the rollback was triggered by a failure", () =>
+  it.effect("`CompensationFailed` names no exit if a failure caused the rollback", () =>
     Effect.gen(function* () {
       const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
       const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
@@ -149,7 +149,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("`compensationTimeout` limits the rollback at a rollback exit", () =>
+  it.effect("`compensationTimeout` limits how long the rollback may take", () =>
     Effect.gen(function* () {
       const workflow = trip({ hotel: () => Effect.never, flight: () => Effect.void }, cancelled)
       const failure = errorOf(yield* settle(workflow.run("4A", { compensationTimeout: "1 second" })))
@@ -157,7 +157,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a run that is interrupted at a rollback exit still undoes each step exactly once", () =>
+  it.effect("each step is undone exactly once if the run is interrupted during the rollback", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -178,21 +178,19 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect(
-    "if the run is interrupted while such an exit is undoing its steps, a failed compensation is still reported, as a defect",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
-        const fiber = yield* Effect.forkChild(trip({ ...written(ledger), hotel }, cancelled).run("4A"))
-        yield* TestClock.adjust(50)
-        yield* Effect.forkChild(Fiber.interrupt(fiber))
-        yield* TestClock.adjust("1 minute")
-        const exit = ended(fiber)
-        expect(Cause.hasInterrupts(causeOf(exit))).toBe(true)
-        expect(defectsOf(exit)).toMatchObject([{ _tag: "CompensationFailed", failures: [{ state: "Hotel" }] }])
-        expect(ledger.undone).toEqual(["flight"])
-      })
+  it.effect("a failed compensation becomes a defect if the run is interrupted during the rollback", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
+      const fiber = yield* Effect.forkChild(trip({ ...written(ledger), hotel }, cancelled).run("4A"))
+      yield* TestClock.adjust(50)
+      yield* Effect.forkChild(Fiber.interrupt(fiber))
+      yield* TestClock.adjust("1 minute")
+      const exit = ended(fiber)
+      expect(Cause.hasInterrupts(causeOf(exit))).toBe(true)
+      expect(defectsOf(exit)).toMatchObject([{ _tag: "CompensationFailed", failures: [{ state: "Hotel" }] }])
+      expect(ledger.undone).toEqual(["flight"])
+    })
   )
 })
 

@@ -25,18 +25,19 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
 
 describe("states marked `final`", () => {
   it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
-    "a run that continues past a `final` state rolls back only the steps since it last entered one (signals that trigger the rollback, if any: %j)",
+    "a rollback stops at the most recent state marked `final` (last signals: %j)",
     ([end]) =>
       Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
         assert.deepStrictEqual(undone, refundsOf(3))
       )
   )
 
-  it.effect("the step that leads to a final state is not undone", () =>
+  it.effect("entering a `final` state makes the previous step permanent", () =>
     Effect.map(undoneAfter(["Settle"]), (undone) => assert.deepStrictEqual(undone, []))
   )
 
-  it.effect("a delayed transition to a final state prevents rollback only once the delay has passed", () =>
+  // Once the delay has passed, the earlier steps can no longer be undone.
+  it.effect("a run can still roll back during a delayed transition to a `final` state", () =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 23), ["unsettle 1", ...refundsOf(1)])
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 25), [])
@@ -73,8 +74,9 @@ it.effect.each(["Kept", "Done"] as const)(
     })
 )
 
+// An exit state can be marked `final` too.
 it.effect.each(basketCases)(
-  "a parent's rollback stops at a `final` state or exit inside a child: %s",
+  "a parent's rollback stops where the child entered a state marked `final` (case: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

@@ -85,38 +85,35 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
   })
 
 describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
-  "racing two attempts to call a child workflow (raced work: %s)",
+  "racing two child runs (race around: %s)",
   (around) => {
-    describe.each(["memory", "journal"] as const)("with the parent stored in %s", (parent) => {
-      it.effect("the faster child run wins when no idempotency key is used", () =>
+    describe.each(["memory", "journal"] as const)("parent storage: %s", (parent) => {
+      it.effect("the faster child run wins if neither uses an idempotency key", () =>
         Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
           expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
         )
       )
 
-      it.effect(
-        "if both child runs would charge a customer and the later one gets there first, it wins and only one charge is made",
-        () =>
-          Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
-          )
+      // Both child runs would charge a customer, but only the winner may do so.
+      it.effect("the second child run wins if it uses an idempotency key first", () =>
+        Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+        )
       )
 
-      it.effect(
-        "if both child runs would charge a customer and the earlier one gets there first, it wins and only one charge is made",
-        () =>
-          Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
-          )
+      it.effect("the first child run wins if it uses an idempotency key first", () =>
+        Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+        )
       )
 
-      it.effect("if both child runs would charge a customer at the same moment, only one charge is made", () =>
+      it.effect("only one child run gets an idempotency key if both ask at once", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("if the child is durable, a warning is logged and no second child run starts", () =>
+      it.effect("a durable child is started only once, with a warning", () =>
         Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
@@ -125,7 +122,7 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   }
 )
 
-describe("a `.guard` wrapper around a child workflow call", () => {
+describe("`.guard` around a child workflow call", () => {
   const found = Search.task(
     "Find",
     Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
@@ -135,7 +132,7 @@ describe("a `.guard` wrapper around a child workflow call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("if the wrapper repeats a successful call, no two of the child runs share an idempotency key", () =>
+  it.effect("repeating a successful call gives each child run its own idempotency key", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -143,32 +140,32 @@ describe("a `.guard` wrapper around a child workflow call", () => {
     })
   )
 
-  it.effect(
-    "if the wrapper races two calls and both children finish, only the first result's handler in the parent gets an idempotency key",
-    () =>
-      Effect.gen(function* () {
-        const charged: Array<readonly [string, number]> = []
-        let asked = 0
-        const lookup = Lookup.implement({
-          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
-          Use: ({ payload, to }) => to.Found(payload)
-        })
-        const Find = Search.task(
-          "Find",
-          Workflow.call(Lookup, () => undefined, {
-            Found: ({ result, run, to }) => {
-              charged.push([run.idempotencyKey, result])
-              return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
-            }
-          })
-        ).guard(hedge)
-        expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
-        expect(charged).toHaveLength(1)
+  // The parent's handler for the second result must not get an idempotency key.
+  it.effect("the parent handles only the first result when two racing children both finish", () =>
+    Effect.gen(function* () {
+      const charged: Array<readonly [string, number]> = []
+      let asked = 0
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
+        Use: ({ payload, to }) => to.Found(payload)
       })
+      const Find = Search.task(
+        "Find",
+        Workflow.call(Lookup, () => undefined, {
+          Found: ({ result, run, to }) => {
+            charged.push([run.idempotencyKey, result])
+            return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+          }
+        })
+      ).guard(hedge)
+      expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
+      expect(charged).toHaveLength(1)
+    })
   )
 
+  // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "a child's handler that was interrupted and replaced by a second attempt cannot obtain a new idempotency key later (replaced through: %s)",
+    "an abandoned attempt cannot obtain a new idempotency key (abandoned after: %s)",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -198,32 +195,30 @@ describe("a `.guard` wrapper around a child workflow call", () => {
       })
   )
 
-  it.effect(
-    "a run completes when the wrapper races two attempts of a `split` that both calls a child and waits for a signal",
-    () =>
-      Effect.gen(function* () {
-        class Vote extends Workflow.define("Vote")
-          .signal("Yes", Schema.Void)
-          .state("Count", Schema.Void, ["Done"])
-          .exit("Done")
-          .start("Count") {}
-        const times = [60, 1]
-        const lookup = Lookup.implement({
-          Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
-          Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
-        })
-        const Count = Vote.split("Count", {
-          yes: Workflow.signal("Yes"),
-          found: Workflow.call(Lookup, () => undefined)
-        })
-          .join(Join.all, ({ to }) => to.Done())
-          .guard(hedge)
-        const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
-          Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
-        )
-        expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
-          _tag: "Done"
-        })
+  it.effect("racing two attempts of a `split` works with a child call and a signal branch", () =>
+    Effect.gen(function* () {
+      class Vote extends Workflow.define("Vote")
+        .signal("Yes", Schema.Void)
+        .state("Count", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Count") {}
+      const times = [60, 1]
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
+        Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
       })
+      const Count = Vote.split("Count", {
+        yes: Workflow.signal("Yes"),
+        found: Workflow.call(Lookup, () => undefined)
+      })
+        .join(Join.all, ({ to }) => to.Done())
+        .guard(hedge)
+      const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
+        Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
+      )
+      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+        _tag: "Done"
+      })
+    })
   )
 })
