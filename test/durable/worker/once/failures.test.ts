@@ -55,13 +55,13 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
   it.effect.each([
     ["fails", Effect.fail("deadlock")],
     ["times out", Effect.never]
-  ] as const)("store changes are rolled back together with the SQL if the function %s", ([, trouble]) =>
+  ] as const)("a rolled-back transaction also discards its store changes (the function: %s)", ([, trouble]) =>
     Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
       expect(result).toEqual({ total: 100, lines: [100], log: [] })
     )
   )
 
-  it.effect("store changes are rolled back together with the SQL if a compensation times out", () => {
+  it.effect("a timed-out compensation rolls back both its SQL and its store changes", () => {
     let calls = 0
     const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
       yield* insert(yield* store.update("total", (total) => total - 100))
@@ -87,7 +87,8 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     )
   })
 
-  it.effect("a handler that calls two different `once` functions dies instead of silently skipping the second", () =>
+  // Both calls would share one idempotency key, so the second function's SQL would be skipped silently.
+  it.effect("calling two different `once` functions in one handler is a defect", () =>
     Effect.gen(function* () {
       const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
       const inline = Bill.task("Book", function* (context) {
@@ -99,7 +100,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     })
   )
 
-  it.effect("a handler that switches to another `once` function on retry gets the first function's result", () => {
+  it.effect("a retry gets the committed result, even if it calls a different `once` function", () => {
     const ways = [book(1), book(2)]
     const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
     const Book = Bill.task("Book", (context) =>
@@ -108,27 +109,21 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
   })
 
-  it.effect(
-    "if a handler calls `Durable.once` twice under one idempotency key, the second call's SQL is skipped and a warning is logged",
-    () => {
-      const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
-        Sum: (context) =>
-          Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
-      })
-      const warning = expect.stringContaining("has not written the SQL")
-      return Effect.map(play(Book), (result) =>
-        expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
-      )
-    }
-  )
+  it.effect("a second call with the same idempotency key skips its SQL and warns", () => {
+    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
+      Sum: (context) =>
+        Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
+    })
+    const warning = expect.stringContaining("has not written the SQL")
+    return Effect.map(play(Book), (result) =>
+      expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
+    )
+  })
 
-  it.effect(
-    "a retried handler that creates a new `Durable.once` function on each attempt commits the SQL only once, and logs no warning",
-    () => {
-      let attempts = 0
-      const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
-      const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
-      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
-    }
-  )
+  it.effect("a retry does not repeat committed SQL, even if it creates a new `once` function", () => {
+    let attempts = 0
+    const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
+    const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
+    return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
+  })
 })

@@ -51,29 +51,25 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
     stay
   )
 
-it.live(
-  "`Durable.once` records all signals handled during one task in a single `sluice_once` table row, in the key format of release 0.2.0",
-  () =>
-    Effect.gen(function* () {
-      let key = ""
-      const Work = endless.on({
-        Add: (context) => {
-          key = context.run.idempotencyKey
-          return Effect.orDie(Durable.once(add)(context))
-        }
-      })
-      const live = Layer.provide(
-        Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
-        layerOf(make(new MemoryDatabase()))
-      )
-      const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
-      yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
-      const [origin] = key.split("/signal/")
-      assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
-        `${origin} beside`,
-        key
-      ])
-    }).pipe(withLedger)
+// The row's key must keep the format of release 0.2.0.
+it.live("`Durable.once` keeps one database row for all signals handled during a task", () =>
+  Effect.gen(function* () {
+    let key = ""
+    const Work = endless.on({
+      Add: (context) => {
+        key = context.run.idempotencyKey
+        return Effect.orDie(Durable.once(add)(context))
+      }
+    })
+    const live = Layer.provide(
+      Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
+      layerOf(make(new MemoryDatabase()))
+    )
+    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+    const [origin] = key.split("/signal/")
+    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
+  }).pipe(withLedger)
 )
 
 class Inner extends Workflow.define("Inner")
@@ -88,31 +84,30 @@ const inner = Inner.implement({
   B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
 })
 
-it.effect(
-  "when a parent retries its durable child, SQL that a non-durable grandchild committed with `Durable.once` is not repeated",
-  () =>
-    Effect.gen(function* () {
-      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-      // Running another `once` function deletes the rows that are no longer needed.
-      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-      const root = Root.implement({
-        Call: Root.task(
-          "Call",
-          Workflow.call(Outer, () => undefined, {
-            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-          })
-        ).retry({ times: 1 })
-      })
-      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-      yield* Effect.provide(root.run(), children)
-      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-    }).pipe(withLedger)
+// The child is durable. The workflow that the child calls runs in memory.
+it.effect("retrying a child workflow does not repeat `Durable.once` SQL from a nested workflow", () =>
+  Effect.gen(function* () {
+    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+    // Running another `once` function deletes the rows that are no longer needed.
+    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const root = Root.implement({
+      Call: Root.task(
+        "Call",
+        Workflow.call(Outer, () => undefined, {
+          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+        })
+      ).retry({ times: 1 })
+    })
+    const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
+    yield* Effect.provide(root.run(), children)
+    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+  }).pipe(withLedger)
 )
 
 it.effect.each(["a retry", "a restart"])(
-  "when a parent calls its in-memory child again, SQL that the child committed with `Durable.once` is not repeated (called again after %s)",
+  "calling a non-durable child workflow again does not repeat its `Durable.once` SQL (called again after: %s)",
   (how) =>
     Effect.gen(function* () {
       const outer = (after: Effect.Effect<unknown, string>) =>
@@ -195,8 +190,9 @@ class Desk extends Workflow.define("Desk")
   .exit("Closed")
   .start("Open") {}
 
+// Another step uses `Durable.once` between the two deliveries.
 it.live.each(["in memory", "durable"])(
-  "a signal handler's `Durable.once` SQL is not repeated when the signal is redelivered, even if another `Durable.once` step ran in between (%s)",
+  "redelivering a signal does not repeat the SQL that its handler committed with `Durable.once` (run: %s)",
   (how) =>
     Effect.gen(function* () {
       const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
@@ -290,7 +286,7 @@ it.live(
 )
 
 it.effect.each([1, undefined])(
-  "`Durable.once` in a branch commits no SQL, and fails with a message that recommends a child workflow (branch result: %s)",
+  "`Durable.once` fails in a parallel branch and commits nothing (value returned by the branch: %s)",
   (result) =>
     Effect.gen(function* () {
       const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(

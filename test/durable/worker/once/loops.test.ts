@@ -36,23 +36,21 @@ const folder = Effect.acquireRelease(
   (folder) => Effect.sync(() => rmSync(folder, { recursive: true }))
 )
 
-it.live(
-  "a looping import writes each page exactly once, even if its process stops in the middle of a transaction",
-  () =>
-    Effect.gen(function* () {
-      const filename = join(yield* folder, "pages.db")
-      const reached = yield* Deferred.make<void>()
-      const hang = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
-      yield* Effect.gen(function* () {
-        yield* SqlClient.SqlClient.use((sql) => sql`create table pages (page integer)`)
-        yield* Durable.start(Import, 1, { id: "pages" })
-        yield* Deferred.await(reached)
-      }).pipe(Effect.provide(live(filename, (page) => (page === 3 ? hang : Effect.void))))
+it.live("a looping state commits each iteration's SQL exactly once, even if its process stops mid-transaction", () =>
+  Effect.gen(function* () {
+    const filename = join(yield* folder, "pages.db")
+    const reached = yield* Deferred.make<void>()
+    const hang = Effect.andThen(Deferred.succeed(reached, undefined), Effect.never)
+    yield* Effect.gen(function* () {
+      yield* SqlClient.SqlClient.use((sql) => sql`create table pages (page integer)`)
+      yield* Durable.start(Import, 1, { id: "pages" })
+      yield* Deferred.await(reached)
+    }).pipe(Effect.provide(live(filename, (page) => (page === 3 ? hang : Effect.void))))
 
-      const rows = yield* Effect.gen(function* () {
-        expect(yield* Durable.wait(Import, "pages")).toMatchObject({ _tag: "Copied" })
-        return yield* SqlClient.SqlClient.use((sql) => sql<{ page: number }>`select page from pages order by rowid`)
-      }).pipe(Effect.provide(live(filename, () => Effect.void)))
-      expect(rows.map(({ page }) => page)).toEqual([1, 2, 3, 4, 5])
-    })
+    const rows = yield* Effect.gen(function* () {
+      expect(yield* Durable.wait(Import, "pages")).toMatchObject({ _tag: "Copied" })
+      return yield* SqlClient.SqlClient.use((sql) => sql<{ page: number }>`select page from pages order by rowid`)
+    }).pipe(Effect.provide(live(filename, () => Effect.void)))
+    expect(rows.map(({ page }) => page)).toEqual([1, 2, 3, 4, 5])
+  })
 )

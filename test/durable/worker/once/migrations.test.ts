@@ -66,16 +66,15 @@ const database = Effect.provide(
   Layer.unwrap(Effect.map(folder, (path) => SqliteJournal.sqlClient({ filename: join(path, "books.db") })))
 )
 
-it.effect(
-  "a run that crashed after committing SQL with `Durable.once` is blocked if a migration would move it to an exit",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const second = yield* crash(office, true, "Done")
-      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-      yield* office.process(second, Durable.cancel(V2, "o"))
-      assert.strictEqual(yield* balance, 0)
-    }).pipe(database)
+// Ending the run would leave the committed SQL uncompensated, so the run is blocked instead.
+it.effect("a migration cannot end a run whose interrupted step has committed SQL with `Durable.once`", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const second = yield* crash(office, true, "Done")
+    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+    yield* office.process(second, Durable.cancel(V2, "o"))
+    assert.strictEqual(yield* balance, 0)
+  }).pipe(database)
 )
 
 it.effect.each([

@@ -106,7 +106,7 @@ it.live.each([
   [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
 ] as const)(
-  "`Durable.retry` repeats a step's `Durable.once` SQL only if that step was compensated (the middle step has a compensation: %s)",
+  "`Durable.retry` repeats `Durable.once` SQL only for steps that were compensated (second step has a compensation: %s)",
   ([isUndone, rows]) =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])

@@ -130,7 +130,7 @@ describe.each([
   )
 })
 
-it.effect("a `once` transaction is rolled back and retried if reading the journal fails", () =>
+it.effect("`Durable.once` retries its transaction if reading the journal fails", () =>
   Effect.gen(function* () {
     const journal = make(new MemoryDatabase())
     let calls = 0
@@ -150,7 +150,7 @@ it.effect("a `once` transaction is rolled back and retried if reading the journa
 )
 
 it.effect.each(["exists", "is deleted"])(
-  "a stalled process commits no `Durable.once` SQL after another process has taken over its run (the new owner's `sluice_once` row %s)",
+  "a stalled process cannot commit with `Durable.once` after losing its run (new owner's `sluice_once` row: %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -173,7 +173,7 @@ it.effect.each(["exists", "is deleted"])(
     }).pipe(withAccount(inServer))
 )
 
-it.effect("a `once` transaction is rolled back and retried if the journal does not respond", () =>
+it.effect("`Durable.once` retries its transaction if the journal does not respond", () =>
   Effect.gen(function* () {
     const real = make(new MemoryDatabase())
     let transactions = 0
@@ -189,7 +189,7 @@ it.effect("a `once` transaction is rolled back and retried if the journal does n
   }).pipe(withAccount(inFile))
 )
 
-it.effect("a `once` function's own error is still reported if its connection is lost before the SQL rollback", () =>
+it.effect("`Durable.once` fails with the handler's error, even if the database connection is lost", () =>
   Effect.gen(function* () {
     const sql = yield* SqlClient.SqlClient
     const cut = Effect.ignore(sql`select pg_terminate_backend(pg_backend_pid())`)
@@ -202,8 +202,9 @@ it.effect("a `once` function's own error is still reported if its connection is 
   }).pipe(withAccount(inServer))
 )
 
+// The process stops right after the commit. The sender must still get the handler's reply.
 it.live.each(["stays", "leaves"])(
-  "if a process stops after a signal handler's `Durable.once` commit, the SQL is not repeated and the sender still gets its reply (run %s)",
+  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (stays in or leaves its state: %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

@@ -95,86 +95,81 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
   return { id, seen, warnings, settle, provided, ended, untilWarnings, stop: Scope.close(scope, Exit.void) }
 })
 
+// The tag allows one run at a time. The first run aborts an async function while a second run is queued.
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)(
-  "with a tag `concurrency` of 1, a run aborts an async function while a second run is queued (journal: %s)",
-  (_, kind) => {
-    it.effect.each([
-      { how: "task", state: "Task", by: "cancel" },
-      { how: "task", state: "Task", by: "terminate" },
-      { how: "child", state: "Call", by: "cancel" },
-      { how: "timeout", state: "Limited", by: undefined },
-      { how: "parked", state: "Limited", by: undefined }
-    ] as const)(
-      "the queued run does not start until the aborted function has ended (scenario: $how, command: $by)",
-      ({ by, how, state }) =>
-        Effect.gen(function* () {
-          const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
-          if (by !== undefined)
-            yield* Effect.forkChild(
-              provided(by === "cancel" ? Durable.cancel(Sync, id) : Durable.cancel(Sync, id, { compensate: false }))
-            )
-          yield* untilWarnings(1)
-          expect(seen.hasNextBegun).toBe(false)
-          expect(warnings).toEqual([
-            expect.stringContaining(
-              `Run '${id}' of workflow 'Sync' keeps its slot until an aborted function of state '${state}'`
-            )
-          ])
-          settle()
-          yield* ended
-          expect((yield* provided(Durable.get(Sync, id))).status).toBe(by === undefined ? "done" : "cancelled")
-        })
-    )
-
-    it.effect("the queued run does not wait if the aborted function is a branch that lost a `Join.any`", () =>
+] as const)("concurrency slots and aborted async functions (journal: %s)", (_, kind) => {
+  it.effect.each([
+    { how: "task", state: "Task", by: "cancel" },
+    { how: "task", state: "Task", by: "terminate" },
+    { how: "child", state: "Call", by: "cancel" },
+    { how: "timeout", state: "Limited", by: undefined },
+    { how: "parked", state: "Limited", by: undefined }
+  ] as const)(
+    "a queued run waits until the previous run's aborted function ends (scenario: $how, operator's command: $by)",
+    ({ by, how, state }) =>
       Effect.gen(function* () {
-        const { ended, warnings } = yield* twoRuns(kind, "loser")
-        yield* TestClock.adjust("1 second")
-        yield* ended
-        expect(warnings).toEqual([])
-      })
-    )
-
-    it.effect(
-      "if a signal handler's transition aborts the function, neither the signal's reply nor the queued run waits for the function",
-      () =>
-        Effect.gen(function* () {
-          const { ended, id, provided } = yield* twoRuns(kind, "handler")
-          expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
-          yield* ended
-        })
-    )
-
-    it.effect("the queued run starts immediately if the function returns as soon as its `abortSignal` fires", () =>
-      Effect.gen(function* () {
-        const { ended, id, provided, warnings } = yield* twoRuns(kind, "obeys")
-        yield* provided(Durable.cancel(Sync, id))
-        yield* ended
-        expect(warnings).toEqual([])
-      })
-    )
-
-    it.effect("the queued run starts after 30 seconds, with a warning, if the aborted Promise never settles", () =>
-      Effect.gen(function* () {
-        const { ended, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
-        expect(yield* untilWarnings(2)).toBe(31)
-        yield* ended
-        expect(warnings[1]).toContain(
-          "gives up its slot, although an aborted function of state 'Limited' has not ended"
-        )
-      })
-    )
-
-    it.effect("a shutdown neither waits for the aborted function nor starts the queued run", () =>
-      Effect.gen(function* () {
-        const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
+        const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
+        if (by !== undefined)
+          yield* Effect.forkChild(
+            provided(by === "cancel" ? Durable.cancel(Sync, id) : Durable.cancel(Sync, id, { compensate: false }))
+          )
         yield* untilWarnings(1)
-        yield* stop
-        expect([seen.hasNextBegun, warnings.length]).toEqual([false, 1])
+        expect(seen.hasNextBegun).toBe(false)
+        expect(warnings).toEqual([
+          expect.stringContaining(
+            `Run '${id}' of workflow 'Sync' keeps its slot until an aborted function of state '${state}'`
+          )
+        ])
+        settle()
+        yield* ended
+        expect((yield* provided(Durable.get(Sync, id))).status).toBe(by === undefined ? "done" : "cancelled")
       })
-    )
-  }
-)
+  )
+
+  it.effect("a queued run does not wait for a branch that lost a `Join.any`", () =>
+    Effect.gen(function* () {
+      const { ended, warnings } = yield* twoRuns(kind, "loser")
+      yield* TestClock.adjust("1 second")
+      yield* ended
+      expect(warnings).toEqual([])
+    })
+  )
+
+  // The handler aborts the function by leaving the state. The signal's reply does not wait either.
+  it.effect("a queued run does not wait for a function that a signal handler aborted", () =>
+    Effect.gen(function* () {
+      const { ended, id, provided } = yield* twoRuns(kind, "handler")
+      expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
+      yield* ended
+    })
+  )
+
+  it.effect("a queued run starts immediately if the aborted function obeys its `abortSignal`", () =>
+    Effect.gen(function* () {
+      const { ended, id, provided, warnings } = yield* twoRuns(kind, "obeys")
+      yield* provided(Durable.cancel(Sync, id))
+      yield* ended
+      expect(warnings).toEqual([])
+    })
+  )
+
+  it.effect("a queued run waits at most 30 seconds for an aborted function", () =>
+    Effect.gen(function* () {
+      const { ended, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
+      expect(yield* untilWarnings(2)).toBe(31)
+      yield* ended
+      expect(warnings[1]).toContain("gives up its slot, although an aborted function of state 'Limited' has not ended")
+    })
+  )
+
+  it.effect("a shutdown does not wait for an aborted function", () =>
+    Effect.gen(function* () {
+      const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
+      yield* untilWarnings(1)
+      yield* stop
+      expect([seen.hasNextBegun, warnings.length]).toEqual([false, 1])
+    })
+  )
+})

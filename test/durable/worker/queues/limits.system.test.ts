@@ -98,9 +98,7 @@ const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
 
 // With SQLite, only one process at a time executes runs, so PostgreSQL is the harder case.
 if (isLong)
-  it("the tag options `concurrency`, `rate` and `latest` are enforced in SQLite while each of three processes is killed and restarted", ({
-    signal
-  }) =>
+  it("concurrency and rate limits hold across process crashes in SQLite", ({ signal }) =>
     inFolder(async (folder) => {
       const file = join(folder, "runs.db")
       const lines = await work({ file }, folder, signal)
@@ -109,9 +107,7 @@ if (isLong)
       db.close()
     }))
 
-it("the tag options `concurrency`, `rate` and `latest` are enforced in PostgreSQL while each of three processes is killed and restarted", ({
-  signal
-}) =>
+it("concurrency and rate limits hold across process crashes in PostgreSQL", ({ signal }) =>
   inFolder(async (folder) => {
     const { url } = server()
     const lines = await work({ url }, folder, signal)

@@ -64,66 +64,58 @@ const pauseSoon = (pages: number) =>
 
 const resume = Effect.andThen(Durable.resume(Document, "d"), Durable.wait(Document, "d"))
 
-describe("pausing a run that is waiting for a `Guard.sharedRate` rate limit", () => {
+describe("pausing a rate-limited run", () => {
   for (const [when, at] of [
     ["immediately", undefined],
     ["at a date", DateTime.makeUnsafe(200)]
   ] as const)
-    it.live(
-      `paused runs do not execute their rate-limited task, and each executes it once after being resumed (runs start: ${when})`,
-      () => {
-        const { calls, task } = reading()
-        return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
-          const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
-          yield* Effect.sleep(2900)
-          const waiting = ids.slice(3)
-          for (const id of waiting) yield* Durable.pause(Document, id)
-          yield* Effect.sleep("10 minutes")
-          expect(calls).toEqual([1, 2, 3])
-          for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
-          for (const id of waiting) yield* Durable.resume(Document, id)
-          for (const id of waiting) yield* Durable.wait(Document, id)
-          expect(calls).toEqual(Array.range(1, 10))
-        })
-      }
-    )
+    it.live(`a run does not execute its rate-limited task until it is resumed (start time: ${when})`, () => {
+      const { calls, task } = reading()
+      return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
+        const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
+        yield* Effect.sleep(2900)
+        const waiting = ids.slice(3)
+        for (const id of waiting) yield* Durable.pause(Document, id)
+        yield* Effect.sleep("10 minutes")
+        expect(calls).toEqual([1, 2, 3])
+        for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
+        for (const id of waiting) yield* Durable.resume(Document, id)
+        for (const id of waiting) yield* Durable.wait(Document, id)
+        expect(calls).toEqual(Array.range(1, 10))
+      })
+    })
 
   for (const millis of [100, 3000])
-    it.live(
-      `a paused \`forEach\` starts no more items, and does not repeat journaled items when it resumes (item duration: ${millis} ms)`,
-      () => {
-        const { calls, pages } = reading(millis)
-        const Read = pages
-          .policy((page) => page.timeout("30 seconds").guard(everySecond))
-          .journal(Schema.Int)
-          .join(Join.all, toFile)
-        return play(Document.implement({ Read, File }), function* () {
-          expect(yield* pauseSoon(20)).toBe("paused in Read")
-          expect(calls).toEqual([1, 2, 3])
-          yield* resume
-          expect(calls).toEqual(Array.range(1, 20))
-        })
-      }
-    )
-
-  it.live(
-    "a failing task stops retrying while the run is paused, and keeps its attempt count when the run resumes",
-    () => {
-      const attempts: Array<number> = []
-      const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
-        .guard(everySecond)
-        .retry({ times: 5 })
-        .catch(toFile)
+    it.live(`a paused \`forEach\` starts no more items until it is resumed (item duration: ${millis} ms)`, () => {
+      const { calls, pages } = reading(millis)
+      const Read = pages
+        .policy((page) => page.timeout("30 seconds").guard(everySecond))
+        .journal(Schema.Int)
+        .join(Join.all, toFile)
       return play(Document.implement({ Read, File }), function* () {
-        expect([yield* pauseSoon(1), attempts]).toEqual(["paused in Read", [1, 2, 3]])
+        expect(yield* pauseSoon(20)).toBe("paused in Read")
+        expect(calls).toEqual([1, 2, 3])
         yield* resume
-        expect(attempts).toEqual([1, 2, 3, 4, 5, 6])
+        expect(calls).toEqual(Array.range(1, 20))
       })
-    }
-  )
+    })
+
+  it.live("a failing task stops retrying until the run is resumed", () => {
+    const attempts: Array<number> = []
+    const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
+      .guard(everySecond)
+      .retry({ times: 5 })
+      .catch(toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect([yield* pauseSoon(1), attempts]).toEqual(["paused in Read", [1, 2, 3]])
+      yield* resume
+      expect(attempts).toEqual([1, 2, 3, 4, 5, 6])
+    })
+  })
 })
 
-describe("pausing a run that is waiting for a rate limit, in a state that is unsafe to interrupt", () => {
+// Each run is waiting for a rate limit when it is paused.
+describe("pausing when an interruption is unsafe", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
@@ -147,7 +139,7 @@ describe("pausing a run that is waiting for a rate limit, in a state that is uns
         .guard((work) => work)
   }
   for (const [what, handlerOf] of Object.entries(cases))
-    it.live(`the run finishes its current state before it pauses (the state ${what})`, () => {
+    it.live(`a run finishes its current state before pausing (the state: ${what})`, () => {
       const parts = reading()
       return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
         expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
@@ -156,7 +148,7 @@ describe("pausing a run that is waiting for a rate limit, in a state that is uns
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("the run finishes its `split` before it pauses if another branch is running a child workflow", () => {
+  it.live("a run finishes its `split` before pausing if a branch is executing a child workflow", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -171,22 +163,19 @@ describe("pausing a run that is waiting for a rate limit, in a state that is uns
     })
   })
 
-  it.live(
-    "the run finishes its `split` before it pauses if another branch is waiting for a rate-limited branch",
-    () => {
-      const { call } = reading()
-      const isRead = Deferred.makeUnsafe<void>()
-      const Read = Document.split("Read", {
-        a: () => call(1),
-        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-        index: () => Deferred.await(isRead)
-      })
-        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-        .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
-        expect(yield* pauseSoon(1)).toBe("paused in File")
-      })
-    }
-  )
+  it.live("a run finishes its `split` before pausing if one branch depends on a rate-limited branch", () => {
+    const { call } = reading()
+    const isRead = Deferred.makeUnsafe<void>()
+    const Read = Document.split("Read", {
+      a: () => call(1),
+      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+      index: () => Deferred.await(isRead)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+      .join(Join.all, toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect(yield* pauseSoon(1)).toBe("paused in File")
+    })
+  })
 })

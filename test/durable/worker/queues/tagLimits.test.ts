@@ -53,29 +53,27 @@ const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =
 const start = (id: string, customer: string, options: DurableStartOptions = {}) =>
   Effect.andThen(Durable.start(Payment, { customer, takes: 1000 }, { id, ...options }), TestClock.adjust(1))
 
-it.effect(
-  "with a tag `concurrency` of 1, each run starts only when the previous one has ended, even across crashes",
-  () =>
-    paying((kill) =>
-      Effect.gen(function* () {
-        for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
-        yield* start("b1", "Bob")
-        assert.deepStrictEqual(log, ["a1 begins", "b1 begins"])
+it.effect("`concurrency: 1` executes runs with the same tag one at a time, even across crashes", () =>
+  paying((kill) =>
+    Effect.gen(function* () {
+      for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
+      yield* start("b1", "Bob")
+      assert.deepStrictEqual(log, ["a1 begins", "b1 begins"])
+      kill()
+      yield* TestClock.adjust("1 hour")
+      assert.deepStrictEqual(log.splice(0), ["a1 begins", "b1 begins", "a1 begins", "b1 begins"])
+      assert.deepStrictEqual(yield* Durable.counts(Payment), { waiting: 2, queued: 2 })
+      for (const id of ["a1", "a2", "a3"]) {
         kill()
+        yield* Payment.signal(id, "Approval")
         yield* TestClock.adjust("1 hour")
-        assert.deepStrictEqual(log.splice(0), ["a1 begins", "b1 begins", "a1 begins", "b1 begins"])
-        assert.deepStrictEqual(yield* Durable.counts(Payment), { waiting: 2, queued: 2 })
-        for (const id of ["a1", "a2", "a3"]) {
-          kill()
-          yield* Payment.signal(id, "Approval")
-          yield* TestClock.adjust("1 hour")
-        }
-        assert.deepStrictEqual(log, ["a1 ends", "a2 begins", "a2 ends", "a3 begins", "a3 ends"])
-      })
-    )
+      }
+      assert.deepStrictEqual(log, ["a1 ends", "a2 begins", "a2 ends", "a3 begins", "a3 ends"])
+    })
+  )
 )
 
-it.effect("a run that is scheduled for later, cancelled or timed out does not hold up its tag's queue", () =>
+it.effect("scheduled, cancelled and timed-out runs do not hold up other runs with the same tag", () =>
   paying(() =>
     Effect.gen(function* () {
       yield* start("tomorrow", "Ada", { at: DateTime.makeUnsafe(24 * 3600 * 1000) })
@@ -228,7 +226,7 @@ it.effect("a tag with a `rate` of 2 per 10 minutes lets at most two runs per tag
   })
 )
 
-describe("a workflow that has a tag with `latest: true`", () => {
+describe("replacing queued input with `latest: true`", () => {
   const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
   const live = () =>
     Layer.provide(
@@ -236,29 +234,27 @@ describe("a workflow that has a tag with `latest: true`", () => {
       Layer.sync(Durable.Journal, () => make())
     )
 
-  it.effect(
-    "if a run with the same tag value is queued, `Durable.start` replaces that run's input and returns its id",
-    () =>
-      Effect.gen(function* () {
-        log.length = 0
-        const ids: Array<string> = []
-        for (const n of [0, 1, 2, 3]) {
-          ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
-          yield* minutes(0.1)
-        }
-        expect(new Set(ids.slice(1)).size).toBe(1)
-        expect(ids[0]).not.toBe(ids[1])
-        // `run` waits for its own result, so it always gets a separate run.
-        const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
-        yield* minutes(9)
-        expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
-        expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
-        expect((yield* Fiber.join(own)).payload.n).toBe(4)
-        // Setting an operator name does not prevent starts from being merged.
-      }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
+  it.effect("`Durable.start` replaces the input of a queued run with the same tag value", () =>
+    Effect.gen(function* () {
+      log.length = 0
+      const ids: Array<string> = []
+      for (const n of [0, 1, 2, 3]) {
+        ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
+        yield* minutes(0.1)
+      }
+      expect(new Set(ids.slice(1)).size).toBe(1)
+      expect(ids[0]).not.toBe(ids[1])
+      // `run` waits for its own result, so it always gets a separate run.
+      const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
+      yield* minutes(9)
+      expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
+      expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
+      expect((yield* Fiber.join(own)).payload.n).toBe(4)
+      // Setting an operator name does not prevent starts from being merged.
+    }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("a run scheduled with `at` keeps its start time when a later `Durable.start` replaces its input", () =>
+  it.effect("a scheduled run keeps its start time when its input is replaced", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {
@@ -271,7 +267,7 @@ describe("a workflow that has a tag with `latest: true`", () => {
     }).pipe(Effect.provide(live()))
   )
 
-  it.effect("`Durable.start` rejects a call that passes its own run `id`", () =>
+  it.effect("`Durable.start` rejects an explicit run `id`", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
       expect(exit).toMatchObject({ _tag: "Failure" })

@@ -85,12 +85,12 @@ const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("concurrency and rate limits per tag value (journal: %s)", (_, kind) => {
+describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, kind) => {
   const open = Effect.flatten(kind)
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "a run that is queued by a limit does not start early when a client sends it a signal that expects a reply (limits: %j)",
+    "asking a queued run for a reply does not start the run early (limits: %j)",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -111,53 +111,50 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
       })
   )
 
-  it.live(
-    "a queued run with unread signals does not start out of turn when an operator resumes or retries it, or when it times out",
-    () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
-        const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
-        const [, paused, cancelled, late] = ids
-        for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
-        yield* working(
-          Effect.gen(function* () {
-            yield* hasBegun(1)
-            yield* Durable.pause(Copy, paused!)
-            yield* Durable.cancel(Copy, cancelled!)
-            yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
-            yield* Durable.resume(Copy, paused!)
-            yield* Durable.retry(Copy, cancelled!)
-            yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
-            expect(begun).toEqual([0])
-            yield* gate.open
-            yield* reaches(cancelled!, "done")
-            expect(begun).toEqual([0, 1, 2])
-          })
-        )
-      })
+  // Resuming, retrying and timing out each wake the queued run, which must not start it.
+  it.live("an unread signal does not let a queued run start out of turn", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
+      const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
+      const [, paused, cancelled, late] = ids
+      for (const id of ids) yield* outside(Copy.signal(id, "Nudge"))
+      yield* working(
+        Effect.gen(function* () {
+          yield* hasBegun(1)
+          yield* Durable.pause(Copy, paused!)
+          yield* Durable.cancel(Copy, cancelled!)
+          yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
+          yield* Durable.resume(Copy, paused!)
+          yield* Durable.retry(Copy, cancelled!)
+          yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
+          expect(begun).toEqual([0])
+          yield* gate.open
+          yield* reaches(cancelled!, "done")
+          expect(begun).toEqual([0, 1, 2])
+        })
+      )
+    })
   )
 
-  it.live(
-    "a run scheduled for tomorrow does not count against the concurrency limit when an operator pauses and resumes it today",
-    () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
-        yield* gate.open
-        yield* working(
-          Effect.gen(function* () {
-            const later = yield* start(0, { at: DateTime.add(yield* DateTime.now, { days: 1 }) })
-            yield* Durable.pause(Copy, later)
-            yield* reaches(later, "paused")
-            yield* Durable.resume(Copy, later)
-            yield* reaches(yield* start(1), "done")
-            expect(begun).toEqual([1])
-            expect((yield* Durable.get(Copy, later)).status).toBe("waiting")
-          })
-        )
-      })
+  it.live("resuming a run before its scheduled start does not use up a concurrency slot", () =>
+    Effect.gen(function* () {
+      const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
+      yield* gate.open
+      yield* working(
+        Effect.gen(function* () {
+          const later = yield* start(0, { at: DateTime.add(yield* DateTime.now, { days: 1 }) })
+          yield* Durable.pause(Copy, later)
+          yield* reaches(later, "paused")
+          yield* Durable.resume(Copy, later)
+          yield* reaches(yield* start(1), "done")
+          expect(begun).toEqual([1])
+          expect((yield* Durable.get(Copy, later)).status).toBe("waiting")
+        })
+      )
+    })
   )
 
-  it.live("a run starts promptly even if hundreds of runs with another tag value were queued first", () =>
+  it.live("a long queue does not delay runs with a different tag value", () =>
     Effect.gen(function* () {
       const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
       const large = Array.from({ length: 300 }, (_, n) => n)
@@ -184,27 +181,25 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
     })
   )
 
-  it.live(
-    "if a rate limit's window is too long for a `Date`, a run queued by that limit gets the latest possible `Date` as `wakeAt`",
-    () =>
-      Effect.gen(function* () {
-        const { Copy, hasBegun, start, working } = yield* limited({
-          rate: { limit: 1, window: Number.MAX_SAFE_INTEGER }
-        })
-        yield* working(
-          Effect.gen(function* () {
-            yield* Effect.andThen(start(0), hasBegun(1))
-            const run = yield* until(Durable.get(Copy, yield* start(1)), ({ status }) => status === "queued")
-            expect(DateTime.formatIso(run.wakeAt!)).toBe("+275760-09-13T00:00:00.000Z")
-          })
-        )
+  it.live("a huge rate limit window caps `wakeAt` at the latest possible `Date`", () =>
+    Effect.gen(function* () {
+      const { Copy, hasBegun, start, working } = yield* limited({
+        rate: { limit: 1, window: Number.MAX_SAFE_INTEGER }
       })
+      yield* working(
+        Effect.gen(function* () {
+          yield* Effect.andThen(start(0), hasBegun(1))
+          const run = yield* until(Durable.get(Copy, yield* start(1)), ({ status }) => status === "queued")
+          expect(DateTime.formatIso(run.wakeAt!)).toBe("+275760-09-13T00:00:00.000Z")
+        })
+      )
+    })
   )
 
-  describe("with `latest: true`, a new start replaces a queued run's input", () => {
+  describe("replacing queued input with `latest: true`", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
-    it.live("a run that `Durable.retry` has queued keeps its input, and `Durable.start` creates a separate run", () =>
+    it.live("`Durable.start` does not replace the input of a retried run", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
@@ -217,7 +212,8 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
       })
     )
 
-    it.live("only the last run in the queue has its input replaced, even if that run was queued by `fork`", () =>
+    // A run that `fork` has queued also counts as the last run, although its input is never replaced.
+    it.live("`Durable.start` replaces only the input of the last run in the queue", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -235,7 +231,7 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
       })
     )
 
-    it.live("a new run does not start ahead of an older run that is paused", () =>
+    it.live("a new run does not overtake an older, paused run", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -253,25 +249,23 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
       })
     )
 
-    it.live(
-      "a run scheduled for later with `at` uses the newer input, even if the newer run has already finished",
-      () =>
-        Effect.gen(function* () {
-          const { inHour, skipHour, withClock } = yield* skipping
-          const { Copy, begun, gate, start, working } = yield* latest
-          yield* gate.open
-          yield* Effect.gen(function* () {
-            const delayed = yield* start(0, { at: inHour })
-            yield* Copy.run({ shop: "s-1", n: 1 })
-            yield* skipHour
-            expect((yield* Durable.wait(Copy, delayed)).payload).toBe(1)
-            expect(begun).toEqual([1, 1])
-          }).pipe(working, Effect.scoped, withClock)
-        })
+    it.live("a scheduled run uses the input of a newer run, even one that has finished", () =>
+      Effect.gen(function* () {
+        const { inHour, skipHour, withClock } = yield* skipping
+        const { Copy, begun, gate, start, working } = yield* latest
+        yield* gate.open
+        yield* Effect.gen(function* () {
+          const delayed = yield* start(0, { at: inHour })
+          yield* Copy.run({ shop: "s-1", n: 1 })
+          yield* skipHour
+          expect((yield* Durable.wait(Copy, delayed)).payload).toBe(1)
+          expect(begun).toEqual([1, 1])
+        }).pipe(working, Effect.scoped, withClock)
+      })
     )
   })
 
-  describe("parent runs that wait for child runs of the same workflow", () => {
+  describe("deadlocks between parent and child runs", () => {
     /**
      * Starts parent runs, waits until all of them have begun, and then has each call its own workflow with the tag
      * `childShop`.
@@ -310,7 +304,7 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
       })
 
     it.live.each([1, 2])(
-      "the parents are reported as stalled if they use up the concurrency limit that their children also need (limit: %i)",
+      "parents are reported as stalled if they hold every slot that their children need (limit: %i)",
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
@@ -322,50 +316,43 @@ describe.each(Object.entries(kinds))("concurrency and rate limits per tag value 
         })
     )
 
-    it.live(
-      "no parent is reported as stalled if the children have another tag value, or the limit leaves room for a child",
-      () =>
-        Effect.gen(function* () {
-          expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
-          expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
-        })
+    it.live("parents are not reported as stalled if a slot is free for their children", () =>
+      Effect.gen(function* () {
+        expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
+        expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
+      })
     )
   })
 })
 
-it.live(
-  "with the tag option `latest: true`, `Durable.start` does not overwrite a queued run's input if a later run was queued inside an SQL transaction",
-  () =>
-    Effect.gen(function* () {
-      const sql = yield* connect(server().url)
-      const journal = yield* openWith(sql, { schema: newSchema() })
-      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-      const last = yield* outside(
-        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
-      )
-      yield* gate.open
-      yield* working(reaches(last, "done"))
-      expect(begun).toEqual([0, 1, 2])
-    })
+// Only the last run in the queue may have its input replaced. A run queued in a transaction counts too.
+it.live("`latest: true` keeps a run's input if a newer run was queued in an SQL transaction", () =>
+  Effect.gen(function* () {
+    const sql = yield* connect(server().url)
+    const journal = yield* openWith(sql, { schema: newSchema() })
+    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
+    yield* gate.open
+    yield* working(reaches(last, "done"))
+    expect(begun).toEqual([0, 1, 2])
+  })
 )
 
 it.effect.each<readonly [TagOptions, number]>([
   [{ concurrency: 1 }, 1],
   [{ rate: { limit: 1, window: "1 second" } }, 1],
   [{}, 0]
-])(
-  "an in-memory Layer warns that it ignores a tag's limits, and does not warn if the tag has no limits (tag options: %j)",
-  ([limits, warnings]) =>
-    Effect.gen(function* () {
-      class Copy extends Workflow.define("Copy")
-        .tag("shop", Schema.String, limits)
-        .state("Work", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Work") {}
-      const logged: Array<string> = []
-      const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-      const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
-      expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
-      expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
-    })
+])("`Workflow.layer` warns that it ignores any limits declared on a tag (tag options: %j)", ([limits, warnings]) =>
+  Effect.gen(function* () {
+    class Copy extends Workflow.define("Copy")
+      .tag("shop", Schema.String, limits)
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done", Schema.Void)
+      .start("Work") {}
+    const logged: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+    const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
+    expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
+    expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
+  })
 )

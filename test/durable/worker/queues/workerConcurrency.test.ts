@@ -101,7 +101,7 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
   })
 })
 
-describe("a worker with `concurrency: 1`, while a run waits to retry a step that has a `.guard` wrapper", () => {
+describe("retries of steps with `.guard`", () => {
   /** Run 0 fails once and retries after 10 seconds. Run 1 takes the only slot meanwhile, and works for a minute. */
   const play = (guard: <A, E, R>(work: Effect.Effect<A, E, R>, run: number) => Effect.Effect<A, E, R>) => {
     const meter = makeMeter()
@@ -121,11 +121,9 @@ describe("a worker with `concurrency: 1`, while a run waits to retry a step that
     }).pipe(Effect.provide(Layer.provide(Durable.layer(render, { concurrency: 1 }), slowJournal())), passing)
   }
 
-  it.live("if a second run starts executing during the wait, the two runs' steps never execute at the same time", () =>
-    play((work) => work)
-  )
+  it.live("a retry stays within the worker's `concurrency` limit", () => play((work) => work))
 
-  it.live("the run does not deadlock with a second run if both runs' wrappers acquire the same semaphore", () => {
+  it.live("two runs do not deadlock if their guards share a semaphore", () => {
     const permit = Semaphore.makeUnsafe(1)
     return play((work) => permit.withPermit(work))
   })

@@ -16,7 +16,7 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
 it.effect.each(["before", "after"])(
-  "a timer added by a deploy fires for a run left waiting by the old process, once that process is killed (old process started: %s the deploy)",
+  "a newly deployed timer fires for the waiting runs of a killed process (process started before or after the deploy: %s)",
   (when) =>
     Effect.gen(function* () {
       const real = yield* Effect.flatten(memoryJournal)

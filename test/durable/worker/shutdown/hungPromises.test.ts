@@ -159,7 +159,7 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(kinds)("a hung Promise in the state '%s'", (kind) => {
+describe.each(kinds)("a step's hung Promise (workflow state: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
     "the run is reported as stalled until the Promise settles (final status: %s)",
     (status) =>
@@ -190,10 +190,11 @@ describe.each(kinds)("a hung Promise in the state '%s'", (kind) => {
 })
 
 describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
-  "shutting down during a hung Promise in the state '%s'",
+  "shutting down during a hung call (workflow state: '%s')",
   (kind) => {
+    // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
     it.effect.each(["close", "work"] as const)(
-      "`%s` returns on time, and the next process repeats the call with the same idempotency key",
+      "the next process repeats the call with the same idempotency key (shutdown through: %s)",
       (how) =>
         Effect.gen(function* () {
           const { answer, boot, get, seen, work } = yield* started(kind)
@@ -214,9 +215,10 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   }
 )
 
-describe.each(kinds)("a process shuts down while a step's Promise is hung (state: '%s')", (kind) => {
+describe.each(kinds)("hung steps abandoned by a shutdown (workflow state: '%s')", (kind) => {
+  // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "a run that is cancelled or times out fails, and `Durable.toUndo` lists the hung step until an operator calls `Durable.resolve` (scenario: %s)",
+    "`Durable.toUndo` lists the step after a cancellation or timeout (scenario: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -237,39 +239,37 @@ describe.each(kinds)("a process shuts down while a step's Promise is hung (state
       })
   )
 
-  it.effect(
-    "if the run is cancelled while the next process repeats the hung step, the step is compensated once that repeat succeeds",
-    () =>
-      Effect.gen(function* () {
-        const { answer, boot, get, seen } = yield* started(kind)
-        yield* Effect.andThen((yield* boot).close, pass(2))
-        yield* Effect.andThen((yield* boot).cancel(true), pass(1))
-        answer()
-        yield* pass(1)
-        expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
-      })
+  it.effect("cancelling the run compensates the step once a repeated call succeeds", () =>
+    Effect.gen(function* () {
+      const { answer, boot, get, seen } = yield* started(kind)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* Effect.andThen((yield* boot).cancel(true), pass(1))
+      answer()
+      yield* pass(1)
+      expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
+    })
   )
 })
 
-it.effect(
-  "if a process shuts down while a step's Promise is hung, and a signal then moves the run out of that state, the run fails",
-  () =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started("Left")
-      yield* Effect.andThen((yield* boot).close, pass(2))
-      yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
-      yield* boot
-      answer()
-      yield* pass(1)
-      expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
-    })
+// Nobody knows whether the abandoned step took effect, so an operator must check it.
+it.effect("a run fails if a signal skips a hung step that a shutdown abandoned", () =>
+  Effect.gen(function* () {
+    const { answer, asClient, boot, get, seen } = yield* started("Left")
+    yield* Effect.andThen((yield* boot).close, pass(2))
+    yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+    yield* boot
+    answer()
+    yield* pass(1)
+    expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
+  })
 )
 
+// A shutdown abandons the step while its Promise is hung.
 it.effect.each([
   ["the run fails if that branch then loses a `Join.any`", "Race", "failed"],
   ["a successful retry with the same key completes the run", "Busy", "done"],
   ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
-] as const)("a run recovers after a shutdown abandons a hung Promise in one of its steps: %s", ([, kind, status]) =>
+] as const)("a run completes only if its abandoned step succeeds after the restart (case: %s)", ([, kind, status]) =>
   Effect.gen(function* () {
     const { answer, boot, get, seen } = yield* started(kind)
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -280,7 +280,7 @@ it.effect.each([
   })
 )
 
-it.effect("a run's `stalled` message is cleared when the next process takes over the run", () =>
+it.effect("a run is no longer reported as stalled after another process takes over", () =>
   Effect.gen(function* () {
     const { boot, get } = yield* started("Limited")
     const { close } = yield* boot
@@ -318,13 +318,14 @@ it.effect(
     })
 )
 
-describe("a process shuts down during a hung step whose compensation has the `unfinished` option", () => {
+// A process shuts down while the step's Promise is hung.
+describe("abandoned steps with an `unfinished` compensation", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "if the run was cancelled before the shutdown, `Durable.toUndo` lists the hung step until an operator calls `Durable.resolve` (state: '%s')",
+    "`Durable.toUndo` lists a cancelled run's abandoned step until an operator resolves it (workflow state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -339,8 +340,9 @@ describe("a process shuts down during a hung step whose compensation has the `un
       })
   )
 
+  // The run is cancelled while the next process is repeating the step.
   it.effect.each(covered)(
-    "if the run is cancelled while the next process repeats the step, and the repeat succeeds, `Durable.toUndo` lists nothing (state: '%s')",
+    "`Durable.toUndo` lists nothing once the step is repeated successfully (workflow state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -356,8 +358,9 @@ describe("a process shuts down during a hung step whose compensation has the `un
       })
   )
 
+  // When the next process repeats the step, the step loses a race or fails once.
   it.effect.each(["Race", "Busy"] as const)(
-    "if the next process completes the run after its repeat of the step loses a race or fails once, `Durable.toUndo` still lists unfinished work (state: '%s')",
+    "`Durable.toUndo` still lists the abandoned step after the run completes (workflow state: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -371,16 +374,14 @@ describe("a process shuts down during a hung step whose compensation has the `un
       })
   )
 
-  it.effect(
-    "if the run was cancelled before the shutdown, `Durable.retry` executes the step again with a new idempotency key, and the run completes",
-    () =>
-      Effect.gen(function* () {
-        const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
-        const { cancel, close } = yield* boot
-        yield* Effect.all([cancel(true), close, pass(2), boot])
-        answer()
-        yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
-        expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
-      })
+  it.effect("retrying a cancelled run gives the abandoned step a new idempotency key", () =>
+    Effect.gen(function* () {
+      const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
+      const { cancel, close } = yield* boot
+      yield* Effect.all([cancel(true), close, pass(2), boot])
+      answer()
+      yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
+      expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
+    })
   )
 })

@@ -96,7 +96,7 @@ const play = (
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("`Durable.work` removes waiting runs from memory (journal: %s)", (_, kind) => {
+] as const)("unloading waiting runs in `Durable.work` (journal: %s)", (_, kind) => {
   const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () =>
       Effect.flatMap(kind, (open) =>
@@ -104,8 +104,9 @@ describe.each([
       )
     )
 
-  describe("during a rollback", () => {
-    test("a compensation that has used up its retries is not called again when the run wakes up to retry another compensation", () =>
+  describe("rollbacks", () => {
+    // The run later wakes up to retry a different compensation.
+    test("a compensation is not called again after using up its retries", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -121,7 +122,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("a cancelled run leaves memory between the attempts of a failing compensation, and still ends as cancelled", () =>
+    test("a cancelled run is unloaded between the attempts of a failing compensation", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -136,7 +137,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("a run that is waiting to retry a compensation wakes up and fails when `compensationTimeout` expires", () =>
+    test("a run wakes up and fails when `compensationTimeout` expires", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -150,7 +151,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
       }))
 
-    test("a parent run leaves memory while its child waits to retry a compensation, and finishes rolling back after the retry", () =>
+    test("a parent is unloaded while its child waits to retry a compensation", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const order = Order.implement({
@@ -162,8 +163,8 @@ describe.each([
       }))
   })
 
-  describe("while a failed compensation awaits its retry", () => {
-    test("the failed attempt that is being compensated is not executed again when the run wakes up", () =>
+  describe("waking up to retry a compensation", () => {
+    test("the run does not repeat the failed attempt that it is compensating", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -180,7 +181,8 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
 
-    test("a split that times out twice executes and successfully compensates its finished branch once per attempt, if the branch's result is stored", () =>
+    // This relies on the branch's result being saved in the journal.
+    test("a finished branch is compensated once each time its split times out", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -194,7 +196,8 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    test("if `.guard` races two executions of a step, waking up to compensate the loser does not start a third", () =>
+    // The run wakes up to compensate the execution that lost.
+    test("the run does not repeat a step whose `.guard` raced two executions", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -213,7 +216,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("if a timer has ended a split and its child run is being compensated, an unread signal does not restart the split", () =>
+    test("an unread signal does not restart a split that a timer ended", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -225,7 +228,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("the branch that won a `Join.any` is still the winner after the run wakes up to compensate another branch", () =>
+    test("a `Join.any` keeps the same winner", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -237,7 +240,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("waking up to compensate the child run of a branch that lost a `Join.any` does not start that child again", () =>
+    test("the run does not restart a child workflow that lost a `Join.any`", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -251,8 +254,8 @@ describe.each([
       }))
   })
 
-  describe("while parallel branches wait", () => {
-    test("if the run wakes up for each retry of a branch, no attempt is repeated and each store change is applied once", () =>
+  describe("waiting branches", () => {
+    test("retrying a branch applies the other branches' store changes exactly once", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -271,7 +274,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["stored 0", "card 1: 0", "card 2: 1", "card 3: 2"], [0, 1, 2], "11"])
       }))
 
-    test("the run wakes up for each branch retry until the branch runs out of retries or times out", () =>
+    test("the run wakes up for each retry of a branch", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const Pay = Order.split("Pay", { card: () => flaky("card", 9), bank: () => flaky("bank", 9) })
@@ -285,7 +288,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
       }))
 
-    test("a branch that has already failed is not executed again when the run wakes up for another branch's result", () =>
+    test("a failed branch is not executed again when the run wakes up", () =>
       Effect.gen(function* () {
         const { flaky, lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(1), card: () => flaky("card", 1) }).join(
@@ -296,7 +299,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("a `forEach` item with a retry policy starts its failed child run again only after the retry delay", () =>
+    test("a `forEach` item waits for its retry delay before restarting a failed child workflow", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -319,7 +322,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
       }))
 
-    test("a run that has left memory still handles signals, and wakes up when the split times out", () =>
+    test("an unloaded run wakes up for a signal or a timeout", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
@@ -332,7 +335,7 @@ describe.each([
         expect(reason).toContain("JoinTimeout")
       }))
 
-    test("the run wakes up when the join's `within` limit expires, and the join handler receives the branches that succeeded in time", () =>
+    test("the run wakes up when the join's `within` limit expires", () =>
       Effect.gen(function* () {
         const { parcels } = diary()
         const later = Effect.promise(() => new Promise((resolve) => setImmediate(resolve)))
@@ -349,7 +352,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("a run whose branch waits for a signal completes when it arrives, even if another branch's result was not stored", () =>
+    test("a signal completes a split, even if a finished branch's result was not saved", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -361,7 +364,7 @@ describe.each([
       }))
   })
 
-  test("a parent run leaves memory until its child ends, even if the step that calls the child has a `.guard` wrapper", () =>
+  test("a parent is unloaded while waiting for its child, even inside a `.guard`", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -390,11 +393,12 @@ describe.each([
     }))
 })
 
+// The guard ends an execution of the step, and the compensation of that execution is retried in a later call.
 it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a run fails instead of repeating a step forever if the step's compensation is retried in a later `Durable.work` call (the step's `.guard` wrapper: %s)",
+  "a run fails rather than repeating a guarded step forever across `Durable.work` calls (the guard: %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -416,7 +420,7 @@ it.effect.each([
     })
 )
 
-describe.each(["deaths", "deploys"])("a run whose worker is restarted many times (cause: %s)", (disturbance) => {
+describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
@@ -429,7 +433,7 @@ describe.each(["deaths", "deploys"])("a run whose worker is restarted many times
       })
     )
 
-  it.effect("a compensation's retries stay on schedule, and the rollback completes", () =>
+  it.effect("a failing compensation is retried on schedule", () =>
     Effect.gen(function* () {
       const { flaky, lines } = diary()
       const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
@@ -442,7 +446,7 @@ describe.each(["deaths", "deploys"])("a run whose worker is restarted many times
   )
 
   it.effect.each(["the same", "another"])(
-    "the run times out on schedule while it waits for a child run (child's journal: %s)",
+    "a run times out on schedule while waiting for a child workflow (child's journal: %s)",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -460,40 +464,37 @@ describe.each(["deaths", "deploys"])("a run whose worker is restarted many times
       })
   )
 
-  it.effect(
-    "the run does not become blocked if one branch waits for a signal and another, finished branch has no stored result",
-    () =>
-      Effect.gen(function* () {
-        const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
-          to.Ship("")
-        )
-        const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
-        expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
-      })
+  // The other branch's result is not saved in the journal, so each new process executes that branch again.
+  it.effect("a run is not marked as blocked while a branch waits for a signal", () =>
+    Effect.gen(function* () {
+      const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
+        to.Ship("")
+      )
+      const status = yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))
+      expect(status).toBe(disturbance === "deaths" ? "running" : "waiting")
+    })
   )
 })
 
-it.effect(
-  "when a process crashes repeatedly during a child run's step, each new process repeats that step within a second, although it also recovers the parent",
-  () => {
-    const { lines, note } = diary()
-    const parcel = Parcel.implement({
-      Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
-      Arrive: ({ to }) => to.Arrived()
+// Each new process also recovers the parent, which must not delay the child.
+it.effect("a child workflow repeats its step within a second of each crash", () => {
+  const { lines, note } = diary()
+  const parcel = Parcel.implement({
+    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+    Arrive: ({ to }) => to.Arrived()
+  })
+  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+  return beside(clients(), layer, (up) =>
+    Effect.gen(function* () {
+      yield* Durable.start(Order, undefined)
+      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+      return lines.length
     })
-    const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
-    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
-    return beside(clients(), layer, (up) =>
-      Effect.gen(function* () {
-        yield* Durable.start(Order, undefined)
-        for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
-        return lines.length
-      })
-    ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
-  }
-)
+  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+})
 
-it.effect("branch errors in a waiting run's checkpoint are encoded with the journal's codec", () =>
+it.effect("the journal's codec encodes the saved error of a failed branch", () =>
   Effect.gen(function* () {
     const stored = yield* yield* memoryJournal
     const reversed = (text: string) => [...text].reverse().join("")
@@ -515,7 +516,7 @@ it.effect("branch errors in a waiting run's checkpoint are encoded with the jour
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "slow, failing compensations of some `forEach` items do not stop `Durable.work` from compensating the remaining item (cause: $why, retries: $times)",
+  "slow, failing compensations do not stop `Durable.work` from undoing the other `forEach` items (cause: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

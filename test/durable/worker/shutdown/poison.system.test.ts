@@ -54,7 +54,7 @@ const live = (open: Open, life: number) =>
 it.live.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("in %s, a run that keeps crashing its process is blocked, while the other runs complete", ([, make]) =>
+] as const)("a run is marked as blocked if it keeps crashing its process (journal: %s)", ([, make]) =>
   Effect.gen(function* () {
     const open = yield* make
     const client = Layer.provide(Durable.client(Job), Layer.succeed(Durable.Journal, yield* open))
@@ -69,7 +69,8 @@ it.live.each([
   }).pipe(Effect.scoped)
 )
 
-describe("after two crashes, a worker restarts the interrupted runs one at a time to find which one caused them", () => {
+// After two crashes, a worker restarts the interrupted runs one at a time to find which one is to blame.
+describe("isolating the cause of repeated crashes", () => {
   class Mail extends Workflow.define("Mail")
     .state("Send", Schema.Void, ["Sent"])
     .exit("Sent", Schema.Void)
@@ -94,61 +95,57 @@ describe("after two crashes, a worker restarts the interrupted runs one at a tim
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
   // The clock is frozen, so no suspect can become due just because time has passed.
-  it.effect(
-    "if a second worker claims the run whose turn has come, the first worker completes the remaining runs without waiting for it",
-    () =>
-      Effect.gen(function* () {
-        const open = yield* postgresJournal(() => server().url)
-        const [real, other] = [yield* open, yield* open]
-        yield* Effect.gen(function* () {
-          for (let n = 0; n < runs; n++) yield* Durable.start(Mail, undefined, { id: `mail-${n}` })
-          yield* dieTwice(open, "Mail")
-          yield* other.own(() => {})
-          const turn = Semaphore.makeUnsafe(1)
-          let isTaken = false
-          const journal: Journal = {
-            ...real,
-            take: (...given) => turn.withPermit(real.take(...given)),
-            // The other process takes the first suspect that becomes due, and keeps it.
-            bringForward: (...given) =>
-              Effect.gen(function* () {
-                yield* real.bringForward(...given)
-                if (!isTaken) isTaken = (yield* other.take({ Mail: [1] }, 0, 1)).length > 0
-              }).pipe((taking) => turn.withPermit(taking))
-          }
-          const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
-          yield* Layer.build(Layer.provide(Durable.layer(mail), on(journal)))
-          const counts = yield* TestClock.withLive(until(Durable.counts(Mail), ({ done = 0 }) => done >= runs - 1))
-          assert.deepStrictEqual(counts, { running: 1, done: runs - 1 })
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Mail), on(yield* open))))
-      })
+  it.effect("a worker does not wait for a suspect run that another worker has claimed", () =>
+    Effect.gen(function* () {
+      const open = yield* postgresJournal(() => server().url)
+      const [real, other] = [yield* open, yield* open]
+      yield* Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Durable.start(Mail, undefined, { id: `mail-${n}` })
+        yield* dieTwice(open, "Mail")
+        yield* other.own(() => {})
+        const turn = Semaphore.makeUnsafe(1)
+        let isTaken = false
+        const journal: Journal = {
+          ...real,
+          take: (...given) => turn.withPermit(real.take(...given)),
+          // The other process takes the first suspect that becomes due, and keeps it.
+          bringForward: (...given) =>
+            Effect.gen(function* () {
+              yield* real.bringForward(...given)
+              if (!isTaken) isTaken = (yield* other.take({ Mail: [1] }, 0, 1)).length > 0
+            }).pipe((taking) => turn.withPermit(taking))
+        }
+        const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
+        yield* Layer.build(Layer.provide(Durable.layer(mail), on(journal)))
+        const counts = yield* TestClock.withLive(until(Durable.counts(Mail), ({ done = 0 }) => done >= runs - 1))
+        assert.deepStrictEqual(counts, { running: 1, done: runs - 1 })
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Mail), on(yield* open))))
+    })
   )
 
   it.effect.each([
     ["SQLite", sqliteJournal],
     ["PostgreSQL", postgresJournal(() => server().url)]
-  ] as const)(
-    "runs that already queue behind a tag's concurrency limit are not postponed as well, and all complete (journal: %s)",
-    ([, make]) =>
-      Effect.gen(function* () {
-        const open = yield* make
-        yield* Effect.gen(function* () {
-          for (let n = 0; n < runs; n++) yield* Durable.start(Order, undefined, { id: `order-${n}` })
-          yield* dieTwice(open, "Order")
-          const real = yield* open
-          const delayed: Array<number> = []
-          const journal: Journal = {
-            ...real,
-            putOff: (keys, at) => {
-              delayed.push(...keys)
-              return real.putOff(keys, at)
-            }
+  ] as const)("a worker does not postpone suspect runs that have a concurrency limit (journal: %s)", ([, make]) =>
+    Effect.gen(function* () {
+      const open = yield* make
+      yield* Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Durable.start(Order, undefined, { id: `order-${n}` })
+        yield* dieTwice(open, "Order")
+        const real = yield* open
+        const delayed: Array<number> = []
+        const journal: Journal = {
+          ...real,
+          putOff: (keys, at) => {
+            delayed.push(...keys)
+            return real.putOff(keys, at)
           }
-          const order = Order.implement({ Pack: ({ to }) => to.Packed() })
-          yield* Layer.build(Layer.provide(Durable.layer(order, { tags }), on(journal)))
-          yield* TestClock.withLive(until(Durable.counts(Order), ({ done }) => done === runs))
-          assert.deepStrictEqual(delayed, [])
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Order, { tags }), on(yield* open))))
-      })
+        }
+        const order = Order.implement({ Pack: ({ to }) => to.Packed() })
+        yield* Layer.build(Layer.provide(Durable.layer(order, { tags }), on(journal)))
+        yield* TestClock.withLive(until(Durable.counts(Order), ({ done }) => done === runs))
+        assert.deepStrictEqual(delayed, [])
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Order, { tags }), on(yield* open))))
+    })
   )
 })

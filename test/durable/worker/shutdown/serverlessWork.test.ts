@@ -58,11 +58,11 @@ const forEver = { keep: { done: Duration.infinity, cancelled: Duration.infinity 
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("`Durable.work` on a %s journal", (_, kind) => {
+] as const)("`Durable.work` (journal: %s)", (_, kind) => {
   const test = (name: string, body: (open: Open) => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () => Effect.flatMap(kind, (open) => Effect.provideServiceEffect(body(open), Journal, open)))
 
-  test("`Durable.work` executes parent and child runs until all have ended or are waiting, and returns the time at which to call it again", (another) =>
+  test("a call executes all due runs and returns the next wake-up time", (another) =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const child = Durable.layer(recordingTask(seen, minute), { ...forEver, concurrency: 2 })
@@ -89,7 +89,8 @@ describe.each([
       expect(yield* Effect.provideService(call(layer), Journal, watched)).toBe(30 * 24 * hour + hour)
     }))
 
-  test("`Durable.work` deletes a finished run once its retention period ends, and deletes a child run only together with its parent", () =>
+  // A child run is deleted only together with its parent.
+  test("a call deletes finished runs once their retention period ends", () =>
     Effect.gen(function* () {
       const child = Durable.layer(recordingTask([]), { keep: { done: "1 hour" } })
       const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), child)
@@ -102,7 +103,7 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("when a run's history grows beyond `keep.visits`, the oldest steps are deleted by the next `Durable.work` call, not the current one", () =>
+  test("history is trimmed to `keep.visits` by the next call, not the current one", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -123,7 +124,7 @@ describe.each([
       expect(yield* history).toHaveLength(3)
     }))
 
-  test("while an endless step keeps `Durable.work` from returning, it still deletes expired runs and history beyond `keep.visits`", () =>
+  test("an endless step does not prevent the deletion of expired runs and old history", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -153,7 +154,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("`Durable.work` does not update a blocked run in the journal if the run's payload still fails to decode for the same reason", () =>
+  test("a call does not rewrite a run that stays blocked for the same reason", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -180,7 +181,8 @@ describe.each([
       expect(yield* run).toMatchObject({ status: "done" })
     }))
 
-  test("`Durable.work` interrupts a running step at 90% of its `timeout` option, logs a warning, and does not count this as a crash", () =>
+  // `maxRecoveries` is 0, so the run would be blocked if the interruption counted as a crash.
+  test("a call interrupts an unfinished step at 90% of the call's `timeout`", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
@@ -213,7 +215,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("if a step's retry is due after half of the `timeout` option has passed, `Durable.work` returns the retry's time instead of waiting", () =>
+  test("a call does not wait for a retry due after half of the call's `timeout`", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -230,7 +232,7 @@ describe.each([
       expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
     }))
 
-  test("if a step guarded by a circuit breaker fails, `Durable.work` returns the time of the step's retry instead of waiting for it", () =>
+  test("a call does not wait to retry a step that has a circuit breaker", () =>
     Effect.gen(function* () {
       let attempts = 0
       const guarded = Task.implement({
@@ -269,7 +271,7 @@ describe.each([
       return calls
     })
 
-  test("a scheduled job never starts two runs for one scheduled time, even if `Durable.work` is called concurrently or long after that time", () =>
+  test("a job starts at most one run per scheduled time, even with concurrent or late calls", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const layer = scheduled(recordingTask(seen, minute), {})
@@ -298,7 +300,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`if \`Durable.work\` is not called for three of a job's scheduled times, it then runs all, the last or none of them, as configured (\`missed\`: '${missed}')`, () =>
+    test(`a job applies its \`missed\` policy after a long gap between calls (policy: '${missed}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -322,7 +324,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
     }))
 
-  test("a scheduled job's next run is delayed by `backoff` after a failure, and with `trip: 2` the job stops after two failures", () =>
+  test("a failing job backs off, and stops at its failure limit", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const failing = Task.implement({
@@ -345,7 +347,7 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("a scheduled job skips its scheduled times while it is paused, or stopped because it reached its failure limit (`trip`)", () =>
+  test("a job skips its scheduled times while it is paused or stopped by failures", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
@@ -366,7 +368,7 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("a paused job that an operator resumes starts on schedule while `Durable.work` is still executing another run's long step", () =>
+  test("a resumed job starts on time, even while a long step is executing", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -382,11 +384,11 @@ describe.each([
     }))
 })
 
-describe("calling `work`", () => {
+describe("misuse and the Promise API", () => {
   const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 
-  it.effect("invalid uses, such as a client-only Layer, a zero timeout or a nested call, die with an explanation", () =>
+  it.effect("an invalid call to `Durable.work` is a defect with an explanatory message", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(recordingTask([]))
       expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")

@@ -15,29 +15,25 @@ const server = serverOfTests()
 
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
-it.live(
-  "a timer added by a deploy fires for a waiting run, even if the previous, short-lived process was slow to record the workflow's definition",
-  () =>
-    Effect.gen(function* () {
-      const journal = yield* Effect.flatten(memoryJournal)
-      const note: typeof journal.note = (name, text) =>
-        Effect.andThen(
-          name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void,
-          journal.note(name, text)
-        )
-      const slow = Layer.succeed(Durable.Journal, { ...journal, note })
-      const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
-      const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
-      yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
-        Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
-      )
-      const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
-      const ended = yield* Durable.wait(Job, "j").pipe(
-        Effect.provide(Layer.provide(withTimer, slow)),
-        Effect.timeout("20 seconds")
-      )
-      expect(ended._tag).toBe("Done")
-    })
+// The short-lived process is slow to record the workflow's definition.
+it.live("a newly deployed timer fires for a run left waiting by a short-lived process", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    const note: typeof journal.note = (name, text) =>
+      Effect.andThen(name === fingerprintNoteName("Job", 1) ? Effect.sleep(200) : Effect.void, journal.note(name, text))
+    const slow = Layer.succeed(Durable.Journal, { ...journal, note })
+    const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
+    const parked = until(Durable.get(Job, "j"), ({ status }) => status === "waiting")
+    yield* Effect.andThen(Durable.start(Job, undefined, { id: "j" }), parked).pipe(
+      Effect.provide(Layer.provide(Durable.layer(Job.implement({ Wait })), slow))
+    )
+    const withTimer = Durable.layer(Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) }))
+    const ended = yield* Durable.wait(Job, "j").pipe(
+      Effect.provide(Layer.provide(withTimer, slow)),
+      Effect.timeout("20 seconds")
+    )
+    expect(ended._tag).toBe("Done")
+  })
 )
 
 it.live.each([
@@ -76,36 +72,34 @@ const park = (id: string) =>
 const ends = (id: string) =>
   Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
 
-it.live(
-  "if a deploy removes a timer and is quickly reverted, the timer fires for a run that began waiting while it was removed",
-  () =>
-    Effect.gen(function* () {
-      const journal = yield* Effect.flatten(memoryJournal)
-      yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
-      yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
-      yield* Effect.provide(ends("j"), processOf(timed, journal))
-    })
+// One deploy removes the timer, and is quickly reverted.
+it.live("a restored timer fires for a run that began waiting without the timer", () =>
+  Effect.gen(function* () {
+    const journal = yield* Effect.flatten(memoryJournal)
+    yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
+    yield* Effect.provide(park("j"), processOf(plain, { ...journal, wakeWaiting: () => Effect.never }))
+    yield* Effect.provide(ends("j"), processOf(timed, journal))
+  })
 )
 
-it.live(
-  "a timer added by a deploy also fires for a run that began waiting in an old process after the deploy, once that process stops",
-  () =>
-    Effect.gen(function* () {
-      const open = yield* postgresJournal(() => server().url)
-      const scope = yield* Scope.fork(yield* Effect.scope)
-      const old = yield* Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
-      yield* Effect.provide(park("before"), old)
-      const journal = yield* open
-      const current = yield* Layer.build(processOf(timed, journal))
-      yield* until(journal.note(statesToWakeNoteName("Job")), (text) => text?.includes("[]") === true)
-      yield* Effect.provide(park("beside"), old)
-      yield* Scope.close(scope, Exit.void)
-      yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), current)
-    })
+// One of the runs begins waiting in the old process after the deploy.
+it.live("a newly deployed timer fires for an old process's runs once that process stops", () =>
+  Effect.gen(function* () {
+    const open = yield* postgresJournal(() => server().url)
+    const scope = yield* Scope.fork(yield* Effect.scope)
+    const old = yield* Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
+    yield* Effect.provide(park("before"), old)
+    const journal = yield* open
+    const current = yield* Layer.build(processOf(timed, journal))
+    yield* until(journal.note(statesToWakeNoteName("Job")), (text) => text?.includes("[]") === true)
+    yield* Effect.provide(park("beside"), old)
+    yield* Scope.close(scope, Exit.void)
+    yield* Effect.provide(Effect.all([ends("before"), ends("beside")]), current)
+  })
 )
 
 it.live.each([true, false])(
-  "short-lived processes still take over the runs of a frozen process (`sessions: %s`)",
+  "a short-lived process can take over the runs of a frozen process (PostgreSQL option `sessions`: %s)",
   (sessions) =>
     Effect.gen(function* () {
       const [{ url }, schema] = [server(), newSchema()]
@@ -123,7 +117,7 @@ it.live.each([true, false])(
 )
 
 it.live.each([true, false])(
-  "the first process to start after a database outage does not take over the runs of a process that is still alive (PostgreSQL option `sessions`: %s)",
+  "a new process does not take over a live process's runs after a database outage (PostgreSQL option `sessions`: %s)",
   (sessions) =>
     Effect.gen(function* () {
       const [{ url }, schema] = [server(), newSchema()]

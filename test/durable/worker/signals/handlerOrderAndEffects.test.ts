@@ -107,12 +107,11 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect(
-    "the retry is rejected if a signal handler changed a store key that one of the steps to be repeated also changed",
-    () =>
-      Effect.map(retried(1000), (result) =>
-        expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
-      )
+  // The step and the handler have both changed the key.
+  it.effect("the retry is rejected if a signal handler shares a store key with a repeated step", () =>
+    Effect.map(retried(1000), (result) =>
+      expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
+    )
   )
 })
 
@@ -132,28 +131,26 @@ describe("timers while a run is paused", () => {
     ["duration", "second time", 7],
     ["point in time", "wait", 6],
     ["point in time", "second time", 6]
-  ] as const)(
-    "a five-day pause postpones a timer given as a duration, but not one given as a date (limit: %j)",
-    ([limit, where, closes]) =>
-      Effect.gen(function* () {
-        const wait = Offer.wait("Open", { Accept: close })
-        const Open =
-          where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
-        const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
-          Effect.gen(function* () {
-            yield* up
-            const id = yield* Durable.start(Offer, undefined)
-            yield* Effect.delay(Durable.pause(Offer, id), "1 day")
-            yield* Effect.delay(Durable.resume(Offer, id), "5 days")
-            return yield* Durable.wait(Offer, id)
-          })
-        )
-        expect(closed?.payload).toBe(closes)
-      })
+  ] as const)("a pause postpones a timer set to a duration, but not to a date (timer: %j)", ([limit, where, closes]) =>
+    Effect.gen(function* () {
+      const wait = Offer.wait("Open", { Accept: close })
+      const Open =
+        where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+      const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Offer, undefined)
+          yield* Effect.delay(Durable.pause(Offer, id), "1 day")
+          yield* Effect.delay(Durable.resume(Offer, id), "5 days")
+          return yield* Durable.wait(Offer, id)
+        })
+      )
+      expect(closed?.payload).toBe(closes)
+    })
   )
 })
 
-describe("a payment run that waits for approval signals", () => {
+describe("the order and reuse of signals", () => {
   class Payment extends Workflow.define("Payment")
     .failure(CompensationFailed)
     .signal("Approve", Schema.String)
@@ -217,7 +214,7 @@ describe("a payment run that waits for approval signals", () => {
   )
 
   it.effect.each([false, true])(
-    "if all approvals for a `forEach` were sent before a signal that changes the amount, the original amount is paid (the item list loads slowly: %s)",
+    "a `forEach` receives its signals before a later signal is handled (items load slowly: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -236,7 +233,7 @@ describe("a payment run that waits for approval signals", () => {
       })
   )
 
-  it.effect("when a `forEach` is retried, each item reuses the approval it already received, even after a crash", () =>
+  it.effect("a retried `forEach` reuses the signals that its items received, even after a crash", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const payment = Payment.implement({
@@ -261,33 +258,31 @@ describe("a payment run that waits for approval signals", () => {
     })
   )
 
-  it.live(
-    "an approval sent by another process is handled before a later signal, even if the worker is never notified of the approval",
-    () =>
-      Effect.gen(function* () {
-        const open = yield* sqliteJournal
-        const [here, there] = [yield* open, yield* open]
-        const working = Latch.makeUnsafe()
-        const payment = Payment.implement({
-          Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
-            ...changes,
-            Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
-          })
+  it.live("signals are handled in order, even if the worker misses a notification", () =>
+    Effect.gen(function* () {
+      const open = yield* sqliteJournal
+      const [here, there] = [yield* open, yield* open]
+      const working = Latch.makeUnsafe()
+      const payment = Payment.implement({
+        Decide: Payment.task("Decide", () => Effect.andThen(working.open, Effect.never)).on({
+          ...changes,
+          Approve: ({ store, to }) => Effect.map(store.get("sum"), to.Paid)
         })
-        const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
-        const paid = yield* Effect.gen(function* () {
-          const id = yield* Durable.start(Payment, [])
-          yield* working.await
-          yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
-          yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
-          return yield* Durable.wait(Payment, id)
-        }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
-        expect(paid.payload).toBe(100)
       })
+      const deaf: Durable.Journal = { ...here, own: (_, lost) => here.own(() => {}, lost) }
+      const paid = yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Payment, [])
+        yield* working.await
+        yield* there.send({ workflow: "Payment", id }, { kind: "signal", name: "Approve", payload: '"Ada"', at: 0 })
+        yield* Effect.ignore(Payment.signal(id, "Change", 1_000_000))
+        return yield* Durable.wait(Payment, id)
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(payment), Layer.succeed(Durable.Journal, deaf))))
+      expect(paid.payload).toBe(100)
+    })
   )
 })
 
-describe("a `forEach` that waits for one signal per item", () => {
+describe("one signal per `forEach` item", () => {
   class Poll extends Workflow.define("Poll")
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
@@ -309,7 +304,7 @@ describe("a `forEach` that waits for one signal per item", () => {
     })
 
   it.effect.each([false, true])(
-    "after downtime, the join's results include a signal sent before the join's deadline, but not one sent after it (the item list loads slowly: %s)",
+    "only signals sent before the deadline count, even after downtime (items load slowly: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -332,55 +327,50 @@ describe("a `forEach` that waits for one signal per item", () => {
       })
   )
 
-  it.effect(
-    "the join completes at its deadline, even if the `Stream` that should supply the items never emits one",
-    () =>
-      Effect.gen(function* () {
-        const poll = Poll.implement({
-          Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
-            Join.allSettled({ within: "1 second" }),
-            ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
-          )
-        })
-        const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Poll, 1)
-            yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
-            return yield* Durable.wait(Poll, id)
-          })
+  it.effect("a `forEach` ends at its deadline, even if its `Stream` never emits an item", () =>
+    Effect.gen(function* () {
+      const poll = Poll.implement({
+        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+          Join.allSettled({ within: "1 second" }),
+          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
         )
-        expect(counted?.payload).toEqual([1001])
       })
+      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Poll, 1)
+          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect(counted?.payload).toEqual([1001])
+    })
   )
 
-  it.effect(
-    "with 1,000 items and 1,000 signals sent in order, the predicate that matches a signal to an item is called only 1,000 times",
-    () =>
-      Effect.gen(function* () {
-        let [asked, starts] = [0, 0]
-        const poll = pollWith(() => asked++)
-        const counting = Layer.effect(
+  it.effect("matching takes one predicate call per signal if the signals arrive in order", () =>
+    Effect.gen(function* () {
+      let [asked, starts] = [0, 0]
+      const poll = pollWith(() => asked++)
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
           Durable.Journal,
-          Effect.map(
-            Durable.Journal,
-            (journal): Durable.Journal => ({
-              ...journal,
-              take: (...args) =>
-                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
-            })
-          )
-        )
-        const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
-          Effect.gen(function* () {
-            yield* up
-            const id = yield* Durable.start(Poll, 1000)
-            for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
-            return yield* Durable.wait(Poll, id)
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
           })
         )
-        expect([counted?.payload.length, asked]).toEqual([1000, 1000])
-        expect(starts).toBeLessThan(10)
-      })
+      )
+      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Poll, 1000)
+          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+      expect(starts).toBeLessThan(10)
+    })
   )
 })
 
@@ -421,7 +411,7 @@ it.effect("a signal handler that was compensated gets a new idempotency key each
   })
 )
 
-describe("side effects of signal and timer handlers", () => {
+describe("effects of signal and timer handlers", () => {
   class Till extends Workflow.define("Till")
     .failure(CompensationFailed)
     .signal("Deposit", Schema.Int, { reply: Schema.Int })
@@ -476,8 +466,9 @@ describe("side effects of signal and timer handlers", () => {
       })
   )
 
+  // If the handler does not start the rollback, the test cancels the run.
   it.effect.each([true, false])(
-    "a finished task is compensated once if the process crashes while its state's signal handler is still running (rollback started by that handler: %s)",
+    "a finished task is compensated exactly once, despite a crash in a signal handler (handler starts the rollback: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -503,90 +494,87 @@ describe("side effects of signal and timer handlers", () => {
       })
   )
 
-  it.effect(
-    "a timer handler that has already charged a fee does not charge it again when a deploy lengthens the timer's delay",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const withFeeAfter = (limit: "1 hour" | "3 hours") =>
-          Till.implement({
-            Register,
-            Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
-              .after("1 day", ({ to }) => to.Done())
-              .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
-              .on(anywhere)
-          })
-        const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Till, undefined)
-            yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
-            yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
-            return yield* Durable.wait(Till, id)
-          })
-        )
-        expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
-      })
-  )
-
-  it.effect(
-    "retrying a failed run with `Durable.retry` keeps the store changes of earlier signal handlers that re-entered their state",
-    () =>
-      Effect.gen(function* () {
-        let isDown = true
-        const Open = Till.wait("Open", {
-          Deposit: ({ signal, store, to }) =>
-            Effect.map(
-              store.update("balance", (cents) => cents + signal),
-              (balance) => to.Open().reply(balance)
-            ),
-          Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
-        })
-        const store = yield* beside(
-          Durable.client(Till),
-          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
-          (up) =>
-            Effect.gen(function* () {
-              yield* up
-              const id = yield* Durable.start(Till, undefined)
-              for (const cents of [5, 6]) yield* deposit(id, cents)
-              yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
-              isDown = false
-              yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
-              return (yield* Durable.get(Till, id)).store
-            })
-        )
-        expect(store).toEqual({ balance: 11 })
-      })
-  )
-
-  it.effect(
-    "a state's `.after` timer does not count the time between the run's failure and a worker restarting it after `Durable.retry`",
-    () =>
-      Effect.gen(function* () {
-        let calls = 0
-        const till = Till.implement({
-          Register: ({ to }) => to.Open(),
-          Open: Till.task("Open", ({ to }) =>
-            Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
-          )
-            .after("1 hour", ({ to }) => to.Stopped())
+  it.effect("a timer does not fire a second time when a deploy lengthens its delay", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const withFeeAfter = (limit: "1 hour" | "3 hours") =>
+        Till.implement({
+          Register,
+          Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
+            .after("1 day", ({ to }) => to.Done())
+            .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
             .on(anywhere)
         })
-        const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Till, undefined)
-            yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
-            yield* Effect.delay(Durable.retry(Till, id), "1 day")
-            yield* Effect.delay(up, "1 day")
-            return yield* Durable.wait(Till, id)
-          })
-        )
-        expect(done?._tag).toBe("Done")
+      const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.sleep("2 hours")))
+          yield* keepUp(memory, Durable.layer(withFeeAfter("3 hours")))
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect([done?._tag, bank.amounts()]).toEqual(["Done", [5]])
+    })
+  )
+
+  // Each of those handlers made the run enter the same state again.
+  it.effect("`Durable.retry` keeps the store changes of earlier signal handlers", () =>
+    Effect.gen(function* () {
+      let isDown = true
+      const Open = Till.wait("Open", {
+        Deposit: ({ signal, store, to }) =>
+          Effect.map(
+            store.update("balance", (cents) => cents + signal),
+            (balance) => to.Open().reply(balance)
+          ),
+        Stop: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Done()))
       })
+      const store = yield* beside(
+        Durable.client(Till),
+        Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
+        (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Till, undefined)
+            for (const cents of [5, 6]) yield* deposit(id, cents)
+            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
+            isDown = false
+            yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
+            return (yield* Durable.get(Till, id)).store
+          })
+      )
+      expect(store).toEqual({ balance: 11 })
+    })
+  )
+
+  // That includes the time between `Durable.retry` and a worker picking up the run.
+  it.effect("a timer does not count the time that a failed run spends stopped", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const till = Till.implement({
+        Register: ({ to }) => to.Open(),
+        Open: Till.task("Open", ({ to }) =>
+          Effect.delay(calls++ === 0 ? Effect.die("down") : Effect.succeed(to.Done()), "1 minute")
+        )
+          .after("1 hour", ({ to }) => to.Stopped())
+          .on(anywhere)
+      })
+      const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Till, undefined)
+          yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
+          yield* Effect.delay(Durable.retry(Till, id), "1 day")
+          yield* Effect.delay(up, "1 day")
+          return yield* Durable.wait(Till, id)
+        })
+      )
+      expect(done?._tag).toBe("Done")
+    })
   )
 })
 
-it.effect("a request is discarded if it arrives during a delayed transition into the state that handles it", () =>
+// The transition leads to the state that handles the signal.
+it.effect("a signal is discarded if it asks for a reply during a delayed transition", () =>
   Effect.gen(function* () {
     class Deal extends Workflow.define("Deal")
       .signal("Approve", Schema.Void, { reply: Schema.Boolean })

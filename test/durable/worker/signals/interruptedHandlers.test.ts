@@ -55,67 +55,61 @@ const tell = (payload: string) => send(Durable.signal(Till, "t", { signal: "Tell
 const notes = (till = Till) => Effect.replicateEffect(Durable.signal(till, "t", { signal: "Note" }), firstSignals)
 const retry = Durable.retry(Till, "t")
 
+// A process crashes in a signal handler. An operator then ends the run and retries it.
 describe.each(["cancel", "terminate"] as const)(
-  "a process crashes in a signal handler, and an operator ends the run and retries it (ended by: %s)",
+  "retrying after a signal handler's crash (run ended by: %s)",
   (name) => {
     const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-    it.effect(
-      "a new signal's handler does not reuse the crashed handler's idempotency key, if the run was ended while a worker was loading its signals",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.hanging.add("Ann")
-          yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
-          office.paid.clear()
-          yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
-          yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
-          assert.deepStrictEqual([...office.paid], ["Bob"])
-          office.bank.check("Ann", "Bob")
-        })
+    it.effect("a new signal gets a new idempotency key if the run ended while loading signals", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
+        office.paid.clear()
+        yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
+        yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
+        assert.deepStrictEqual([...office.paid], ["Bob"])
+        office.bank.check("Ann", "Bob")
+      })
     )
 
-    it.effect(
-      "a new signal's handler does not reuse the crashed handler's idempotency key, even if a worker shut down earlier while migrating the run",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.hanging.add("Ann")
-          yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
-          yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
-          yield* office.process(Durable.client(Till), end)
-          yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
-          assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
-          office.bank.check("Ann", "Bob")
-        })
+    it.effect("a new signal gets a new idempotency key, even after an interrupted migration", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
+        yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
+        assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
+        office.bank.check("Ann", "Bob")
+      })
     )
 
-    it.effect(
-      "the crashed handler is repeated with the same idempotency key, even if 100 older signals of another name are still unread",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.hanging.add("Ann")
-          yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-          yield* office.process(Durable.client(Till), end)
-          yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-          assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-          office.bank.check("Ann")
-        })
+    it.effect("the crashed handler keeps its idempotency key, even with many older signals unread", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+        office.bank.check("Ann")
+      })
     )
   }
 )
 
-it.effect(
-  "a signal handler interrupted by a crash is repeated with the same idempotency key, even if an intervening process shuts down while loading the run's signals",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
-      const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
-      assert.strictEqual(run.status, "done")
-      office.bank.check("Ann")
-    })
+// The second process shuts down while it is loading the run's signals.
+it.effect("a crashed signal handler keeps its idempotency key, even if a shutdown interrupts the recovery", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("Ann")
+    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+    assert.strictEqual(run.status, "done")
+    office.bank.check("Ann")
+  })
 )

@@ -18,7 +18,7 @@ class Account extends Workflow.define("Account")
   .start("Open") {}
 
 it.live.each(["send", "messagesSince"] as const)(
-  "a run handles each signal exactly once, however late the journal's `%s` responds",
+  "a run handles each signal exactly once, even if the journal responds late (slow method: %s)",
   (slow) =>
     Effect.gen(function* () {
       const open = yield* memoryJournal
@@ -93,7 +93,7 @@ it.live(
 )
 
 it.live.each(["many others", "an unannounced one"])(
-  "a worker still receives a signal whose transaction commits after newer signals (overtaken by %s)",
+  "a worker receives a signal that is committed after newer signals (newer signals: %s)",
   (by) =>
     Effect.gen(function* () {
       const schema = newSchema()

@@ -81,37 +81,32 @@ const order = (commits: number, interfere: (process: Scope.Closeable) => Effect.
     }
   })
 
-describe.each([1, 2, 3, 4, 5, 6])(
-  "a cancellation or shutdown arrives after a journal write commits, but before the worker learns that it did (write number: %s)",
-  (commits) => {
-    it.effect(
-      "after a cancellation, the run is either cancelled and compensated exactly once, or completes with nothing compensated",
-      () =>
-        Effect.gen(function* () {
-          const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
-          assert.isDefined(exit)
-          assert.strictEqual(left, status)
-          if (status === "done")
-            assert.deepStrictEqual([exit._tag, log], ["Success", ["o is reserved", "o is shipped"]])
-          else {
-            assert.strictEqual(status, "cancelled")
-            assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
-            assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
-          }
-        })
-    )
+// The cancellation or shutdown arrives after the write commits, but before the worker gets the journal's response.
+describe.each([1, 2, 3, 4, 5, 6])("interruptions during a journal write (write number: %s)", (commits) => {
+  it.effect("a cancellation either undoes the run exactly once or lets it complete", () =>
+    Effect.gen(function* () {
+      const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
+      assert.isDefined(exit)
+      assert.strictEqual(left, status)
+      if (status === "done") assert.deepStrictEqual([exit._tag, log], ["Success", ["o is reserved", "o is shipped"]])
+      else {
+        assert.strictEqual(status, "cancelled")
+        assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
+        assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
+      }
+    })
+  )
 
-    it.effect("after a shutdown, the next process completes the run without repeating or compensating a step", () =>
-      Effect.gen(function* () {
-        const { exit, log, status } = yield* order(commits, (process) =>
-          Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
-        )
-        assert.strictEqual(exit?._tag, "Success")
-        assert.deepStrictEqual([status, log], ["done", ["o is reserved", "o is shipped"]])
-      })
-    )
-  }
-)
+  it.effect("a shutdown causes no step to be repeated or compensated", () =>
+    Effect.gen(function* () {
+      const { exit, log, status } = yield* order(commits, (process) =>
+        Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
+      )
+      assert.strictEqual(exit?._tag, "Success")
+      assert.deepStrictEqual([status, log], ["done", ["o is reserved", "o is shipped"]])
+    })
+  )
+})
 
 /**
  * Returns a worker whose journal has the overrides from `delayed`, a second worker with a normal journal, and a client.
@@ -205,7 +200,7 @@ it.effect.each(["create", "take"] as const)(
 )
 
 it.effect.each([true, false])(
-  "a run ends as cancelled, not completed, if it is cancelled just as its delayed final transition becomes due (`compensate`: %s)",
+  "a cancellation wins over a delayed exit that has just become due (`compensate`: %s)",
   (compensate) =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
@@ -236,30 +231,29 @@ it.effect.each([true, false])(
     })
 )
 
-it.effect(
-  "a request to pause a run during a step still takes effect after a restart, but a run that is cancelled and then paused ends as cancelled",
-  () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const journal = Layer.sync(Durable.Journal, () => make(memory))
-      const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.sleep("1 day"), to.Seen()) })
-      const live = Layer.fresh(Layer.provide(Durable.layer(watch, { shutdownTimeout: "1 second" }), journal))
-      const statuses = Effect.forEach(["paused", "cancelled"], (id) =>
-        Effect.map(Durable.get(Watch, id), ({ status }) => status)
-      )
-      const scope = yield* Scope.make()
-      const services = yield* Layer.buildWithScope(live, scope)
-      yield* Effect.gen(function* () {
-        for (const id of ["paused", "cancelled"]) yield* Durable.start(Watch, undefined, { id })
-        yield* TestClock.adjust("1 second")
-        yield* Durable.pause(Watch, "paused")
-      }).pipe(Effect.provide(services))
-      yield* Effect.forkChild(Scope.close(scope, Exit.void), { startImmediately: true })
-      yield* TestClock.adjust("1 minute")
-      yield* Effect.gen(function* () {
-        for (const tell of [Durable.cancel, Durable.pause]) yield* tell(Watch, "cancelled")
-      }).pipe(Effect.provide(Layer.provide(Durable.client(Watch), journal)))
-      const later = Effect.andThen(TestClock.adjust("1 minute"), statuses)
-      assert.deepStrictEqual(yield* Effect.provide(later, live), ["paused", "cancelled"])
-    })
+// The second run is cancelled and then paused. The cancellation wins.
+it.effect("a pending pause or cancellation takes effect after a restart", () =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const journal = Layer.sync(Durable.Journal, () => make(memory))
+    const watch = Watch.implement({ Look: ({ to }) => Effect.as(Effect.sleep("1 day"), to.Seen()) })
+    const live = Layer.fresh(Layer.provide(Durable.layer(watch, { shutdownTimeout: "1 second" }), journal))
+    const statuses = Effect.forEach(["paused", "cancelled"], (id) =>
+      Effect.map(Durable.get(Watch, id), ({ status }) => status)
+    )
+    const scope = yield* Scope.make()
+    const services = yield* Layer.buildWithScope(live, scope)
+    yield* Effect.gen(function* () {
+      for (const id of ["paused", "cancelled"]) yield* Durable.start(Watch, undefined, { id })
+      yield* TestClock.adjust("1 second")
+      yield* Durable.pause(Watch, "paused")
+    }).pipe(Effect.provide(services))
+    yield* Effect.forkChild(Scope.close(scope, Exit.void), { startImmediately: true })
+    yield* TestClock.adjust("1 minute")
+    yield* Effect.gen(function* () {
+      for (const tell of [Durable.cancel, Durable.pause]) yield* tell(Watch, "cancelled")
+    }).pipe(Effect.provide(Layer.provide(Durable.client(Watch), journal)))
+    const later = Effect.andThen(TestClock.adjust("1 minute"), statuses)
+    assert.deepStrictEqual(yield* Effect.provide(later, live), ["paused", "cancelled"])
+  })
 )

@@ -12,7 +12,8 @@ class Plan extends Workflow.define("Plan")
   .exit("Paid")
   .start("Open") {}
 
-it.effect("a request that is still queued when the process crashes is handled only if it is sent again", () =>
+// The sender can send the signal again, and then gets the reply.
+it.effect("a crash discards a queued signal that expects a reply", () =>
   Effect.gen(function* () {
     const office = new Office()
     const plan = Plan.implement({

@@ -116,7 +116,7 @@ const replaced: typeof continued = [
 ]
 
 describe.each([...ends, "a stop of an earlier release"] as const)(
-  "a deploy changes the timers of a state in which a run is waiting (end of the old process: %s)",
+  "changing a waiting run's timers (old process ended by: %s)",
   (end) => {
     const isEarlier = end !== "stop" && end !== "crash"
     const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
@@ -124,8 +124,9 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
         ? shop.office.process(Layer.provide(shop.layer(timers), asEarlier), start)
         : shop.office.process(shop.layer(timers), start, end)
 
+    // Kept and added timers fire when due, and removed ones do not. No two firings share an idempotency key.
     it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-      "kept and added timers fire when due, removed ones do not, and no two firings share an idempotency key (original timers: %j)",
+      "the run follows the new timers after a deploy (original timers: %j)",
       ([before, after, calls]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -145,7 +146,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
     ])(
-      "the run is blocked if the worker cannot tell which new timer corresponds to one that has already fired (original timers: %j)",
+      "the run is blocked if a deploy makes it unclear which timer has fired (original timers: %j)",
       ([before, after]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -158,19 +159,19 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
   }
 )
 
-it.effect(
-  "if a deploy changes two timers from 20 s and 100 s to 10 s and 20 s after the first has fired, only the last one fires afterwards",
-  () =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
-      const { status } = yield* shop.continue(["mail 10", "fee 20"])
-      assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
-    })
+// The delays change from 20 and 100 seconds to 10 and 20. The timers are matched by position, so only the second fires.
+it.effect("a fired timer stays fired when a deploy gives its old delay to another timer", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
+    const { status } = yield* shop.continue(["mail 10", "fee 20"])
+    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+  })
 )
 
+// A deploy replaces the timer with two new ones.
 describe.each(["first", "second"])(
-  "a deploy replaces a timer that has already fired with two new timers (position of the old timer: %s)",
+  "replacing a timer that has fired (position among the state's timers: %s)",
   (place) => {
     const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
     const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
@@ -210,7 +211,7 @@ describe.each(["first", "second"])(
 
     for (const [status, what, before] of cases)
       it.effect(
-        `the run is blocked only if the old timer's handler may have had side effects or ran repeatedly (status: '${status}', handler: ${what})`,
+        `the run is blocked if the old timer fired repeatedly or may have had effects (status: '${status}', handler: ${what})`,
         () =>
           Effect.gen(function* () {
             const office = new Office()
@@ -226,12 +227,12 @@ describe.each(["first", "second"])(
   }
 )
 
-describe("a wait whose handler fails", () => {
+describe("failing handlers in a waiting state", () => {
   const go = Order.signal("o", "Go")
   const result = Effect.andThen(minute, Durable.get(Order, "o"))
   const expiring = Order.wait("Open", { Go: ({ to }) => to.Done() }).after("50 seconds", () => Effect.fail("no answer"))
 
-  it.effect("`.retry` restarts the wait's timer from zero after the timer handler fails", () =>
+  it.effect("`.retry` restarts the timer from zero after the timer handler fails", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring.retry({ times: 2 }) }), options)
       const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, minute, go]), result))
@@ -248,35 +249,32 @@ describe("a wait whose handler fails", () => {
     })
   )
 
-  it.effect(
-    "a failed signal handler is retried with the same signal, even if the wait's timer became due during the retry delay",
-    () =>
-      Effect.gen(function* () {
-        const Open = Order.wait("Open", {
-          Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-        })
-          .after("10 seconds", () => Effect.die("late"))
-          .retry({ times: 2, delay: "30 seconds" })
-        const layer = Durable.layer(Order.implement({ Open }), options)
-        const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))
-        assert.strictEqual(run.status, "done")
+  it.effect("a failed signal handler is retried first, even if a timer has become due", () =>
+    Effect.gen(function* () {
+      const Open = Order.wait("Open", {
+        Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
       })
+        .after("10 seconds", () => Effect.die("late"))
+        .retry({ times: 2, delay: "30 seconds" })
+      const layer = Durable.layer(Order.implement({ Open }), options)
+      const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))
+      assert.strictEqual(run.status, "done")
+    })
   )
 })
 
-it.effect(
-  "if a deploy changes a timer's delay while the run waits to retry a failed step in that state, the timer still fires",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const layer = (limit: "100 seconds" | "110 seconds") => {
-        const Open = Order.task("Open", () => Effect.fail("down"))
-          .retry({ schedule: Schedule.spaced("1 day") })
-          .after(limit, ({ to }) => to.Done())
-        return Durable.layer(Order.implement({ Open }), options)
-      }
-      yield* office.process(layer("100 seconds"), start)
-      const run = yield* office.process(layer("110 seconds"), Effect.andThen(minute, Durable.get(Order, "o")))
-      assert.strictEqual(run.status, "done")
-    })
+// A deploy changes the delay of the timer, which belongs to the failed step's state.
+it.effect("a changed timer still fires while a step waits for a retry", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const layer = (limit: "100 seconds" | "110 seconds") => {
+      const Open = Order.task("Open", () => Effect.fail("down"))
+        .retry({ schedule: Schedule.spaced("1 day") })
+        .after(limit, ({ to }) => to.Done())
+      return Durable.layer(Order.implement({ Open }), options)
+    }
+    yield* office.process(layer("100 seconds"), start)
+    const run = yield* office.process(layer("110 seconds"), Effect.andThen(minute, Durable.get(Order, "o")))
+    assert.strictEqual(run.status, "done")
+  })
 )
