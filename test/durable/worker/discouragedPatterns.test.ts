@@ -74,7 +74,8 @@ const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray
   )
 }
 
-describe("the warning that a `forEach` has object items without a unique `name` option", () => {
+// Object items need a `name` option on the `forEach` that gives each of them a unique name.
+describe("warnings about unnamed `forEach` items", () => {
   type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
   const over = <Item>(
     items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
@@ -107,7 +108,7 @@ describe("the warning that a `forEach` has object items without a unique `name` 
       0
     ]
   ] as const)(
-    "a durable run logs the warning once, and an in-memory run does not log it (items: %s)",
+    "only a durable run warns about object items without unique names (items: %s)",
     ([_, pay, what, remarks]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, reading, [])).toEqual([])
@@ -129,12 +130,11 @@ describe("the warning that a `forEach` has object items without a unique `name` 
         ({ id }) => id
       )
     ]
-  ] as const)(
-    "neither a durable run nor `sluice check` warns if the items are primitives or have unique names (items: %s)",
-    ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
+  ] as const)("no warning is given for primitive or uniquely named items (items: %s)", ([_, pay]) =>
+    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` warns about a list of objects taken from the payload, and does not execute a query that supplies the list", () => {
+  it("`sluice check` finds unnamed objects in a payload without executing any query", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -162,7 +162,7 @@ const compensated = Child.implement({
   Act: Child.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
 })
 
-describe("the warning that a durable parent calls a non-durable child with side effects", () => {
+describe("warnings about non-durable child workflows", () => {
   it.effect.each([
     ["has steps to undo", compensated],
     [
@@ -179,7 +179,7 @@ describe("the warning that a durable parent calls a non-durable child with side 
       })
     ]
   ] as const)(
-    "the warning is logged once, and not at all if both workflows are durable or both are non-durable (case: the child %s)",
+    "a durable parent warns once about a non-durable child with side effects (case: the child %s)",
     ([effect, child]) =>
       Effect.gen(function* () {
         const pay = Pay.implement({ Work: calling() })
@@ -191,11 +191,12 @@ describe("the warning that a durable parent calls a non-durable child with side 
       })
   )
 
-  it.effect("the parent does not warn if the child has no compensation and uses no idempotency key", () =>
+  it.effect("no warning is given for a child that uses neither compensations nor idempotency keys", () =>
     Effect.map(warningsOf(Pay.implement({ Work: calling() })), (warnings) => expect(warnings).toEqual([]))
   )
 
-  it("`sluice check` advises making the child durable if it has compensations and its payload type has no schema", () => {
+  // The advice is given because the child's payload type has no schema.
+  it("`sluice check` advises making a child with compensations durable", () => {
     const Local = Workflow.define("Local").state("Act", Workflow.type<number>(), ["Done"]).exit("Done").start("Act")
     const local = Local.implement({
       Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
@@ -205,7 +206,7 @@ describe("the warning that a durable parent calls a non-durable child with side 
   })
 })
 
-describe("the warning that a `.guard` wrapper may run work more than once although that work has a compensation", () => {
+describe("warnings about repetition in `.guard` wrappers", () => {
   const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
   const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
   const slow = () => Effect.sleep("5 seconds")
@@ -229,15 +230,17 @@ describe("the warning that a `.guard` wrapper may run work more than once althou
         Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
       })
     ]
-  ] as const)("both the run and `sluice check` give the warning (case: the wrapper %s)", ([_, pay]) =>
-    Effect.gen(function* () {
-      expect(yield* warningsOf(pay, compensated, [])).toEqual([
-        expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
-      ])
-      expect(remarksOn(pay, compensated)).toEqual([
-        expect.stringContaining("Repeat such work by `.timeout` and `.retry`")
-      ])
-    })
+  ] as const)(
+    "the run and `sluice check` both warn if a wrapper repeats a step with a compensation (case: the wrapper %s)",
+    ([_, pay]) =>
+      Effect.gen(function* () {
+        expect(yield* warningsOf(pay, compensated, [])).toEqual([
+          expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
+        ])
+        expect(remarksOn(pay, compensated)).toEqual([
+          expect.stringContaining("Repeat such work by `.timeout` and `.retry`")
+        ])
+      })
   )
 
   let attempts = 0
@@ -270,7 +273,7 @@ describe("the warning that a `.guard` wrapper may run work more than once althou
       })
     ]
   ] as const)(
-    "neither the run nor `sluice check` warns if the wrapper itself repeats no such work (case: the wrapper %s)",
+    "no warning is given unless the wrapper itself repeats a step with a compensation (case: the wrapper %s)",
     ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

@@ -234,9 +234,9 @@ describe("many workflows in one process", () => {
   )
 })
 
-describe("processing cost at size 300, compared with size 30", () => {
+describe("processing cost as runs grow", () => {
   it.effect.each(Object.entries(growingWork).map(([name, work]) => ({ name, ...work })))(
-    "the JSON processed and the journal rows loaded grow at most roughly linearly with the run's size (workload: $name)",
+    "JSON processing and journal reads grow at most roughly linearly with the workload (workload: $name)",
     ({ layer, run }) =>
       Effect.gen(function* () {
         const costOf = Effect.fnUntraced(function* (size: number) {
@@ -261,7 +261,7 @@ describe("processing cost at size 300, compared with size 30", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "the work needed to save one branch's store change does not grow with the number of branches (kind of change: %s)",
+    "saving a branch's store change costs about the same regardless of the number of branches (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -285,8 +285,9 @@ describe("processing cost at size 300, compared with size 30", () => {
   )
 })
 
+// The retry starts the `forEach` over, so it needs the same signals again.
 it.effect.each(["its join", "a later state"])(
-  "after `Durable.retry`, a `forEach` that had received 40 signals accepts them again when a client resends them with the same ids (failure in %s)",
+  "a `forEach` accepts resent signals with their original ids after `Durable.retry` (run failed in: %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

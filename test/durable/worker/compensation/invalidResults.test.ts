@@ -78,7 +78,7 @@ const invalidReceipts = {
   "a type": untyped<typeof Receipt.Type>({ cents: 1999n, at: new Date(5) })
 }
 
-describe.each(Object.entries(kinds))("%s whose result does not match its schema", (_, kind) => {
+describe.each(Object.entries(kinds))("schema-invalid step results (step: %s)", (_, kind) => {
   it.live.each(Object.entries(invalidReceipts))(
     "the run fails, and the compensation receives the invalid result (violation: %s)",
     ([, receipt]) =>
@@ -91,7 +91,7 @@ describe.each(Object.entries(kinds))("%s whose result does not match its schema"
   )
 
   it.live.each(Object.entries(invalidReceipts))(
-    "`undoAgain` in a new process passes the invalid result to the compensation (violation: %s)",
+    "`undoAgain` passes the invalid result to the step's compensation after a restart (violation: %s)",
     ([name, receipt]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
@@ -167,29 +167,29 @@ it.live("a step with an unserializable result can later be undone only by a comp
   })
 )
 
-it.live(
-  "a `split` branch does not pay twice if its invalid result fails the run without a rollback and an operator retries the run",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      const Pay = split(shop, invalidReceipts["a rule"])
-        .journal({ card: Receipt })
-        .compensate({ card: (c) => shop.refund(c) })
-        .join(Join.all, ({ to }) => to.Approve(onward))
-      const keeping = layerOf(Pay, { rollback: () => false })
-      assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
-      const mended = kinds["a branch"](shop, onward)
-      yield* shop.process(
-        mended,
-        Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
-      )
-      shop.bank.check("card")
-      assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
-      assert.deepStrictEqual(shop.seen, [onward])
-    })
+// The run fails without a rollback, so the first payment is still in place when the operator retries.
+it.live("an invalid branch result causes no duplicate side effect when the run is retried", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    const Pay = split(shop, invalidReceipts["a rule"])
+      .journal({ card: Receipt })
+      .compensate({ card: (c) => shop.refund(c) })
+      .join(Join.all, ({ to }) => to.Approve(onward))
+    const keeping = layerOf(Pay, { rollback: () => false })
+    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
+    const mended = kinds["a branch"](shop, onward)
+    yield* shop.process(
+      mended,
+      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
+    )
+    shop.bank.check("card")
+    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
+    assert.deepStrictEqual(shop.seen, [onward])
+  })
 )
 
-describe("compensating a streamed `forEach` item from the copy stored in the journal", () => {
+// After a restart, the compensation receives the copy of the item that is stored in the journal.
+describe("compensating `forEach` items from a `Stream`", () => {
   class Row {
     readonly id = "a"
     readonly due = new Date(7)
@@ -222,7 +222,7 @@ describe("compensating a streamed `forEach` item from the copy stored in the jou
   }
 
   it.live.each(Object.entries(rows))(
-    "after a restart, the compensation receives the original, unmodified item (item: %s)",
+    "after a restart, the compensation receives the item as the stream emitted it (item: %s)",
     ([, make]) =>
       Effect.map(
         undoing<object>(make, (item) => item),
@@ -231,7 +231,7 @@ describe("compensating a streamed `forEach` item from the copy stored in the jou
   )
 
   it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "the compensation can read a property that the item's handler added to the item (original item: %o)",
+    "the compensation can read a property added by the item's handler (original item: %o)",
     (row) =>
       Effect.map(
         undoing<object & { note?: string }>(
@@ -242,16 +242,15 @@ describe("compensating a streamed `forEach` item from the copy stored in the jou
       )
   )
 
-  it.live(
-    "the rollback fails if the compensation reads one of the item's getters, or a property of the item that held a class instance",
-    () =>
-      Effect.gen(function* () {
-        const nested = () => ({ id: "a", row: new Row() })
-        assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
-        assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
-        const row = () => new Row()
-        assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
-        assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
-      })
+  // The journal cannot save a getter or a nested class instance.
+  it.live("the rollback fails if the compensation reads a property that the journal could not save", () =>
+    Effect.gen(function* () {
+      const nested = () => ({ id: "a", row: new Row() })
+      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
+      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
+      const row = () => new Row()
+      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
+      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
+    })
   )
 })

@@ -13,23 +13,22 @@ class Order extends Workflow.define("Order")
   .exit("Done", Schema.Array(Schema.String))
   .start("Pay") {}
 
-it.effect(
-  "if an async task succeeds after its run was cancelled, both its regular and its `unfinished` compensation run, each with its own idempotency key",
-  () =>
-    Effect.gen(function* () {
-      const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
-      const requests = new Map<string, string>()
-      const Pay = Order.task("Pay", async ({ to }) => {
-        await answer
-        return to.Done([])
-      }).compensate(
-        { Done: ({ run }) => void requests.set(run.idempotencyKey, "refund") },
-        { unfinished: ({ run }) => void requests.set(run.idempotencyKey, "unlock") }
-      )
-      const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.cancel(Order, "o")])
-      yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
-      expect([...requests.values()].sort()).toEqual(["refund", "unlock"])
-    })
+// The async task succeeds after the run was cancelled, so both compensations are called.
+it.effect("a task's regular and `unfinished` compensations get different idempotency keys", () =>
+  Effect.gen(function* () {
+    const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
+    const requests = new Map<string, string>()
+    const Pay = Order.task("Pay", async ({ to }) => {
+      await answer
+      return to.Done([])
+    }).compensate(
+      { Done: ({ run }) => void requests.set(run.idempotencyKey, "refund") },
+      { unfinished: ({ run }) => void requests.set(run.idempotencyKey, "unlock") }
+    )
+    const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.cancel(Order, "o")])
+    yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
+    expect([...requests.values()].sort()).toEqual(["refund", "unlock"])
+  })
 )
 
 it.effect("the store keeps the changes made by a timed-out attempt and by that attempt's compensation", () =>

@@ -80,29 +80,28 @@ describe.each([
   )
 })
 
-it.effect(
-  "if a run's compensation has failed, `Durable.fork` logs a warning, and the new run does not take over that compensation",
-  () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      shop.bank.isDown = true
-      const logged: Array<unknown> = []
-      const fork = (id: string) =>
-        Effect.provide(
-          Durable.fork(Order, "o", { from: 0, id }),
-          Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-        )
-      const operating = Effect.gen(function* () {
-        yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
-        shop.bank.check("card", "card")
-        assert.deepStrictEqual(yield* ended, ["failed", 1])
-        yield* refunded(shop, "o")
-        shop.bank.check("card")
-        yield* fork("later")
-      })
-      yield* shop.process(orders(shop), operating)
-      assert.deepStrictEqual(logged, [
-        "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
-      ])
+// The fork does not undo those steps. They stay with the original run.
+it.effect("`Durable.fork` warns if the original run still has steps to undo", () =>
+  Effect.gen(function* () {
+    const shop = yield* openShop()
+    shop.bank.isDown = true
+    const logged: Array<unknown> = []
+    const fork = (id: string) =>
+      Effect.provide(
+        Durable.fork(Order, "o", { from: 0, id }),
+        Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+      )
+    const operating = Effect.gen(function* () {
+      yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
+      shop.bank.check("card", "card")
+      assert.deepStrictEqual(yield* ended, ["failed", 1])
+      yield* refunded(shop, "o")
+      shop.bank.check("card")
+      yield* fork("later")
     })
+    yield* shop.process(orders(shop), operating)
+    assert.deepStrictEqual(logged, [
+      "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
+    ])
+  })
 )

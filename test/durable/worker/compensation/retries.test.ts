@@ -49,9 +49,9 @@ const kinds = {
 
 const atApproval = Durable.wait(Order, "o", { until: "Approve" })
 
-describe.each(Object.entries(kinds))("retrying a run after the compensation of %s has failed", (_, kind) => {
+describe.each(Object.entries(kinds))("retrying after a failed compensation (step: %s)", (_, kind) => {
   it.live.each([{ from: { Pay: 100 } }, { visit: 0 }])(
-    "`retry` with %o is rejected until `undoAgain` has completed the compensation",
+    "a retry from a chosen step is rejected until the compensation has succeeded (options: %o)",
     (options) =>
       Effect.gen(function* () {
         const shop = yield* openShop()
@@ -73,22 +73,20 @@ describe.each(Object.entries(kinds))("retrying a run after the compensation of %
   )
 })
 
-it.live(
-  "after a run's payment step and its compensation have both failed, `retry` without options continues the run and leaves exactly one payment",
-  () =>
-    Effect.gen(function* () {
-      for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
-        const shop = yield* openShop()
-        shop.bank.isDown = true
-        yield* shop.process(kind(shop), Effect.andThen(start, ended))
-        shop.bank.isDown = false
-        yield* shop.process(kind(shop), Effect.andThen(Durable.retry(Order, "o"), atApproval))
-        shop.bank.check("card")
-      }
-    })
+it.live("`retry` without options does not duplicate a side effect whose compensation failed", () =>
+  Effect.gen(function* () {
+    for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      yield* shop.process(kind(shop), Effect.andThen(start, ended))
+      shop.bank.isDown = false
+      yield* shop.process(kind(shop), Effect.andThen(Durable.retry(Order, "o"), atApproval))
+      shop.bank.check("card")
+    }
+  })
 )
 
-it.live("a run is blocked if a migration would move it from an interrupted step to an exit", () =>
+it.live("a migration blocks a run instead of ending it with an interrupted step outstanding", () =>
   Effect.gen(function* () {
     class Order2 extends Workflow.define("Order", { version: 2 })
       .state("Pay", Schema.Int, ["Done"])
@@ -123,7 +121,8 @@ it.live("a run is blocked if a migration would move it from an interrupted step 
   })
 )
 
-it.live("a run terminated by an older release cannot be retried until its outstanding compensation is resolved", () =>
+// Older Sluice releases stored such a run as `cancelled`, which the test simulates.
+it.live("a terminated run cannot be retried until `Durable.resolve` clears its steps to undo", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     shop.bank.isDown = true

@@ -50,73 +50,70 @@ const blocked = (id: string) =>
     until(Durable.get(Sale, id), ({ status }) => status === "blocked")
   )
 
+// The operator passes an exit state as the `from` option.
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)(
-  "an operator ends a run by passing an exit state as the `from` option of `retry` (journal: %s)",
-  (_, journal) => {
-    it.live.each([
-      [{ Sold: "by hand" }, "done", 1, ["hold"]],
-      [{ Settled: "by hand" }, "done", 0, ["hold"]],
-      [{ Declined: "by hand" }, "undone", 0, []]
-    ] as const)(
-      "a blocked run ends in that state, and its compensations run only if the state has `rollback: true` (from: %j)",
-      ([from, status, steps, kept]) =>
-        Effect.gen(function* () {
-          const shop = yield* openShop(journal)
-          const operating = Effect.gen(function* () {
-            yield* failed
-            assert.strictEqual((yield* blocked("s")).status, "blocked")
-            yield* Durable.retry(Sale, "s", { from })
-            const { _tag, payload } = yield* Durable.wait(Sale, "s")
-            assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
-            assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
-            assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
-          })
-          yield* shop.process(sale(shop), operating)
-          shop.bank.check("card", ...kept)
-        })
-    )
-
-    it.live("the call is rejected if one of the run's compensations has failed and its step is not yet undone", () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop(journal)
-        shop.bank.isDown = true
-        const retrying = Effect.flip(Durable.retry(Sale, "s", { from: { Sold: "by hand" } }))
-        const { message } = yield* shop.process(sale(shop), Effect.andThen(failed, retrying))
-        assert.include(message, "needs a run without steps to undo")
+] as const)("ending a run with `retry` (journal: %s)", (_, journal) => {
+  // The compensations are called only if that exit has `rollback: true`.
+  it.live.each([
+    [{ Sold: "by hand" }, "done", 1, ["hold"]],
+    [{ Settled: "by hand" }, "done", 0, ["hold"]],
+    [{ Declined: "by hand" }, "undone", 0, []]
+  ] as const)("a blocked run ends in the exit state given as `from` (from: %j)", ([from, status, steps, kept]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* failed
+        assert.strictEqual((yield* blocked("s")).status, "blocked")
+        yield* Durable.retry(Sale, "s", { from })
+        const { _tag, payload } = yield* Durable.wait(Sale, "s")
+        assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
+        assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
+        assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
       })
-    )
+      yield* shop.process(sale(shop), operating)
+      shop.bank.check("card", ...kept)
+    })
+  )
 
-    const next = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
-      to.Approve({ cents: 5 })
-    const child = Workflow.call(Sale, () => undefined)
+  it.live("`retry` refuses to end a run that has a failed compensation", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      shop.bank.isDown = true
+      const retrying = Effect.flip(Durable.retry(Sale, "s", { from: { Sold: "by hand" } }))
+      const { message } = yield* shop.process(sale(shop), Effect.andThen(failed, retrying))
+      assert.include(message, "needs a run without steps to undo")
+    })
+  )
 
-    it.live.each(
-      Object.entries({
-        state: Workflow.call(Sale, () => undefined, { Sold: next, Settled: next, Declined: next }),
-        branch: Order.split("Pay", { sale: child }).join(Join.all, next),
-        item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
+  const next = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
+    to.Approve({ cents: 5 })
+  const child = Workflow.call(Sale, () => undefined)
+
+  it.live.each(
+    Object.entries({
+      state: Workflow.call(Sale, () => undefined, { Sold: next, Settled: next, Declined: next }),
+      branch: Order.split("Pay", { sale: child }).join(Join.all, next),
+      item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
+    })
+  )("ending a blocked child lets its waiting parent continue (parent calls the child from: %s)", ([, Pay]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+        yield* Durable.retry(Order, "o")
+        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+        const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
+        assert.strictEqual(
+          stalled,
+          `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
+        )
+        yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
+        yield* Durable.wait(Order, "o", { until: "Approve" })
+        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
       })
-    )("ending a blocked child this way lets its waiting parent continue (parent calls the child from: %s)", ([, Pay]) =>
-      Effect.gen(function* () {
-        const shop = yield* openShop(journal)
-        const operating = Effect.gen(function* () {
-          yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-          yield* Durable.retry(Order, "o")
-          const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
-          const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
-          assert.strictEqual(
-            stalled,
-            `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
-          )
-          yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
-          yield* Durable.wait(Order, "o", { until: "Approve" })
-          assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
-        })
-        yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
-      })
-    )
-  }
-)
+      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+    })
+  )
+})

@@ -140,51 +140,46 @@ const durably = <A, E>(
     (journal) => Effect.provide(test, Layer.provide(Durable.client(Order), journal))
   )
 
-describe.each(["memory", ...durableHosts] as const)(
-  "`rollback: () => false` skips compensations only for a failure that ends the run (workflow runs in: %s)",
-  (host) => {
-    it.effect.each(cases)(
-      "a run that recovers and completes keeps only the expected payments, with no duplicates (case: %s)",
-      ([, pay, kept]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-          bank.check(...kept)
-        })
-    )
-
-    it.effect("if a step times out on every attempt and the run fails, one attempt's payment is left unrefunded", () =>
+describe.each(["memory", ...durableHosts] as const)("runs with `rollback: () => false` (host: %s)", (host) => {
+  it.effect.each(cases)(
+    "a run leaves no duplicate side effects after recovering from a failure (case: %s)",
+    ([, pay, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
-        const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
-        assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
-        bank.check("card")
+        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+        bank.check(...kept)
       })
-    )
+  )
 
-    it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
-      ["a split", (bank) => both(bank, down).retry(hourly)],
-      ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
-      [
-        "a branch",
-        (bank) =>
-          Order.split("Pay", { card: unsure(bank, down) })
-            .journal({ card: Schema.Void })
-            .compensate({ card: bank.refund }, { unfinished: true })
-            .policy({ card: (branch) => branch.retry(hourly) })
-            .join(Join.all, done)
-      ]
-    ])(
-      "if every delayed retry fails, the payments of all attempts but one are refunded (retried work: %s)",
-      ([, pay]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-          bank.check("card")
-        })
-    )
-  }
-)
+  it.effect("a failed run keeps the side effect of exactly one of its timed-out attempts", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
+      assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
+      bank.check("card")
+    })
+  )
+
+  it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
+    ["a split", (bank) => both(bank, down).retry(hourly)],
+    ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
+    [
+      "a branch",
+      (bank) =>
+        Order.split("Pay", { card: unsure(bank, down) })
+          .journal({ card: Schema.Void })
+          .compensate({ card: bank.refund }, { unfinished: true })
+          .policy({ card: (branch) => branch.retry(hourly) })
+          .join(Join.all, done)
+    ]
+  ])("a failed run keeps exactly one attempt's side effect after delayed retries (retried work: %s)", ([, pay]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+      bank.check("card")
+    })
+  )
+})
 
 it.effect.each([
   ["retry", "done", ["card"]],

@@ -53,11 +53,11 @@ const handlers = (charges: Set<string>) => {
   }
 }
 
-describe("compensations that are interrupted by a shutdown", () => {
+describe("shutdown during compensations", () => {
   const names = Object.keys(handlers(new Set())) as Array<keyof ReturnType<typeof handlers>>
 
   it.effect.each(names)(
-    "the next process finishes the compensations, and the run completes with every charge refunded (compensations triggered by: %s)",
+    "the next process finishes the interrupted compensations (compensations triggered by: %s)",
     (name) =>
       Effect.gen(function* () {
         const charges = new Set<string>()

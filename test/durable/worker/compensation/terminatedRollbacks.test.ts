@@ -95,53 +95,51 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)(
-  "an operator terminates a run whose compensation is stuck because a service is down (workflows run in: %s)",
-  (host) => {
-    const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
+describe.each(durableHosts)("terminating runs with stuck compensations (host: %s)", (host) => {
+  const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
+    Effect.gen(function* () {
+      const card: Layer.Layer<Card, never, Durable.Journal> =
+        child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
+      const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
+      return yield* Effect.provide(
+        test,
+        Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
+      )
+    }).pipe(passing)
+
+  it.effect.each(cases)(
+    "`undoAgain` can complete the compensation after the run is terminated (case: %s)",
+    ([, pay, child]) =>
       Effect.gen(function* () {
-        const card: Layer.Layer<Card, never, Durable.Journal> =
-          child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
-        const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
-        return yield* Effect.provide(
-          test,
-          Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
-        )
-      }).pipe(passing)
-
-    it.effect.each(cases)(
-      "the run fails with steps left to undo, and `undoAgain` undoes them once the service is back (case: %s)",
-      ([, pay, child]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const test = Effect.gen(function* () {
-            const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-            yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
-            assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
-            return yield* owes(bank, id)
-          })
-          assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
+        const bank = new Bank()
+        const test = Effect.gen(function* () {
+          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+          yield* Effect.andThen(Durable.cancel(Order, id, { compensate: false }), hour)
+          assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
+          return yield* owes(bank, id)
         })
-    )
+        assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
+      })
+  )
 
-    it.effect.each(["fine", "declined"])(
-      "if the terminated run is a child, `undoAgain` on its parent completes the child's refund once the service is back (child's payment: %s)",
-      (input) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          const test = Effect.gen(function* () {
-            const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-            const [child] = yield* Durable.list(Card, { status: "undoing" })
-            yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
-            return yield* owes(bank, id)
-          })
-          assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
+  it.effect.each(["fine", "declined"])(
+    "calling `undoAgain` on a parent completes the compensation of its terminated child (child's input: %s)",
+    (input) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const test = Effect.gen(function* () {
+          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+          const [child] = yield* Durable.list(Card, { status: "undoing" })
+          yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
+          return yield* owes(bank, id)
         })
-    )
-  }
-)
+        assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
+      })
+  )
+})
 
-describe("an operator terminates a run that has a stuck compensation, while no process is executing the run", () => {
+// Each run has a compensation that is stuck when the operator terminates the run.
+describe("terminating runs with no active worker", () => {
   class Newer extends Workflow.define("Order", { version: 2 })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -167,7 +165,7 @@ describe("an operator terminates a run that has a stuck compensation, while no p
     }).pipe(passing)
 
   it.effect.each(cases.filter(([, , child]) => child === undefined))(
-    "after a restart the run fails with steps left to undo, and `undoAgain` undoes them (case: %s)",
+    "`undoAgain` completes a stuck compensation once a worker has started again (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -176,7 +174,7 @@ describe("an operator terminates a run that has a stuck compensation, while no p
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "if the run was waiting in the journal between calls of `Durable.work`, it fails, and `undoAgain` completes the compensation (case: %s)",
+    "`undoAgain` completes a stuck compensation when runs are executed by periodic `Durable.work` calls (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -192,8 +190,9 @@ describe("an operator terminates a run that has a stuck compensation, while no p
       })
   )
 
+  // The worker with the incompatible version is the one that handles the termination.
   it.effect.each(cases.slice(0, 2))(
-    "`undoAgain` still completes the compensation if a process with an incompatible workflow version handled the termination (case: %s)",
+    "`undoAgain` completes a stuck compensation even after a temporary deploy of an incompatible version (case: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

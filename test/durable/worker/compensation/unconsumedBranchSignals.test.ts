@@ -42,47 +42,44 @@ const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = 
   })
 }
 
-describe.each([true, false])(
-  "warnings about lost signals in a state whose parallel branches wait for signals (durable: %s)",
-  (isDurable) => {
-    it.effect("one warning is logged for each signal that no branch accepts", () => {
+describe.each([true, false])("lost signals in parallel branches (durable: %s)", (isDurable) => {
+  it.effect("one warning is logged for each signal that no branch accepts", () => {
+    const lines: Array<string> = []
+    const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+    const order = Order.implement({
+      Await: Order.forEach(
+        "Await",
+        () => [1, 2],
+        Workflow.signal("Paid", ({ item, signal }) => item === signal)
+      ).join(Join.all, ({ to }) => to.Done())
+    })
+    const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
+    return Effect.gen(function* () {
+      const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
+      for (const invoice of [1, 1, 3, 2])
+        yield* Effect.andThen(TestClock.adjust("1 minute"), Order.signal("o", "Paid", invoice))
+      yield* Fiber.join(run)
+      expect(lines.filter((line) => line.includes("drops a signal 'Paid'"))).toHaveLength(2)
+    }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
+  })
+
+  it.effect.each(Object.entries(orders))(
+    "a warning is logged if a branch's signal reaches no join handler or compensation (case: %s)",
+    ([end, order]) => {
       const lines: Array<string> = []
       const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-      const order = Order.implement({
-        Await: Order.forEach(
-          "Await",
-          () => [1, 2],
-          Workflow.signal("Paid", ({ item, signal }) => item === signal)
-        ).join(Join.all, ({ to }) => to.Done())
-      })
       const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
       return Effect.gen(function* () {
         const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
-        for (const invoice of [1, 1, 3, 2])
-          yield* Effect.andThen(TestClock.adjust("1 minute"), Order.signal("o", "Paid", invoice))
-        yield* Fiber.join(run)
-        expect(lines.filter((line) => line.includes("drops a signal 'Paid'"))).toHaveLength(2)
+        yield* TestClock.adjust("1 minute")
+        yield* Order.signal("o", "Paid", 5)
+        yield* TestClock.adjust("2 hours")
+        if (end === "cancellation") yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
+        yield* TestClock.adjust("1 minute")
+        const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
+        expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
+        expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
       }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
-    })
-
-    it.effect.each(Object.entries(orders))(
-      "a warning is logged if a branch received a signal but the state ends without passing its payload to the join handler or a compensation (case: %s)",
-      ([end, order]) => {
-        const lines: Array<string> = []
-        const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
-        const live = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)
-        return Effect.gen(function* () {
-          const run = yield* Effect.forkChild(Order.run(undefined, { id: "o" }))
-          yield* TestClock.adjust("1 minute")
-          yield* Order.signal("o", "Paid", 5)
-          yield* TestClock.adjust("2 hours")
-          if (end === "cancellation") yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
-          yield* TestClock.adjust("1 minute")
-          const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
-          expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
-          expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
-        }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
-      }
-    )
-  }
-)
+    }
+  )
+})

@@ -33,7 +33,7 @@ const process = <R>(
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
 
-describe("a run is cancelled after its process shuts down and before the next process starts", () => {
+describe("cancelling between a shutdown and restart", () => {
   const cancelled = <R>(order: Workflow.Workflow<typeof Order, CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -43,18 +43,16 @@ describe("a run is cancelled after its process shuts down and before the next pr
       return yield* Effect.provide(ending, process(memory, order))
     }).pipe(passing)
 
-  it.effect(
-    "the next process runs the interrupted task's `unfinished` compensation instead of restarting the task",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
-        assert.isTrue(exit !== undefined && Exit.hasInterrupts(exit))
-        assert.deepStrictEqual(log, ["charge card as o-1/0", "undo card of o-1/0"])
-      })
+  it.effect("the next process undoes the interrupted task instead of restarting it", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
+      assert.isTrue(exit !== undefined && Exit.hasInterrupts(exit))
+      assert.deepStrictEqual(log, ["charge card as o-1/0", "undo card of o-1/0"])
+    })
   )
 
-  it.effect("the next process undoes both the interrupted branch and the completed branch", () =>
+  it.effect("the next process undoes both interrupted and completed branches", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Charge = Order.split("Charge", { card: () => "paid", cash: () => Effect.never })
@@ -74,7 +72,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
   ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
 ])(
-  "if a shutdown interrupts a `forEach` and it fails in the next process, the `unfinished` compensation runs for every item (case: items %s)",
+  "the `unfinished` handler undoes every item if a `forEach` fails after a restart (case: items %s)",
   ([, items, options]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -104,7 +102,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
     })
 )
 
-it.effect("a step's `unfinished` compensation does not run if the step completed and a later step fails", () =>
+it.effect("a rollback does not call the `unfinished` handler of a completed step", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const order = Order.implement({
@@ -143,7 +141,7 @@ it.effect(
     }).pipe(passing)
 )
 
-it.effect("a failed attempt is undone before a delayed retry, even if `rollback` returns false", () =>
+it.effect("a failed attempt is undone before its retry, regardless of the workflow's `rollback` option", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     let count = 0
@@ -165,28 +163,27 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-it.effect(
-  "when a state that waits for a signal times out and retries, its `unfinished` compensation runs once per attempt, with a new idempotency key",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-        .timeout("1 hour")
-        .retry({ times: 1 })
-      const live = Layer.provide(
-        Durable.layer(Invoice.implement({ Send })),
-        Layer.sync(Durable.Journal, () => make())
-      )
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Invoice, undefined, { id: "i" })
-        yield* Effect.sleep("90 minutes")
-        assert.deepStrictEqual(log, ["i/0/undo/0"])
-        yield* Durable.cancel(Invoice, "i")
-        yield* Effect.exit(Durable.wait(Invoice, "i"))
-        assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
-      }).pipe(Effect.provide(live))
-    }).pipe(passing)
+// Each call gets its own idempotency key.
+it.effect("the `unfinished` handler is called once for each attempt to wait for a signal", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
+      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+      .timeout("1 hour")
+      .retry({ times: 1 })
+    const live = Layer.provide(
+      Durable.layer(Invoice.implement({ Send })),
+      Layer.sync(Durable.Journal, () => make())
+    )
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Invoice, undefined, { id: "i" })
+      yield* Effect.sleep("90 minutes")
+      assert.deepStrictEqual(log, ["i/0/undo/0"])
+      yield* Durable.cancel(Invoice, "i")
+      yield* Effect.exit(Durable.wait(Invoice, "i"))
+      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+    }).pipe(Effect.provide(live))
+  }).pipe(passing)
 )
 
 class Purchase extends Workflow.define("Purchase")
@@ -265,19 +262,17 @@ describe("`unfinished` with several unsuccessful attempts", () => {
   )
 })
 
-it.effect(
-  "a run's stored checkpoint keeps no entries for failed attempts of a task that have been compensated, even after 50 retries",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const memory = new MemoryDatabase()
-      const order = Order.implement({
-        Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
-        Ship: ship
-      })
-      yield* passing(Effect.provide(Effect.andThen(start, Effect.sleep("50 hours")), process(memory, order)))
-      const [run] = memory.runs.values()
-      assert.strictEqual(log.length, 2 * 50)
-      assert.deepStrictEqual(JSON.parse(run!.standing.notes!).over, {})
+it.effect("a run's checkpoint keeps no entries for compensated attempts, even after 50 retries", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new MemoryDatabase()
+    const order = Order.implement({
+      Charge: charging(log, Effect.fail("sold out" as const) as never).retry({ schedule: Schedule.spaced("1 hour") }),
+      Ship: ship
     })
+    yield* passing(Effect.provide(Effect.andThen(start, Effect.sleep("50 hours")), process(memory, order)))
+    const [run] = memory.runs.values()
+    assert.strictEqual(log.length, 2 * 50)
+    assert.deepStrictEqual(JSON.parse(run!.standing.notes!).over, {})
+  })
 )

@@ -191,41 +191,39 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
   }
 ]
 
-describe.each(scenarios)(
-  "a parallel branch charges a card and has an `.undo` that refunds the charge (scenario: $name)",
-  ({ answers, calls, chain, paid }) => {
-    it.effect.each(["item", "branch", "undo first"])(
-      `an in-memory run charges and refunds in the expected order, where equal numbers mean the same idempotency key: "${calls}" (form: %s)`,
-      (form) =>
-        Effect.gen(function* () {
-          const bank = makeBank(answers)
-          yield* Testing.run(makeOrder(bank, chain, form), undefined)
-          expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
-        }).pipe(quiet)
-    )
+describe.each(scenarios)("branch attempts with `.undo` (scenario: $name)", ({ answers, calls, chain, paid }) => {
+  // In `calls`, equal numbers mean the same idempotency key.
+  it.effect.each(["item", "branch", "undo first"])(
+    `an in-memory run calls the branch and its \`.undo\` in the expected order (calls: ${calls}, form: %s)`,
+    (form) =>
+      Effect.gen(function* () {
+        const bank = makeBank(answers)
+        yield* Testing.run(makeOrder(bank, chain, form), undefined)
+        expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
+      }).pipe(quiet)
+  )
 
-    it.effect.each([0, 2])(
-      "a durable run makes the same charges and refunds as an in-memory run, and retries a refund that fails (refund failures: %i)",
-      (failingRefunds) =>
-        Effect.gen(function* () {
-          const bank = makeBank(answers, failingRefunds)
-          const id = yield* asClient(Durable.start(Order, undefined))
-          yield* work(makeOrder(bank, chain), 8)
-          const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
-          expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
-          expect((yield* asClient(Durable.get(Order, id))).status).toBe(
-            paid || calls.includes("catch") ? "done" : "failed"
-          )
-        }).pipe(inJournal)
-    )
-  }
-)
+  it.effect.each([0, 2])(
+    "a durable run makes the same calls as an in-memory run, retrying any failed `.undo` (undo failures: %i)",
+    (failingRefunds) =>
+      Effect.gen(function* () {
+        const bank = makeBank(answers, failingRefunds)
+        const id = yield* asClient(Durable.start(Order, undefined))
+        yield* work(makeOrder(bank, chain), 8)
+        const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
+        expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
+        expect((yield* asClient(Durable.get(Order, id))).status).toBe(
+          paid || calls.includes("catch") ? "done" : "failed"
+        )
+      }).pipe(inJournal)
+  )
+})
 
 it.effect.each([
   { answers: ["504", "slow", "ok"], paid: 1 },
   { answers: ["slow"], paid: 0 }
 ] as const)(
-  "a `forEach` item that retries a charge and has `.undo` leaves no extra charge under `Testing.crashes` (charges kept: $paid, responses to the charge: $answers)",
+  "crashes do not duplicate the side effect of a retried `forEach` item with `.undo` (effects kept: $paid, responses: $answers)",
   ({ answers, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(answers)
@@ -242,7 +240,7 @@ it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
 ] as const)(
-  "when a failed `forEach` item blocks a run, an operator's retry or cancellation repeats or refunds its charge by the original idempotency key (action: $action, final call: $last)",
+  "a failed `forEach` item keeps its idempotency key when an operator unblocks the run (action: $action, expected call: $last)",
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
@@ -256,22 +254,20 @@ it.effect.each([
     }).pipe(inJournal)
 )
 
-it.effect(
-  "cancelling a run that waits in the journal to retry a `forEach` item runs the item's `.undo` for the failed attempt",
-  () =>
-    Effect.gen(function* () {
-      const bank = makeBank(["504"])
-      const order = makeOrder(bank, retried)
-      const id = yield* asClient(Durable.start(Order, undefined))
-      yield* work(order, 1, 0)
-      yield* asClient(Durable.cancel(Order, id))
-      yield* work(order, 1)
-      expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
-    }).pipe(inJournal)
+it.effect("cancelling a run undoes a `forEach` item that is waiting for a retry", () =>
+  Effect.gen(function* () {
+    const bank = makeBank(["504"])
+    const order = makeOrder(bank, retried)
+    const id = yield* asClient(Durable.start(Order, undefined))
+    yield* work(order, 1, 0)
+    yield* asClient(Durable.cancel(Order, id))
+    yield* work(order, 1)
+    expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
+  }).pipe(inJournal)
 )
 
 it.effect.each(["in memory", "parked"])(
-  "if one branch wins a `Join.any` while another is waiting to retry, the waiting branch's `.undo` runs once (run: %s)",
+  "a branch is undone once if it loses a `Join.any` while waiting for a retry (mode: %s)",
   (mode) =>
     Effect.gen(function* () {
       const bank = makeBank(["504"])
@@ -298,7 +294,7 @@ it.effect.each([
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
 ])(
-  "a run completes when a deploy switches between `.compensate` and `.undo` (from $before to $after, bank calls: $calls)",
+  "a run completes after a deploy swaps `.compensate` and `.undo` (before: $before, after: $after, expected calls: $calls)",
   ({ after, before, calls }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "ok"])

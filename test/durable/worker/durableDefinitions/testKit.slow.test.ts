@@ -50,14 +50,13 @@ const order = Order.implement({
 const refunded = [-1, -2, -40, 1, 2, 40]
 const quiet = Effect.provide(Logger.layer([]))
 
-it.effect(
-  "under `Testing.run`, a failed `Workflow.durable` run and its in-memory child are rolled back instead of waiting for an operator",
-  () =>
-    Effect.gen(function* () {
-      world.reset()
-      const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
-      expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
-    })
+// Outside the test kit, the run would be blocked until an operator retries or cancels it.
+it.effect("`Testing.run` rolls back a failed `Workflow.durable` run and its child", () =>
+  Effect.gen(function* () {
+    world.reset()
+    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
+    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
+  })
 )
 
 it.effect("`Testing.explore` finds no order of events in which a rolled-back run keeps its payment", () => {
@@ -83,7 +82,7 @@ it.effect("`Testing.explore` finds no order of events in which a rolled-back run
   return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
 })
 
-it.effect("`Testing.crashes` cancels and refunds a blocked run if the `onBlocked` callback returns `cancel`", () =>
+it.effect("a blocked run is rolled back under `Testing.crashes` if `onBlocked` returns `cancel`", () =>
   Effect.gen(function* () {
     const blocked = new Set<string>()
     const onBlocked = ({ state }: { readonly state: string }) => {

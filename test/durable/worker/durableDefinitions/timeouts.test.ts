@@ -40,7 +40,7 @@ const live = Durable.layer(plan).pipe(Layer.provideMerge(Durable.layer(hold)), L
 const deadlineOf = (id: string, workflow = "Hold") =>
   Durable.Journal.use((journal) => Effect.map(journal.find(workflow, id), (run) => run!.deadline))
 
-describe("a definition's default `timeout` for its runs", () => {
+describe("run timeouts and their defaults", () => {
   it.effect("a run without its own timeout fails with `RunTimeout` after the default timeout", () =>
     Effect.gen(function* () {
       const run = yield* Effect.forkChild(Effect.flip(Hold.run(1)), { startImmediately: true })
@@ -49,7 +49,7 @@ describe("a definition's default `timeout` for its runs", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("a run's deadline follows its own `timeout` and `at` options", () =>
+  it.effect("the start options `timeout` and `at` change a run's default deadline", () =>
     Effect.gen(function* () {
       const starts = [
         {},
@@ -106,25 +106,23 @@ describe("a definition's default `timeout` for its runs", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect(
-    "`Workflow.define` has no default, so `Durable.fork` of a run with its own timeout creates a run without one and logs a warning",
-    () => {
-      class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
-      const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
-      const warnings: Array<unknown> = []
-      return Effect.gen(function* () {
-        yield* Durable.start(Loose, undefined, { id: "l", timeout: "5 days" })
-        yield* Durable.fork(Loose, "l", { from: 0, id: "f" })
-        expect(yield* deadlineOf("f", "Loose")).toBeUndefined()
-        expect(warnings).toEqual([expect.stringContaining("has a timeout, but its fork 'f' has none")])
-      }).pipe(
-        Effect.provide(Layer.provideMerge(Durable.layer(loose), MemoryJournal.layer)),
-        Effect.provide(
-          Logger.layer([Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))])
-        )
+  // `Workflow.define` has no default timeout, and the fork does not inherit the one given at the start.
+  it.effect("`Durable.fork` warns that the fork of a `Workflow.define` run loses its timeout", () => {
+    class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
+    const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
+    const warnings: Array<unknown> = []
+    return Effect.gen(function* () {
+      yield* Durable.start(Loose, undefined, { id: "l", timeout: "5 days" })
+      yield* Durable.fork(Loose, "l", { from: 0, id: "f" })
+      expect(yield* deadlineOf("f", "Loose")).toBeUndefined()
+      expect(warnings).toEqual([expect.stringContaining("has a timeout, but its fork 'f' has none")])
+    }).pipe(
+      Effect.provide(Layer.provideMerge(Durable.layer(loose), MemoryJournal.layer)),
+      Effect.provide(
+        Logger.layer([Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))])
       )
-    }
-  )
+    )
+  })
 
   it.effect(
     "`Testing.run` applies the default timeout, including to a child workflow provided by `Testing.inMemory` or `Testing.layer`",
@@ -138,7 +136,7 @@ describe("a definition's default `timeout` for its runs", () => {
       })
   )
 
-  it("the definition throws if `timeout` is missing or is not a valid duration", () => {
+  it("`Workflow.durable` requires a valid duration as its `timeout`", () => {
     const start = (options: unknown) =>
       Workflow.durable("Wrong", options as { timeout: 1 })
         .state("A", Schema.Void, ["B"])

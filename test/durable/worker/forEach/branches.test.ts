@@ -78,7 +78,7 @@ class Rest extends Workflow.define("Rest")
   .exit("Rested", Schema.String)
   .start("Sleep") {}
 
-it.effect("cancelling a parent also cancels its child if the process crashed just after creating the child", () =>
+it.effect("cancelling a parent cancels its child, even after a crash right after the child's creation", () =>
   Effect.gen(function* () {
     const hotel = Hotel.implement({
       Book: ({ payload, to }) => to.Confirm(payload),
@@ -234,7 +234,7 @@ it.effect(
     })
 )
 
-it.effect("a retry of the state runs all items again, including those that an earlier process had completed", () =>
+it.effect("retrying a `forEach` state repeats even the items completed before a restart", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const trip = (ends: ReadonlyArray<Effect.Effect<number, string>>) => {

@@ -17,7 +17,7 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 it.effect.each([false, true])(
-  "a run is blocked if its `forEach` restarts with fewer items that share one name (with `.journal`: %s)",
+  "a run is blocked if a restart reduces the number of identically named `forEach` items (with `.journal`: %s)",
   (isStored) => {
     const bank = new Bank()
     const all = ["may", "june", "july"]
@@ -53,7 +53,7 @@ it.effect.each([
   ["were undone before the run parked", [50, 50, 7], "parked", "done"],
   ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "a `forEach` retried with fewer copies of an item blocks the run only if the earlier copies took effect and were not compensated (they %s)",
+  "retrying a `forEach` with fewer duplicate items blocks the run only if their side effects remain (case: the duplicates %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

@@ -264,25 +264,23 @@ describe("`history` with `joins`", () => {
   })
 })
 
-it.live(
-  'a store key that the user named "last join" keeps its value when a `split` ends, and the run reports no `lastJoin`',
-  () => {
-    class Old extends Workflow.define("Old")
-      .store({ "last join": Schema.String }, { "last join": "" })
-      .state("Ask", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Ask") {}
-    const Ask = Old.split("Ask", { one: () => Effect.void }).join(Join.all, ({ store, to }) =>
-      Effect.as(store.set("last join", "mine"), to.Done())
+// The journal stores the summary under that same name, so this run has no `lastJoin`.
+it.live('a join summary does not overwrite a user\'s store key named "last join"', () => {
+  class Old extends Workflow.define("Old")
+    .store({ "last join": Schema.String }, { "last join": "" })
+    .state("Ask", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Ask") {}
+  const Ask = Old.split("Ask", { one: () => Effect.void }).join(Join.all, ({ store, to }) =>
+    Effect.as(store.set("last join", "mine"), to.Done())
+  )
+  return Effect.gen(function* () {
+    yield* Old.run(undefined, { id: "o" })
+    const run = yield* Durable.get(Old, "o")
+    expect([run.store, run.lastJoin]).toEqual([{ "last join": "mine" }, undefined])
+  }).pipe(
+    Effect.provide(
+      Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
     )
-    return Effect.gen(function* () {
-      yield* Old.run(undefined, { id: "o" })
-      const run = yield* Durable.get(Old, "o")
-      expect([run.store, run.lastJoin]).toEqual([{ "last join": "mine" }, undefined])
-    }).pipe(
-      Effect.provide(
-        Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
-      )
-    )
-  }
-)
+  )
+})

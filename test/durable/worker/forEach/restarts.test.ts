@@ -90,10 +90,10 @@ const restarted = (office: Office, before: Program, after: Program, end: "stop" 
 }
 
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "a `forEach` restarts with different items (source: %s)",
+  "restarting `forEach` with different items (source: %s)",
   (source) => {
     describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-      "the new list omits items that were already processed (item kind: %s)",
+      "processed items missing from the list (item kind: %s)",
       (work) => {
         const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
         const program = (office: Office): Program => ({
@@ -106,7 +106,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
         it.effect.each(ends)(
-          "the join's results still include the omitted items that the journal recorded (restart after: %s)",
+          "the join still receives the saved results of the missing items (restart after: %s)",
           (end) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -116,7 +116,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
             })
         )
 
-        it.effect("`Join.atLeast` still counts the omitted items as successes", () =>
+        it.effect("`Join.atLeast` still counts the missing items as successes", () =>
           Effect.gen(function* () {
             const office = new Office()
             const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
@@ -127,21 +127,20 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
           })
         )
 
-        it.effect(
-          "the run is blocked if a deploy changes the `name` option, even if the items' contents change too",
-          () =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
-              assertBlocked(
-                yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }),
-                /may be the same/
-              )
-              office.bank.check("A", "B", ...fees.slice(0, 2))
-            })
+        // The contents of the items change too, so the engine cannot recognize them that way either.
+        it.effect("the run is blocked if a deploy renames the items", () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
+            assertBlocked(
+              yield* restarted(office, before, { ...before, name: ({ id }) => `row ${id}` }),
+              /may be the same/
+            )
+            office.bank.check("A", "B", ...fees.slice(0, 2))
+          })
         )
 
-        it.effect("a later rollback runs the compensations of recorded items, including the omitted ones", () =>
+        it.effect("a rollback still compensates the missing items that the journal recorded", () =>
           Effect.gen(function* () {
             const office = new Office()
             office.failing.add("book")
@@ -153,7 +152,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     )
 
     describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-      "the items are edited, replaced or reordered (item kind: %s)",
+      "edited, replaced or reordered items (item kind: %s)",
       (work) => {
         const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
         const same: Program = { rows: abc, source, work }
@@ -170,8 +169,9 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
           ]
         }
 
+        // The new items may be the same work under different names.
         it.effect.each(Object.entries(changes))(
-          "the run is blocked until the original items are back, because the new ones may be the same work (they have %s)",
+          "the run is blocked until the original items are restored (case: the new items have %s)",
           ([, [before, after]]) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -200,21 +200,20 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
             })
         )
 
-        it.effect(
-          "without a `name` option, reordering the items and their properties does not make any item take effect twice",
-          () =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
-              const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
-              assert.strictEqual(run.status, "done")
-              office.bank.check(...kept("A", "B", "C", "D"))
-            })
+        // The properties of each item are reordered too.
+        it.effect("reordering unnamed items does not duplicate their side effects", () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
+            const run = yield* restarted(office, { ...same, rows: () => abc({ readAt: 0 }) }, { ...same, rows })
+            assert.strictEqual(run.status, "done")
+            office.bank.check(...kept("A", "B", "C", "D"))
+          })
         )
       }
     )
 
-    it.effect("changed item contents do not block the run if the item handler never reads its idempotency key", () =>
+    it.effect("editing items does not block the run if their handler ignores its idempotency key", () =>
       Effect.gen(function* () {
         const office = new Office()
         const program: Program = { rows: abc, source, work: "no key" }
@@ -227,7 +226,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 describe.each(["by itself", "as a child in memory"])(
-  "a `forEach` without a `name` option gets different rows on its second attempt (it runs %s)",
+  "retrying `forEach` with changed, unnamed items (executed: %s)",
   (how) => {
     class Flush extends Workflow.define("Flush")
       .failure(Failure)
@@ -267,7 +266,7 @@ describe.each(["by itself", "as a child in memory"])(
         "AB"
       ],
       ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
-    ])("each row takes effect at most once: %s", ([, first, next, status, sent]) =>
+    ])("no side effect is duplicated (case: %s)", ([, first, next, status, sent]) =>
       Effect.gen(function* () {
         const office = new Office()
         const rows = () => {
@@ -303,49 +302,47 @@ describe.each(["by itself", "as a child in memory"])(
   }
 )
 
-it.effect(
-  "after a crash, a `forEach` without a `name` option completes even though its new list omits the items already processed",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
-      const run = yield* restarted(office, program, program)
-      assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-      office.bank.check("A", "B", "C")
-    })
+// The `forEach` has no `name` option.
+it.effect("a `forEach` completes after a crash even if its processed items have left the list", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+    const run = yield* restarted(office, program, program)
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
+  })
 )
 
-it.effect(
-  "a `forEach` that uses each item's id as its `name` completes after a migration, and no item takes effect twice",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const V2 = Workflow.define("Batch", { version: 2 })
-        .failure(Failure)
-        .state("Pay", Schema.Void, ["Book"])
-        .state("Book", Schema.Array(Schema.String), ["Paid"])
-        .exit("Paid", Schema.Array(Schema.String))
-        .start("Pay")
-      const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
-      const implement = (D: typeof Batch) =>
-        D.implement({
-          Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
-            .journal(Schema.String)
-            .join(Join.all, ({ results, to }) => to.Book(results)),
-          Book: ({ payload, to }) => to.Paid(payload)
-        })
-      office.hanging.add("B")
-      yield* office.process(Durable.layer(implement(Batch), options), start)
-      const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
-      const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
-      const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
-      assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-      office.bank.check("A", "B", "C")
-    })
+it.effect("a workflow migration does not duplicate the side effects of named `forEach` items", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const V2 = Workflow.define("Batch", { version: 2 })
+      .failure(Failure)
+      .state("Pay", Schema.Void, ["Book"])
+      .state("Book", Schema.Array(Schema.String), ["Paid"])
+      .exit("Paid", Schema.Array(Schema.String))
+      .start("Pay")
+    const ids = () => ["A", "B", "C"].filter((id) => id === "B" || !office.paid.has(id))
+    const implement = (D: typeof Batch) =>
+      D.implement({
+        Pay: D.forEach("Pay", ids, (c) => office.pay(c.item, c), { concurrency: 1, name: ({ item }) => item })
+          .journal(Schema.String)
+          .join(Join.all, ({ results, to }) => to.Book(results)),
+        Book: ({ payload, to }) => to.Paid(payload)
+      })
+    office.hanging.add("B")
+    yield* office.process(Durable.layer(implement(Batch), options), start)
+    const migrations = untyped<[]>([Durable.migrate(Batch, V2, {})])
+    const second = Durable.layer(implement(untyped<typeof Batch>(V2)), { migrations })
+    const run = yield* office.process(second, Effect.andThen(minute, Durable.get(untyped<typeof Batch>(V2), "b")))
+    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+    office.bank.check("A", "B", "C")
+  })
 )
 
+// The items are class instances, which the journal cannot restore.
 it.effect.each(["stored", "unfinished"] as const)(
-  "a run is blocked if its restarted `forEach` omits a started item that is a class instance, which the journal cannot restore (item kind: %s)",
+  "a restart blocks the run if a started item is missing and cannot be restored (item kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -384,8 +381,9 @@ it.effect(
     })
 )
 
+// The contents of the items differ each time the list is read.
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "a `forEach` without `.journal`, whose items' contents change between reads (source: %s)",
+  "changing `forEach` items without `.journal` (source: %s)",
   (source) => {
     const program = (office: Office): Program => ({
       rows: () => abc({ due: new Date(office.paid.size) }),
@@ -395,7 +393,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
 
     it.effect.each(ends)(
-      "if a deploy changes the `name` option, the run is blocked until the old option is restored (restart after: %s)",
+      "the run is blocked until a deploy's change to the item names is reverted (restart after: %s)",
       (end) =>
         Effect.gen(function* () {
           const office = new Office()
@@ -410,7 +408,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         })
     )
 
-    it.effect("if the `name` option is unchanged, a restarted run processes the remaining items and completes", () =>
+    it.effect("a restarted run completes if the items keep their names", () =>
       Effect.gen(function* () {
         const office = new Office()
         const all = program(office)
@@ -420,7 +418,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
       })
     )
 
-    it.effect("if a deploy changes the `name` option after the run has failed, `Durable.retry` blocks the run", () =>
+    it.effect("`Durable.retry` blocks the run if a deploy has renamed the items", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.failing.add("B")
@@ -433,7 +431,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   }
 )
 
-describe("a `forEach` without `.journal` restarts with a list that omits its completed items", () => {
+describe("shrinking `forEach` lists without `.journal`", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -462,7 +460,7 @@ describe("a `forEach` without `.journal` restarts with a list that omits its com
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(`the run is blocked only if a deploy has changed the \`name\` option (items: ${what})`, () =>
+    it.effect(`a restart blocks the run only if a deploy has renamed the items (items: ${what})`, () =>
       Effect.gen(function* () {
         const [same, changed] = [new Office(), new Office()]
         assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
@@ -498,8 +496,9 @@ describe("a `forEach` without `.journal` restarts with a list that omits its com
   )
 })
 
+// The engine fingerprints each item in order to recognize it after a restart.
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "the engine fingerprints each `forEach` item to recognize it after a restart (item kind: %s)",
+  "fingerprinting `forEach` items (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -511,7 +510,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("the engine reads only a small part of an item that links to 100,000 other objects", () =>
+    it.effect("the engine reads only a small part of an item that links to 100,000 objects", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({
@@ -526,7 +525,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the engine does not call `toJSON` on a 5 MB byte array inside an item", () =>
+    it.effect("the engine does not call `toJSON` on a large byte array inside an item", () =>
       Effect.gen(function* () {
         let reads = 0
         class File extends Uint8Array {
@@ -539,7 +538,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the run completes even if an item contains a value whose `toJSON` throws", () =>
+    it.effect("the run completes even if `toJSON` throws for a value inside an item", () =>
       play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
     )
   }

@@ -51,9 +51,9 @@ const billed = (
 
 const options = { shutdownTimeout: 0 }
 
-describe("concurrent store changes by branches, the join and a signal handler", () => {
+describe("concurrent store changes", () => {
   it.effect.each(Array.from({ length: 120 }, (_, seed) => seed))(
-    "each change is applied exactly once, with random timing and a random crash or shutdown (seed %i)",
+    "each change is applied exactly once despite a random crash or shutdown (seed: %i)",
     (seed) =>
       Effect.gen(function* () {
         const number = (below: number) => Random.nextIntBetween(0, below - 1)
@@ -85,9 +85,9 @@ describe("concurrent store changes by branches, the join and a signal handler", 
 
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
-describe("`forEach` items that use `.journal` and write to the store", () => {
+describe("store changes by journaled `forEach` items", () => {
   it.effect.each(endings)(
-    "when items run one at a time, each item's update is applied exactly once despite a process restart: %j",
+    "each sequential item updates the store exactly once despite a restart (restart: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -106,9 +106,9 @@ describe("`forEach` items that use `.journal` and write to the store", () => {
   )
 })
 
-describe("a `split` branch that uses `.journal` and writes to the store", () => {
+describe("store changes by journaled `split` branches", () => {
   it.effect.each(endings)(
-    "the branch's compensation reverts the write exactly once, even if the process restarts: %j",
+    "a compensation reverts the branch's change exactly once despite a restart (restart: %j)",
     (ends) =>
       Effect.gen(function* () {
         let hasFailed = false
@@ -135,7 +135,7 @@ describe("a `split` branch that uses `.journal` and writes to the store", () => 
   )
 
   it.effect.each(endings)(
-    "if a signal handler updates the same key, both updates are applied exactly once despite a process restart: %j",
+    "a restart neither loses nor repeats concurrent updates by a branch and a signal handler (restart: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -172,31 +172,28 @@ describe("a `split` branch that uses `.journal` and writes to the store", () => 
       return { total: paid?.payload.total, warnings }
     })
 
-  it.effect(
-    "a warning is logged if the branch reads and then sets a key that another, unfinished branch has updated",
-    () =>
-      Effect.gen(function* () {
-        const bill = Bill.implement({
-          Serve: Bill.split("Serve", {
-            a: ({ store }) => Effect.andThen(ways.update(store, 1), seconds(5)),
-            b: ({ store }) => Effect.andThen(seconds(1), ways.set(store, 10))
-          })
-            .journal({ b: Schema.Void })
-            .join(Join.all, ({ to }) => to.Sum()),
-          Sum
+  // The branch reads the key and then sets it, instead of using `store.update`.
+  it.effect("a warning is logged if a branch overwrites an unfinished branch's update", () =>
+    Effect.gen(function* () {
+      const bill = Bill.implement({
+        Serve: Bill.split("Serve", {
+          a: ({ store }) => Effect.andThen(ways.update(store, 1), seconds(5)),
+          b: ({ store }) => Effect.andThen(seconds(1), ways.set(store, 10))
         })
-        expect(yield* warningsOf(Durable.layer(bill))).toEqual({
-          total: 11,
-          warnings: [
-            expect.stringMatching(
-              /^A branch of state 'Serve' .* has read and set store key 'total'.* Use `store.update`/
-            )
-          ]
-        })
+          .journal({ b: Schema.Void })
+          .join(Join.all, ({ to }) => to.Sum()),
+        Sum
       })
+      expect(yield* warningsOf(Durable.layer(bill))).toEqual({
+        total: 11,
+        warnings: [
+          expect.stringMatching(/^A branch of state 'Serve' .* has read and set store key 'total'.* Use `store.update`/)
+        ]
+      })
+    })
   )
 
-  it.effect("a warning is logged if the branch sets a value that does not match the key's schema", () =>
+  it.effect("a warning is logged if a branch sets a value that violates the key's schema", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })
@@ -212,45 +209,44 @@ describe("a `split` branch that uses `.journal` and writes to the store", () => 
   )
 })
 
-describe("a timer handler in a state without signals", () => {
-  it.effect(
-    "a timer handler interrupted by a crash keeps its idempotency key, even if a deploy changes the timer's duration",
-    () =>
-      Effect.gen(function* () {
-        const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
-        const withLimit = (limit: number) =>
-          Durable.layer(
-            Bill.implement({
-              Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
-                keys.add(run.idempotencyKey)
-                return Effect.as(seconds(10), stay())
-              }),
-              Sum
+// The state has no signal handlers.
+describe("timer handlers after a crash", () => {
+  it.effect("an interrupted handler keeps its idempotency key even if a deploy changes the timer's duration", () =>
+    Effect.gen(function* () {
+      const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
+      const withLimit = (limit: number) =>
+        Durable.layer(
+          Bill.implement({
+            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
+              keys.add(run.idempotencyKey)
+              return Effect.as(seconds(10), stay())
             }),
-            options
-          )
-        const [before, after] = [withLimit(5000), withLimit(6000)]
-        let deployed = before
-        const paid = yield* passing(
-          Effect.gen(function* () {
-            const kill = yield* keepUp(
-              memory,
-              Layer.suspend(() => deployed)
-            )
-            const id = yield* Durable.start(Bill, undefined)
-            yield* seconds(8)
-            deployed = after
-            kill()
-            return yield* Durable.wait(Bill, id)
-          }).pipe(
-            Effect.provide([
-              Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
-              Logger.layer([])
-            ])
-          )
+            Sum
+          }),
+          options
         )
-        expect(paid?._tag).toBe("Paid")
-        expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
-      })
+      const [before, after] = [withLimit(5000), withLimit(6000)]
+      let deployed = before
+      const paid = yield* passing(
+        Effect.gen(function* () {
+          const kill = yield* keepUp(
+            memory,
+            Layer.suspend(() => deployed)
+          )
+          const id = yield* Durable.start(Bill, undefined)
+          yield* seconds(8)
+          deployed = after
+          kill()
+          return yield* Durable.wait(Bill, id)
+        }).pipe(
+          Effect.provide([
+            Layer.provide(Durable.client(Bill), Layer.succeed(Durable.Journal, make(memory))),
+            Logger.layer([])
+          ])
+        )
+      )
+      expect(paid?._tag).toBe("Paid")
+      expect([...keys]).toEqual([expect.stringMatching(/after\/5000$/)])
+    })
   )
 })

@@ -22,67 +22,65 @@ class Payout extends Workflow.define("Payout")
 type Context = Workflow.Context<typeof Payout, "Pay">
 
 describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)(
-  "a branch fails, and its `catch` handler returns a fallback value (branch kind: %s)",
+  "fallback values from a branch's `catch` (branch kind: %s)",
   (kind) => {
+    // The `catch` handler is not called again, and a rollback does not compensate the branch.
     it.effect.each([
       ["a value that matches the branch's schema", { by: Option.some("cheque") }],
       ["a value outside the branch's schema", { at: new Date(5) }],
       ["undefined", undefined]
-    ] as const)(
-      "after a restart, the join gets that value without the handler running again, and a rollback does not compensate the branch (value: %s)",
-      ([, value]) => {
-        const log: Array<unknown> = []
-        let isDown = true
-        const card = () => {
-          log.push("card")
-          return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
-        }
-        const cheque = ({ store }: Pick<Context, "store">) => {
-          log.push("cheque")
-          return Effect.as(
-            store.update("cheques", (n) => n + 1),
-            value
-          )
-        }
-        const refund = () => void log.push("refund")
-        const join = ({ results, store, to }: Context & { readonly results: object }) =>
-          Effect.gen(function* () {
-            if (isDown) yield* Effect.never
-            log.push(...Object.values(results), yield* store.get("cheques"))
-            yield* Effect.fail("roll back")
-            return to.Done()
-          })
-        const items = Payout.forEach("Pay", () => ["a"], card)
-          .policy((item) => item.catch(cheque))
-          .journal(Receipt)
-        const worker = () => {
-          const Pay = {
-            split: Payout.split("Pay", { card })
-              .policy({ card: (branch) => branch.catch(cheque) })
-              .journal({ card: Receipt })
-              .join(Join.all, join),
-            signal: Payout.split("Pay", { paid: Workflow.signal("Paid") })
-              .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
-              .join(Join.all, join),
-            items: items.join(Join.all, join),
-            compensated: items.compensate(refund).join(Join.all, join),
-            unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
-            "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
-          }[kind]
-          return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-        }
-        return Effect.gen(function* () {
-          const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
-          expect(log.splice(0).at(-1)).toBe("cheque")
-          isDown = false
-          const failure = yield* TestClock.adjust("1 minute").pipe(
-            Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
-            worker()
-          )
-          expect([failure, ...log]).toEqual(["roll back", value, 1])
-        }).pipe(Effect.provide(MemoryJournal.layer))
+    ] as const)("the join receives the saved fallback value after a restart (value: %s)", ([, value]) => {
+      const log: Array<unknown> = []
+      let isDown = true
+      const card = () => {
+        log.push("card")
+        return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
       }
-    )
+      const cheque = ({ store }: Pick<Context, "store">) => {
+        log.push("cheque")
+        return Effect.as(
+          store.update("cheques", (n) => n + 1),
+          value
+        )
+      }
+      const refund = () => void log.push("refund")
+      const join = ({ results, store, to }: Context & { readonly results: object }) =>
+        Effect.gen(function* () {
+          if (isDown) yield* Effect.never
+          log.push(...Object.values(results), yield* store.get("cheques"))
+          yield* Effect.fail("roll back")
+          return to.Done()
+        })
+      const items = Payout.forEach("Pay", () => ["a"], card)
+        .policy((item) => item.catch(cheque))
+        .journal(Receipt)
+      const worker = () => {
+        const Pay = {
+          split: Payout.split("Pay", { card })
+            .policy({ card: (branch) => branch.catch(cheque) })
+            .journal({ card: Receipt })
+            .join(Join.all, join),
+          signal: Payout.split("Pay", { paid: Workflow.signal("Paid") })
+            .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
+            .join(Join.all, join),
+          items: items.join(Join.all, join),
+          compensated: items.compensate(refund).join(Join.all, join),
+          unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
+          "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
+        }[kind]
+        return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+      }
+      return Effect.gen(function* () {
+        const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
+        expect(log.splice(0).at(-1)).toBe("cheque")
+        isDown = false
+        const failure = yield* TestClock.adjust("1 minute").pipe(
+          Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
+          worker()
+        )
+        expect([failure, ...log]).toEqual(["roll back", value, 1])
+      }).pipe(Effect.provide(MemoryJournal.layer))
+    })
   }
 )
 
@@ -91,6 +89,7 @@ const wrapped =
   (...given: [Context]) =>
     f(...given)
 
+// If the handler may have had a side effect, repeating the branch could do the same work twice.
 it.effect.each([
   ["is wrapped and returns a constant", wrapped(() => null), 2],
   ["is bound and returns a constant", (() => null).bind(null), 2],
@@ -105,7 +104,7 @@ it.effect.each([
   ["is async", async () => null, 1],
   ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "`Durable.retry` runs a failed branch again only if the branch's `catch` handler cannot have had side effects (the handler %s)",
+  "`Durable.retry` repeats a failed branch only if its `catch` handler is free of side effects (case: the handler %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -131,7 +130,7 @@ class Declined {
 }
 
 it.effect.each([new Skipped({ id: "a" }), new Declined()])(
-  "if a branch's `catch` handler returns a class instance, the join handler still receives an instance of that class after `Durable.retry`: %o",
+  "a branch's fallback value keeps its class after `Durable.retry` (value: %o)",
   (value) => {
     const seen: Array<unknown> = []
     const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
@@ -160,7 +159,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "`Durable.retry` runs a failed branch again only if its `catch` handler, created with `.bind()`, cannot have had side effects (the handler returns %s)",
+  "`Durable.retry` repeats a failed branch only if its bound `catch` handler is free of side effects (handler returns: %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

@@ -17,14 +17,14 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 describe.each(["split", "list", "stream", "list with policies"] as const)(
-  "a process restarts after some branches have succeeded and been journaled (branches from: %s)",
+  "restarting after some branches succeed (branches from: %s)",
   (source) => {
     it.effect.each([
       ["`Join.atLeast(1)`", Join.atLeast(1), ["b"]],
       ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
       ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
     ] as const)(
-      "a branch that had failed does not run again if the successful branches are enough for the join rule (rule: %s)",
+      "a failed branch is not repeated if the saved results already satisfy the join (join: %s)",
       ([, rule, paid]) => {
         const bank = new Bank()
         const pay = (by: string) => (context: Context) =>
@@ -75,7 +75,7 @@ describe.each(["split", "list", "stream", "list with policies"] as const)(
   }
 )
 
-it.effect("a failed item does not run again after a restart if the join's deadline has passed", () => {
+it.effect("a restart does not repeat a failed `forEach` item once the join's deadline has passed", () => {
   const bank = new Bank()
   const Pay = Payout.forEach(
     "Pay",
@@ -98,28 +98,25 @@ it.effect("a failed item does not run again after a restart if the join's deadli
   }).pipe(Effect.provide(MemoryJournal.layer))
 })
 
-it.effect(
-  "after a restart, a failed `forEach` item that may have taken effect is compensated if another item has won the `Join.any`",
-  () => {
-    const bank = new Bank()
-    const Pay = Payout.forEach(
-      "Pay",
-      () => ["a", "b"],
-      ({ item, run }) =>
-        Effect.andThen(
-          bank.pay(item, { run }),
-          item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
-        )
-    )
-      .journal(Schema.Void)
-      .compensate(bank.refund, { uninterruptible: true })
-      .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
-    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
-      bank.isDown = false
-      yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-      bank.check("b")
-    }).pipe(Effect.provide(MemoryJournal.layer))
-  }
-)
+it.effect("after a restart, `Join.any` compensates a failed `forEach` item that may have taken effect", () => {
+  const bank = new Bank()
+  const Pay = Payout.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run }) =>
+      Effect.andThen(
+        bank.pay(item, { run }),
+        item === "a" && bank.isDown ? Effect.fail("no answer") : Effect.sleep("1 second")
+      )
+  )
+    .journal(Schema.Void)
+    .compensate(bank.refund, { uninterruptible: true })
+    .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
+  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+    bank.isDown = false
+    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+    bank.check("b")
+  }).pipe(Effect.provide(MemoryJournal.layer))
+})

@@ -110,7 +110,7 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
 }
 
 describe.each(["memory", "journal", "deaths", "clients"] as const)(
-  "a parent retries its call to a child workflow, or races several attempts of it (setup: %s)",
+  "retried or raced child workflow calls (setup: %s)",
   (kind) => {
     /** Checks how the order ends, and how many different idempotency keys it has charged under. */
     const check = (testCase: Case, charges: number, end: RegExp) =>
@@ -122,7 +122,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       })
 
     describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-      "the policy is attached to: %s",
+      "retry and race policies (attached to: %s)",
       (place) => {
         it.effect.each([
           ["hedge", "succeeds", false, 1, /^done$/],
@@ -136,28 +136,25 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ["retry", "fails", true, 1, /has final steps/],
           ["retry", "early", false, 1, /down/]
         ] as const)(
-          "the child charges under only one idempotency key (policy: %s, child's outcome: %s, nested: %s)",
+          "the child uses a single idempotency key across all attempts (policy: %s, child's outcome: %s, nested: %s)",
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
         )
 
-        it.effect(
-          "when two attempts race, a child without final states succeeds and uses a single idempotency key",
-          () => check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
+        it.effect("racing calls share one idempotency key if the child has no state marked `final`", () =>
+          check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
         )
       }
     )
 
-    it.effect(
-      "when two attempts race with `raceFirst` and the child fails, the parent gets the child's error, and no second idempotency key is used",
-      () =>
-        kind === "deaths"
-          ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
-          : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
+    it.effect("`raceFirst` passes the child's error to the parent without using a second idempotency key", () =>
+      kind === "deaths"
+        ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
+        : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
     )
 
-    it.effect(
-      "when two attempts race, a grandchild without final states succeeds and uses a single idempotency key",
-      () => check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
+    // No state of the nested child is marked `final`.
+    it.effect("racing calls share one idempotency key even in a nested child workflow", () =>
+      check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
     )
 
     it.effect.each([
@@ -167,7 +164,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       ["item", "hedge", true],
       ["join", "retry", true]
     ] as const)(
-      "if a child fails in a state marked `final`, a parent with `Join.allSettled` does not fail with that error (policy attached to: %s, policy: %s)",
+      "`Join.allSettled` tolerates a child's failure in a state marked `final` (policy attached to: %s, policy: %s)",
       ([place, policy, isNested]) =>
         check(
           { place, policy, way: "fails", isNested, isTolerant: true },
@@ -179,32 +176,30 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
   }
 )
 
-it.effect(
-  "when a guard races two attempts of a task, the losing attempt is compensated, even if the task's state is marked `final`",
-  () =>
-    Effect.gen(function* () {
-      const Ship = define("Ship")
-        .state("Pay", Schema.Void, ["Send"])
-        .state("Send", Schema.Void, ["Lost"], { final: true })
-        .exit("Lost", Schema.Void, { rollback: true })
-        .start("Pay")
-      const [done, undone]: [Array<string>, Array<string>] = [[], []]
-      const work = (key: string) => Effect.suspend(() => Effect.delay(Effect.succeed(done.push(key)), "1 hour"))
-      const undo = ({ run }: { readonly run: { readonly workKey: string } }) =>
-        Effect.sync(() => undone.push(run.workKey))
-      const ship = Ship.implement({
-        Pay: Ship.task("Pay", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Send()))
-          .compensate({ Send: undo }, { unfinished: undo })
-          .guard(guards.hedge),
-        Send: Ship.task("Send", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Lost()))
-          .compensate({ Lost: undo }, { unfinished: undo })
-          .guard(guards.hedge)
-      })
-      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-      for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
-        yield* passing(Effect.provide(Ship.run(undefined), layer))
-        const [, secondPay, send, secondSend] = done.splice(0)
-        assert.deepStrictEqual(undone.splice(0), [secondPay, secondSend, send])
-      }
+it.effect("a task's losing attempt is compensated after a race, even in a state marked `final`", () =>
+  Effect.gen(function* () {
+    const Ship = define("Ship")
+      .state("Pay", Schema.Void, ["Send"])
+      .state("Send", Schema.Void, ["Lost"], { final: true })
+      .exit("Lost", Schema.Void, { rollback: true })
+      .start("Pay")
+    const [done, undone]: [Array<string>, Array<string>] = [[], []]
+    const work = (key: string) => Effect.suspend(() => Effect.delay(Effect.succeed(done.push(key)), "1 hour"))
+    const undo = ({ run }: { readonly run: { readonly workKey: string } }) =>
+      Effect.sync(() => undone.push(run.workKey))
+    const ship = Ship.implement({
+      Pay: Ship.task("Pay", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Send()))
+        .compensate({ Send: undo }, { unfinished: undo })
+        .guard(guards.hedge),
+      Send: Ship.task("Send", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Lost()))
+        .compensate({ Lost: undo }, { unfinished: undo })
+        .guard(guards.hedge)
     })
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+    for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
+      yield* passing(Effect.provide(Ship.run(undefined), layer))
+      const [, secondPay, send, secondSend] = done.splice(0)
+      assert.deepStrictEqual(undone.splice(0), [secondPay, secondSend, send])
+    }
+  })
 )

@@ -159,9 +159,10 @@ const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
     return yield* Effect.result(run)
   })
 
-describe.each(["ok", "no", "off"])("the process crashes at every journal write (run input: '%s')", (input) => {
+describe.each(["ok", "no", "off"])("a crash at each journal write (run input: '%s')", (input) => {
+  // The expected values come from an in-memory run that never crashes.
   it.effect.each(Object.entries(kinds))(
-    "a durable run has the same outcome and side effects as an in-memory run that never crashes (the run %s)",
+    "crashes do not change a run's outcome or side effects (case: the run %s)",
     ([, Work]) =>
       Effect.gen(function* () {
         const trip = { Plan, Work, Pay }
@@ -186,7 +187,7 @@ describe.each(["ok", "no", "off"])("the process crashes at every journal write (
 })
 
 it.effect.each([1, 3, 1000])(
-  "all 40 runs reach the right status despite repeated crashes, with a `concurrency` of %i",
+  "repeated crashes do not change the final statuses of overlapping runs (concurrency: %i)",
   (concurrency) =>
     Effect.gen(function* () {
       const live = Layer.provideMerge(

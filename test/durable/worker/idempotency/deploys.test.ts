@@ -61,38 +61,36 @@ const second = (office: Office) =>
 const start = Durable.start(V1, undefined, { id: "o" })
 const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
-describe("a migration removes a state, and moves its runs to another state", () => {
-  it.effect.each(ends)(
-    "a run that was interrupted in the removed state is blocked until an operator chooses where it resumes (interrupted by: %s)",
-    (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("fee")
-        yield* office.process(first(office), start, end)
-        assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
-        const again = Effect.andThen(Durable.retry(V2, "o"), later)
-        assertBlocked(yield* office.process(second(office), again), /moved it/)
-        const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
-        assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
-        office.bank.check("fee", "seller")
-      })
+describe("migrations that remove a state", () => {
+  // It stays blocked until an operator chooses where it resumes.
+  it.effect.each(ends)("a run is blocked if it was interrupted in the removed state (interrupted by: %s)", (end) =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.hanging.add("fee")
+      yield* office.process(first(office), start, end)
+      assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
+      const again = Effect.andThen(Durable.retry(V2, "o"), later)
+      assertBlocked(yield* office.process(second(office), again), /moved it/)
+      const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
+      assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
+      office.bank.check("fee", "seller")
+    })
   )
 
-  it.effect(
-    "`Durable.retry` blocks a run that failed in the removed state, because the new state might repeat its side effect",
-    () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.failing.add("fee")
-        yield* office.process(first(office), start)
-        const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-        assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
-        office.bank.check("fee")
-      })
+  // The new state might repeat the removed state's side effect.
+  it.effect("`Durable.retry` blocks a run that failed in the removed state", () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.failing.add("fee")
+      yield* office.process(first(office), start)
+      const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
+      assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+      office.bank.check("fee")
+    })
   )
 
   it.effect.each(["wait", "delay"] as const)(
-    "a run that was waiting when it was migrated applies each side effect only once, despite a later crash (waiting in: %s)",
+    "migrating a waiting run duplicates no side effects, even after a crash (waiting in: %s)",
     (fee) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -167,9 +165,9 @@ it.effect.each([
     })
 )
 
-describe.each(ends)("a process stops while a child workflow is running (cause: %s)", (end) => {
+describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
-    "the child does not repeat its side effects, even if the restarted parent computes a different input for it (child: %s)",
+    "the child does not repeat its side effects even if its input has changed (child: %s)",
     (where) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -183,8 +181,9 @@ describe.each(ends)("a process stops while a child workflow is running (cause: %
   )
 })
 
+// A run is blocked instead.
 it.effect.each(["durable", "in memory"] as const)(
-  "if a retried `forEach` passes a different input to a child workflow, a run is blocked instead of repeating the child's side effects (child: %s)",
+  "retrying a `forEach` with a new child input does not repeat the child's side effects (child: %s)",
   (where) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -199,7 +198,8 @@ it.effect.each(["durable", "in memory"] as const)(
     })
 )
 
-describe("a deploy adds or removes a `.compensate` call before a state's `.after` timer", () => {
+// The `.compensate` call comes before `.after` in the state's chain of methods.
+describe("deploys that add or remove `.compensate`", () => {
   class Bill extends Workflow.define("Bill")
     .failure(Failure)
     .signal("Go")
@@ -219,7 +219,7 @@ describe("a deploy adds or removes a `.compensate` call before a state's `.after
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
-  it.effect.each(cases)("the timer handler's side effect is applied only once: %o", ({ isCutOff, isDeadline }) =>
+  it.effect.each(cases)("an `.after` timer applies its side effect only once (case: %o)", ({ isCutOff, isDeadline }) =>
     Effect.gen(function* () {
       const office = new Office()
       if (isCutOff) office.hanging.add("reminder")

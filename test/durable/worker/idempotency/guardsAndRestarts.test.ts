@@ -108,37 +108,34 @@ it.effect(
   }
 )
 
-it.effect(
-  "when one `forEach` item fails and is retried after a process restart, the other item is not compensated",
-  () => {
-    const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
-    const hanging = Effect.suspend(() => (reached.isOpen() ? Effect.void : Effect.andThen(reached.open, Effect.never)))
-    const charge = Charge.implement({
-      First: chargeOf(bank).compensate({ Second: (context) => Effect.delay(bank.refund(context), "1 second") }),
-      Second: ({ payload, to }) =>
-        Effect.as(payload === "y" ? Effect.void : Effect.delay(Effect.andThen(once, hanging), "1 minute"), to.Done())
-    })
-    const order = Order.implement({
-      First: Order.forEach(
-        "First",
-        () => ["x", "y"],
-        Workflow.call(Charge, ({ item }) => item)
-      )
-        .policy((item) => item.retry({ times: 2 }))
-        .join(Join.all, ({ to }) => to.Second("")),
-      Second: ({ to }) => to.Done()
-    })
-    return beside(Durable.client(Order), Layer.provide(Durable.layer(order), Durable.layer(charge)), (up) =>
-      Effect.gen(function* () {
-        const kill = yield* up
-        yield* Effect.andThen(start, reached.await)
-        kill()
-        assert.strictEqual(yield* settled, "done")
-        bank.check("x", "y")
-      })
+it.effect("retrying one `forEach` item after a restart does not compensate a completed item", () => {
+  const [bank, once, reached] = [new Bank(), failingOnce(), Latch.makeUnsafe()]
+  const hanging = Effect.suspend(() => (reached.isOpen() ? Effect.void : Effect.andThen(reached.open, Effect.never)))
+  const charge = Charge.implement({
+    First: chargeOf(bank).compensate({ Second: (context) => Effect.delay(bank.refund(context), "1 second") }),
+    Second: ({ payload, to }) =>
+      Effect.as(payload === "y" ? Effect.void : Effect.delay(Effect.andThen(once, hanging), "1 minute"), to.Done())
+  })
+  const order = Order.implement({
+    First: Order.forEach(
+      "First",
+      () => ["x", "y"],
+      Workflow.call(Charge, ({ item }) => item)
     )
-  }
-)
+      .policy((item) => item.retry({ times: 2 }))
+      .join(Join.all, ({ to }) => to.Second("")),
+    Second: ({ to }) => to.Done()
+  })
+  return beside(Durable.client(Order), Layer.provide(Durable.layer(order), Durable.layer(charge)), (up) =>
+    Effect.gen(function* () {
+      const kill = yield* up
+      yield* Effect.andThen(start, reached.await)
+      kill()
+      assert.strictEqual(yield* settled, "done")
+      bank.check("x", "y")
+    })
+  )
+})
 
 it.effect("a join handler keeps its idempotency key across a restart, a failed attempt and a retry", () => {
   const [bank, reached] = [new Bank(), Latch.makeUnsafe()]

@@ -146,42 +146,35 @@ const places = {
 
 type Place = keyof typeof places
 
-describe.each(["memory", "a journal"] as const)(
-  "a guard races several attempts of work that charges a customer (run storage: %s)",
-  (kind) => {
-    describe.each(Object.entries(guards))("guard: %s", (name, guard: Guard) => {
-      // When a state is compensated, its branches get new keys, so the mail would be sent twice.
-      const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
-      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-      it.effect.each(around)(
-        "the customer is charged once, and a rollback refunds the charge (guard wraps: %s)",
-        (place) =>
-          Effect.gen(function* () {
-            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
-            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
-          })
+describe.each(["memory", "a journal"] as const)("racing attempts in a `.guard` wrapper (run storage: %s)", (kind) => {
+  describe.each(Object.entries(guards))("overlapping attempts (wrapper: %s)", (name, guard: Guard) => {
+    // When a state is compensated, its branches get new keys, so the mail would be sent twice.
+    const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
+    const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+    it.effect.each(around)("a step takes effect once, and a rollback undoes it (wrapped step: %s)", (place) =>
+      Effect.gen(function* () {
+        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
+        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+      })
+    )
+  })
+
+  it.effect("a timeout in one branch's race does not undo a sibling branch", () =>
+    Effect.map(
+      setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+      ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+    )
+  )
+
+  it.effect.each([
+    ["a task with `unfinished`", ["charge", "charge"]],
+    ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
+    ["each branch", ["charge", "mail", "mail"]]
+  ] as const)(
+    "a step executes twice only if it has an `unfinished` handler or no compensation (wrapped step: %s)",
+    ([place, expected]) =>
+      Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
+        assert.deepStrictEqual(requests.sort(), [...expected])
       )
-    })
-
-    it.effect(
-      "if one branch's first attempt times out and its second attempt wins, the other branch's charge is not refunded",
-      () =>
-        Effect.map(
-          setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
-          ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
-        )
-    )
-
-    it.effect.each([
-      ["a task with `unfinished`", ["charge", "charge"]],
-      ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
-      ["each branch", ["charge", "mail", "mail"]]
-    ] as const)(
-      "a request is sent twice only if it has no compensation, or has an `unfinished` compensation (guard wraps: %s)",
-      ([place, expected]) =>
-        Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
-          assert.deepStrictEqual(requests.sort(), [...expected])
-        )
-    )
-  }
-)
+  )
+})

@@ -95,7 +95,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "a task that fails after its side effect does not duplicate the effect when `Durable.retry` gives it a new payload (%s, warnings: %i)",
+  "`Durable.retry` does not duplicate a failed task's side effect when its payload changes (case: %s, expected warnings: %i)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -104,7 +104,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     })
 )
 
-it.effect("`Durable.retry` logs no warning if the failed task gets the same payload as before", () =>
+it.effect("`Durable.retry` does not warn about reusing an idempotency key if the payload is unchanged", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     yield* shop.process(shop.layer(), started)
@@ -156,7 +156,7 @@ it.effect("the failed task keeps its idempotency key when the run is retried aft
   })
 )
 
-it.effect("a durable child's failed task keeps its idempotency key when the parent retries the call", () =>
+it.effect("a failed task keeps its idempotency key when a parent retries its durable child", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Cart = Workflow.define("Cart").failure(Failure).state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy")
@@ -178,7 +178,7 @@ it.effect("a durable child's failed task keeps its idempotency key when the pare
   })
 )
 
-it.effect("`Durable.retry` blocks the run if the failed state is a split and its payload has changed", () =>
+it.effect("`Durable.retry` blocks the run if a failed `split` state would get a different payload", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
@@ -187,7 +187,7 @@ it.effect("`Durable.retry` blocks the run if the failed state is a split and its
   })
 )
 
-it.effect("`Durable.retry` blocks the run if the failed task is in a loop and its payload has changed", () =>
+it.effect("`Durable.retry` blocks the run if a failed task in a loop would get a different payload", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Tour = Workflow.define("Tour")

@@ -30,7 +30,7 @@ it.effect.each([
   ],
   ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
 ] as const)(
-  "`Durable.retry` on a looping run does not duplicate a payment that the run made before it failed: %s",
+  "`Durable.retry` does not duplicate an earlier side effect of a looping run (case: %s)",
   ([, detour, invoice, end]) =>
     Effect.gen(function* () {
       const office = new Office()

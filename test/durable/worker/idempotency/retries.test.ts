@@ -74,14 +74,14 @@ const settled = Effect.andThen(minute, Durable.get(Order, "o"))
 const failed = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.exit(Durable.wait(Order, "o")))
 const retried = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, "o"), settled))
 
-describe.each(Object.entries(uncompensated))(
-  "`Durable.retry` would repeat a payment that has no compensation, with a new payload (paid by: %s)",
-  (_, Pay) => {
-    it.effect.each([
-      ["a later state skips the payment", { Ship: 2 }, ["seller"]],
-      ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
-      ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
-    ] as const)("the run is blocked until an operator sets `from`, where choosing %s", ([, from, kept]) => {
+describe.each(Object.entries(uncompensated))("retrying uncompensated steps with new payloads (step: %s)", (_, Pay) => {
+  it.effect.each([
+    ["a later state skips the payment", { Ship: 2 }, ["seller"]],
+    ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
+    ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
+  ] as const)(
+    "the run is blocked until an operator passes `from` to `Durable.retry` (case: choosing %s)",
+    ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
         assertBlocked(yield* retried, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
@@ -93,12 +93,12 @@ describe.each(Object.entries(uncompensated))(
         office.bank.check(...kept)
       })
       return office.process(layerOf(office, Pay(office)), steps)
-    })
-  }
-)
+    }
+  )
+})
 
 it.effect.each(Object.entries(compensated))(
-  "`Durable.retry` does not block the run if a state whose work was compensated gets a new payload (work done by: %s)",
+  "`Durable.retry` can repeat a compensated step with a new payload (step: %s)",
   ([, Pay]) => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
@@ -109,7 +109,7 @@ it.effect.each(Object.entries(compensated))(
 )
 
 it.effect.each([false, true])(
-  "a task that fails after making a payment leaves exactly one payment after `Durable.retry` (has an `unfinished` compensation: %s)",
+  "`Durable.retry` does not duplicate the side effect of a failed task (with the `unfinished` option: %s)",
   (undoes) => {
     const office = new Office()
     const { refund } = office.bank
@@ -142,21 +142,18 @@ it.effect(
   }
 )
 
-it.effect(
-  "if `Durable.retry` makes a parent call its durable child with a new input, the child is blocked before it repeats an uncompensated step",
-  () => {
-    const office = new Office()
-    const steps = Effect.gen(function* () {
-      assert.strictEqual((yield* retried).status, "waiting")
-      const [child] = yield* Durable.list(Transfer, { status: "blocked" })
-      assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
-      yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
-      assert.strictEqual((yield* settled).status, "done")
-      office.bank.check("fee seller", "seller")
-    })
-    return office.process(layerOf(office, call()), steps)
-  }
-)
+it.effect("a durable child is blocked instead of repeating an uncompensated step with a new input", () => {
+  const office = new Office()
+  const steps = Effect.gen(function* () {
+    assert.strictEqual((yield* retried).status, "waiting")
+    const [child] = yield* Durable.list(Transfer, { status: "blocked" })
+    assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
+    yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
+    assert.strictEqual((yield* settled).status, "done")
+    office.bank.check("fee seller", "seller")
+  })
+  return office.process(layerOf(office, call()), steps)
+})
 
 it.effect(
   "if `Durable.retry` makes a parent call its in-memory child with a new input, the parent's status becomes `blocked`",
@@ -169,31 +166,29 @@ it.effect(
   }
 )
 
-it.effect(
-  "if an operator skips one step that might repeat a side effect, the retried run is blocked again at the next such step",
-  () => {
-    const office = new Office()
-    let holds = 0
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
-      Pay: task(office),
-      Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
-    })
-    office.failing.add("carrier")
-    const steps = Effect.gen(function* () {
-      yield* retried
-      yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
-      assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
-      office.bank.check("seller", "carrier")
-    })
-    return office.process(Durable.layer(order), steps)
-  }
-)
+// The operator skips the first step with `from`, and the run is blocked again at the second.
+it.effect("unblocking one step does not let a retried run duplicate a later step's side effect", () => {
+  const office = new Office()
+  let holds = 0
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
+    Pay: task(office),
+    Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
+  })
+  office.failing.add("carrier")
+  const steps = Effect.gen(function* () {
+    yield* retried
+    yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
+    assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
+    office.bank.check("seller", "carrier")
+  })
+  return office.process(Durable.layer(order), steps)
+})
 
-describe("`forEach` items whose names change when the run is retried", () => {
+describe("`Durable.retry` with different `forEach` items", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
 
-  it.effect("the items run under their new names if the old items were compensated", () => {
+  it.effect("the new items are processed if the old items were compensated", () => {
     const office = new Office()
     const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
       .journal(Schema.String)
@@ -202,33 +197,29 @@ describe("`forEach` items whose names change when the run is retried", () => {
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
 
-  it.effect(
-    "a child workflow called by a renamed item is blocked instead of repeating a side effect that was never compensated",
-    () => {
-      const office = new Office()
-      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-        office.bank.check("fee seller")
-      })
-    }
-  )
+  it.effect("a new item's child workflow is blocked instead of repeating an uncompensated side effect", () => {
+    const office = new Office()
+    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+      office.bank.check("fee seller")
+    })
+  })
 })
 
-it.effect(
-  "a run that is blocked because it might repeat uncompensated work stays blocked, even if a deploy then adds an `unfinished` compensation",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const { refund } = office.bank
-      yield* office.process(layerOf(office, uncompensated["a branch"](office)), retried)
-      const Pay = split(office)
-        .journal({ seller: Schema.String })
-        .compensate({ seller: refund }, { unfinished: true })
-        .join(Join.all, ({ payload, to }) => to.Ship(payload))
-      const run = yield* office.process(layerOf(office, Pay), Effect.andThen(Durable.retry(Order, "o"), settled))
-      assertBlocked(run, /another payload/)
-      office.bank.check("seller")
-    })
+// The run is blocked because it might repeat work that was never compensated.
+it.effect("a blocked run stays blocked after a deploy adds the `unfinished` option", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const { refund } = office.bank
+    yield* office.process(layerOf(office, uncompensated["a branch"](office)), retried)
+    const Pay = split(office)
+      .journal({ seller: Schema.String })
+      .compensate({ seller: refund }, { unfinished: true })
+      .join(Join.all, ({ payload, to }) => to.Ship(payload))
+    const run = yield* office.process(layerOf(office, Pay), Effect.andThen(Durable.retry(Order, "o"), settled))
+    assertBlocked(run, /another payload/)
+    office.bank.check("seller")
+  })
 )

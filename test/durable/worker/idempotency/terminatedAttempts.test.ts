@@ -24,43 +24,41 @@ class Order extends Workflow.define("Order")
 
 const order = Order.implement({ Pay: Workflow.call(Payout, () => undefined, { Done: ({ to }) => to.Done() }) })
 
-describe.each(["task", "item"] as const)(
-  "an operator terminates a child workflow while it is retrying a payment of 100 (step type: %s)",
-  (kind) => {
-    it.effect.each([
-      [100, "done"],
-      [101, "blocked"]
-    ] as const)(
-      "retrying the parent starts a new child run, which does not duplicate the payment (amount in the new run: %s)",
-      ([rate, status]) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const { bank } = office
-          const rates = [100, rate]
-          const answers: Array<Effect.Effect<void, string>> = [Effect.fail("down"), Effect.never, Effect.void]
-          const pay = (context: Context) => Effect.flatMap(bank.pay("sum", context), () => answers.shift()!)
-          const Quote = Payout.task("Quote", ({ to }) => to.Pay(rates.shift()!))
-          const task = Payout.task("Pay", (c) => Effect.as(pay(c), c.to.Done()))
-            .compensate({ Done: bank.refund }, { unfinished: bank.refund })
-            .retry({ times: 1 })
-          const item = Payout.forEach("Pay", () => ["seller"], pay)
-            .compensate(bank.refund, { unfinished: bank.refund })
-            .journal(Schema.Void)
-            .join(Join.all, ({ to }) => to.Done())
-            .retry({ times: 1 })
-          const payout = Payout.implement({ Quote, Pay: { task, item }[kind] })
-          const scenario = Effect.gen(function* () {
-            yield* Durable.start(Order, undefined, { id: "o" })
-            const [first] = yield* Effect.andThen(minute, Durable.list(Payout))
-            yield* Effect.forkChild(Durable.cancel(Payout, first!.id, { compensate: false }))
-            yield* Effect.andThen(minute, Durable.retry(Order, "o"))
-            const all = yield* Effect.andThen(minute, Durable.list(Payout))
-            return all.find(({ id }) => id !== first!.id)?.status
-          })
-          const layer = Layer.provideMerge(Durable.layer(order, options), Durable.layer(payout, options))
-          assert.strictEqual(yield* office.process(layer, scenario), status)
-          bank.check("sum")
+describe.each(["task", "item"] as const)("terminating a child during a retry (step type: %s)", (kind) => {
+  // The terminated child had the payload 100. A different payload blocks the new child.
+  it.effect.each([
+    [100, "done"],
+    [101, "blocked"]
+  ] as const)(
+    "retrying the parent does not duplicate the terminated child's side effect (new child's payload: %s)",
+    ([rate, status]) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const { bank } = office
+        const rates = [100, rate]
+        const answers: Array<Effect.Effect<void, string>> = [Effect.fail("down"), Effect.never, Effect.void]
+        const pay = (context: Context) => Effect.flatMap(bank.pay("sum", context), () => answers.shift()!)
+        const Quote = Payout.task("Quote", ({ to }) => to.Pay(rates.shift()!))
+        const task = Payout.task("Pay", (c) => Effect.as(pay(c), c.to.Done()))
+          .compensate({ Done: bank.refund }, { unfinished: bank.refund })
+          .retry({ times: 1 })
+        const item = Payout.forEach("Pay", () => ["seller"], pay)
+          .compensate(bank.refund, { unfinished: bank.refund })
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Done())
+          .retry({ times: 1 })
+        const payout = Payout.implement({ Quote, Pay: { task, item }[kind] })
+        const scenario = Effect.gen(function* () {
+          yield* Durable.start(Order, undefined, { id: "o" })
+          const [first] = yield* Effect.andThen(minute, Durable.list(Payout))
+          yield* Effect.forkChild(Durable.cancel(Payout, first!.id, { compensate: false }))
+          yield* Effect.andThen(minute, Durable.retry(Order, "o"))
+          const all = yield* Effect.andThen(minute, Durable.list(Payout))
+          return all.find(({ id }) => id !== first!.id)?.status
         })
-    )
-  }
-)
+        const layer = Layer.provideMerge(Durable.layer(order, options), Durable.layer(payout, options))
+        assert.strictEqual(yield* office.process(layer, scenario), status)
+        bank.check("sum")
+      })
+  )
+})

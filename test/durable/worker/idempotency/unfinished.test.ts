@@ -65,28 +65,26 @@ const journalOf = (memory: MemoryDatabase) =>
     Logger.layer([])
   )
 
-describe.each(Object.entries(chains))(
-  "a charge times out, succeeds late, is refunded and is attempted again (policy order: %s)",
-  (_, chain) => {
-    it.effect.each([
-      ["lost", "memory"],
-      ["lost", "a journal"],
-      ["paid", "memory"],
-      ["paid", "a journal"]
-    ] as const)(
-      "the second attempt has a new idempotency key, and is refunded only if its response is lost (response: %s)",
-      ([ending, where]) =>
-        Effect.gen(function* () {
-          const given = partner("late", ending)
-          const order = Order.implement({ Pay: chain(given) })
-          const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
-          yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
-          const last = ending === "lost" ? ["refund 0.2"] : []
-          assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
-        }).pipe(passing)
-    )
-  }
-)
+// The first attempt times out, then succeeds and is compensated.
+describe.each(Object.entries(chains))("retrying after a late success (method order: %s)", (_, chain) => {
+  it.effect.each([
+    ["lost", "memory"],
+    ["lost", "a journal"],
+    ["paid", "memory"],
+    ["paid", "a journal"]
+  ] as const)(
+    "the second attempt is undone under its own idempotency key only if it fails (outcome: %s)",
+    ([ending, where]) =>
+      Effect.gen(function* () {
+        const given = partner("late", ending)
+        const order = Order.implement({ Pay: chain(given) })
+        const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
+        yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
+        const last = ending === "lost" ? ["refund 0.2"] : []
+        assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
+      }).pipe(passing)
+  )
+})
 
 it.effect(
   "if a `catch` handler makes a charge and loses the response, the `unfinished` compensation refunds it under that charge's key",
@@ -102,7 +100,7 @@ it.effect(
     })
 )
 
-it.effect("cancelling a run after a restart refunds the interrupted second attempt of a charge", () =>
+it.effect("cancelling a run undoes a task's second attempt if a shutdown interrupted it", () =>
   Effect.gen(function* () {
     const given = partner("late", "hangs")
     const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })

@@ -180,8 +180,8 @@ describe("compensating a debit made with `Durable.once`", () => {
   )
 })
 
-describe.each(durableHosts)("a compensation that writes SQL with `Durable.once` (host: %s)", (host) => {
-  it.effect("if the compensation of a `forEach` item times out and is retried, its SQL is committed only once", () =>
+describe.each(durableHosts)("`Durable.once` in a compensation (host: %s)", (host) => {
+  it.effect("a compensation commits its SQL only once when it is retried after a timeout", () =>
     Effect.gen(function* () {
       const Debit = Transfer.forEach(
         "Debit",
@@ -207,20 +207,18 @@ describe.each(durableHosts)("a compensation that writes SQL with `Durable.once` 
   )
 })
 
-it.effect(
-  "a non-durable child that debits with `Durable.once` and then rolls back makes a new debit and refund when its parent retries the call",
-  () =>
-    Effect.gen(function* () {
-      class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-      const again = () => Effect.fail("again")
-      const parent = Parent.implement({
-        Call: Parent.task(
-          "Call",
-          Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
-        ).retry({ times: 1 })
-      })
-      const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
-        Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
+it.effect("a retry repeats the `Durable.once` transaction of an in-memory child that was rolled back", () =>
+  Effect.gen(function* () {
+    class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+    const again = () => Effect.fail("again")
+    const parent = Parent.implement({
+      Call: Parent.task(
+        "Call",
+        Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
+      ).retry({ times: 1 })
     })
+    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
+      Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
+    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
+  })
 )

@@ -70,26 +70,24 @@ const stopped = (id: string) =>
 const retried = (id: string) => Effect.andThen(Durable.retry(Order, id), stopped(id))
 const failedOrder = Effect.tap(Durable.start(Order, undefined), stopped)
 
-it.live(
-  "if a handler skipped its `Durable.once` call in earlier attempts, a later `Durable.retry` that reaches the call commits its SQL once",
-  () =>
-    Effect.gen(function* () {
-      let visits = 0
-      const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
-      const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
-      const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
-        Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
-      )
-      assert.deepStrictEqual(
-        statuses.map(({ status }) => status),
-        ["failed", "failed", "done"]
-      )
-      assert.deepStrictEqual(yield* booked, ["mail", "pay"])
-    }).pipe(withLedger)
+it.live("a `Durable.once` transaction commits once even if earlier attempts skipped it", () =>
+  Effect.gen(function* () {
+    let visits = 0
+    const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
+    const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
+    const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
+      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
+    )
+    assert.deepStrictEqual(
+      statuses.map(({ status }) => status),
+      ["failed", "failed", "done"]
+    )
+    assert.deepStrictEqual(yield* booked, ["mail", "pay"])
+  }).pipe(withLedger)
 )
 
 it.live.each(["a later state", "the same state"])(
-  "`Durable.retry` does not repeat SQL that a repeating timer's handler has already committed with `Durable.once` (failure in %s)",
+  "`Durable.retry` does not repeat the `Durable.once` transactions of a recurring timer (run failed in: %s)",
   (where) =>
     Effect.gen(function* () {
       let visits = 0
@@ -132,56 +130,52 @@ it.live("a retried run does not repeat SQL that was committed just before an ear
   }).pipe(withLedger)
 })
 
-it.live(
-  "`Durable.retry` does not repeat a step's `Durable.once` SQL, even if the run's history is trimmed while the step is running again",
-  () =>
-    Effect.gen(function* () {
-      const real = make(new MemoryDatabase())
-      let visits = 0
-      const { states } = around()
-      const Pay = Order.task("Pay", (context) =>
-        Effect.gen(function* () {
-          const run = yield* Effect.orDie(real.find("Order", context.run.id))
-          if (++visits === 2) assert.isAbove(yield* Effect.orDie(real.trim(run!.key, run!.visit.seq - 1, 100)), 0)
-          return yield* pay(context)
-        })
-      )
-      const live = Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(real))
-      const { status } = yield* Effect.provide(Effect.flatMap(failedOrder, retried), live)
-      assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
-    }).pipe(withLedger)
+it.live("trimming history during `Durable.retry` does not repeat a `Durable.once` transaction", () =>
+  Effect.gen(function* () {
+    const real = make(new MemoryDatabase())
+    let visits = 0
+    const { states } = around()
+    const Pay = Order.task("Pay", (context) =>
+      Effect.gen(function* () {
+        const run = yield* Effect.orDie(real.find("Order", context.run.id))
+        if (++visits === 2) assert.isAbove(yield* Effect.orDie(real.trim(run!.key, run!.visit.seq - 1, 100)), 0)
+        return yield* pay(context)
+      })
+    )
+    const live = Layer.provide(Durable.layer(Order.implement({ ...states, Pay })), layerOf(real))
+    const { status } = yield* Effect.provide(Effect.flatMap(failedOrder, retried), live)
+    assert.deepStrictEqual([status, yield* booked], ["done", ["mail", "pay"]])
+  }).pipe(withLedger)
 )
 
-it.live(
-  "when a parent retries a child workflow, the second child run does not repeat `Durable.once` SQL, even if the first run is deleted meanwhile",
-  () =>
-    Effect.gen(function* () {
-      const real = make(new MemoryDatabase())
-      const ids: Array<string> = []
-      const removeFirst = Effect.gen(function* () {
-        const first = yield* real.find("Order", ids[0]!)
-        assert.strictEqual(yield* real.remove([first!.key]), 1)
-        yield* column("delete from sluice_once")
+it.live("a retried child does not repeat a `Durable.once` transaction even if its earlier run is deleted", () =>
+  Effect.gen(function* () {
+    const real = make(new MemoryDatabase())
+    const ids: Array<string> = []
+    const removeFirst = Effect.gen(function* () {
+      const first = yield* real.find("Order", ids[0]!)
+      assert.strictEqual(yield* real.remove([first!.key]), 1)
+      yield* column("delete from sluice_once")
+    })
+    const Pay = Order.task("Pay", (context) =>
+      Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
+    )
+    const Shop = Workflow.define("Shop")
+      .failure(CompensationFailed)
+      .state("Sell", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Sell")
+    const Sell = Shop.task(
+      "Sell",
+      Workflow.call(Order, () => undefined, {
+        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
       })
-      const Pay = Order.task("Pay", (context) =>
-        Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
-      )
-      const Shop = Workflow.define("Shop")
-        .failure(CompensationFailed)
-        .state("Sell", Schema.Void, ["Done"])
-        .exit("Done")
-        .start("Sell")
-      const Sell = Shop.task(
-        "Sell",
-        Workflow.call(Order, () => undefined, {
-          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
-        })
-      )
-      const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
-      const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
-      yield* Effect.provide(shop.run(), live)
-      assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
-    }).pipe(withLedger)
+    )
+    const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
+    const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
+    yield* Effect.provide(shop.run(), live)
+    assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
+  }).pipe(withLedger)
 )
 
 /**
@@ -204,8 +198,9 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
     )
 })
 
+// Older Sluice releases did not record that outcome in the journal.
 it.live.each(["written", "not written"])(
-  "`Durable.retry` blocks the run if an older Sluice release did not journal whether a step's `Durable.once` committed (its SQL was %s)",
+  "`Durable.retry` blocks the run if the outcome of a `Durable.once` transaction is unknown (SQL: %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
