@@ -44,7 +44,7 @@ const followed = (looks: Layer.Layer<Count>) =>
 
 describe("`Durable.follow`", () => {
   it.effect.each(["works", "looks"] as const)(
-    "the stream reports each of a run's steps once and in order, whether the caller is the worker or a separate client (caller's Layer: %s)",
+    "the stream emits each of a run's steps once, in order (caller's Layer: %s)",
     (who) => {
       const layers = memory()
       return Effect.gen(function* () {

@@ -88,7 +88,7 @@ const isRefused = Effect.gen(function* () {
   assert.include(message, "run 'o' of workflow 'Order' has repeated")
 })
 
-describe.each(durableHosts)("a parent run that was cancelled without compensation (deployment: %s)", (host) => {
+describe.each(durableHosts)("cancelling a parent run without compensation (deployment: %s)", (host) => {
   it.effect.each(calls)("retrying the parent resumes its child without repeating a payment (%s)", ([, Ship]) =>
     play(host, Ship, function* (bank) {
       bank.isDown = false
@@ -103,7 +103,7 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
   )
 
   it.effect.each(calls)(
-    "if an operator restarts the parent with `retry({ visit })` and it then fails, both its payment and its child's are refunded (%s)",
+    "a rollback after `retry({ visit })` undoes both the parent and its child (child: %s)",
     ([, Ship]) =>
       play(host, Ship, function* (bank) {
         yield* terminated
@@ -124,12 +124,12 @@ describe.each(durableHosts)("a parent run that was cancelled without compensatio
   )
 })
 
-describe.each(calls)("an operator's retry of a child run (%s)", (_, Ship, twice) => {
+describe.each(calls)("an operator's retry of a child (child: %s)", (_, Ship, twice) => {
   it.effect.each<readonly [string, Operation]>([
     ["no options", Durable.retry(Order, "o")],
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
     ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
-  ])("the child cannot be retried after its parent was retried with %s", ([, retry]) =>
+  ])("the child cannot be retried once its parent has been retried (parent's retry options: %s)", ([, retry]) =>
     play("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
@@ -176,14 +176,12 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])(
-  "retrying or forking a run logs a warning only if the run would continue after a step that a rollback has undone (%s)",
-  ([, operation, warns]) =>
-    play("one process", call, function* (_, logs) {
-      yield* ended
-      yield* operation
-      assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
-    })
+])("a retry or fork warns if it skips a step that has been undone (case: %s)", ([, operation, warns]) =>
+  play("one process", call, function* (_, logs) {
+    yield* ended
+    yield* operation
+    assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
+  })
 )
 
 it.effect.each(calls)("retrying a child and then its parent does not repeat a payment (%s)", ([, Ship]) =>
@@ -203,38 +201,36 @@ const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
 describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
-  it.effect(
-    "a step that a successful fork of the run relies on is left in effect until an operator forces its compensation with `undoAgain`",
-    () =>
-      play(host, call, function* (bank) {
-        bank.isDown = false
-        yield* Durable.pause(Order, "o")
-        const fork = yield* Durable.fork(Order, "o", { from: 1 })
-        yield* Durable.wait(Order, fork)
-        yield* cancelled
-        bank.check("goods", "postage")
-        assert.include((yield* Durable.get(Order, "o")).reason, `The fork '${fork}' needs`)
-        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-        bank.check("postage")
-      })
+  // An operator can still force the step's compensation with `undoAgain`.
+  it.effect("a rollback does not undo a step that a successful fork relies on", () =>
+    play(host, call, function* (bank) {
+      bank.isDown = false
+      yield* Durable.pause(Order, "o")
+      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Durable.wait(Order, fork)
+      yield* cancelled
+      bank.check("goods", "postage")
+      assert.include((yield* Durable.get(Order, "o")).reason, `The fork '${fork}' needs`)
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.check("postage")
+    })
   )
 
-  it.effect(
-    "the run's payment is not refunded if the run was forked after paying and a fork of that fork has succeeded",
-    () =>
-      play(host, call, function* (bank) {
-        yield* Durable.pause(Order, "o")
-        const fork = yield* Durable.fork(Order, "o", { from: 1 })
-        yield* Durable.cancel(Order, fork)
-        yield* Effect.exit(Durable.wait(Order, fork))
-        bank.isDown = false
-        yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
-        yield* cancelled
-        bank.check("goods", "postage")
-      })
+  // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
+  it.effect("a rollback does not undo a step that an indirect fork relies on", () =>
+    play(host, call, function* (bank) {
+      yield* Durable.pause(Order, "o")
+      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Durable.cancel(Order, fork)
+      yield* Effect.exit(Durable.wait(Order, fork))
+      bank.isDown = false
+      yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
+      yield* cancelled
+      bank.check("goods", "postage")
+    })
   )
 
-  it.effect("a run that was forked after a payment still refunds that payment if the fork has been cancelled", () =>
+  it.effect("a cancelled fork does not stop the original run from undoing a shared step", () =>
     play(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
       yield* ended
@@ -248,19 +244,17 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
     ["child of a `forEach` item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
-  ] as const)(
-    "cancelling a parent compensates a child that an operator had retried, exactly once (case: %s)",
-    ([, Ship, later]) =>
-      play(host, Ship, function* (bank) {
-        yield* Effect.sleep("2 hours")
-        bank.isDown = false
-        yield* Durable.retry(Parcel, yield* firstParcel)
-        yield* Effect.delay(cancelled, later)
-        bank.check()
-        yield* retried
-        assert.strictEqual(yield* orderStatus, "done")
-        bank.check("goods", "postage")
-      })
+  ] as const)("cancelling a parent undoes a child that an operator has retried (case: %s)", ([, Ship, later]) =>
+    play(host, Ship, function* (bank) {
+      yield* Effect.sleep("2 hours")
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      yield* Effect.delay(cancelled, later)
+      bank.check()
+      yield* retried
+      assert.strictEqual(yield* orderStatus, "done")
+      bank.check("goods", "postage")
+    })
   )
 
   it.effect.each(calls)(
@@ -284,37 +278,35 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
   )
 })
 
-it.effect(
-  "cancelling a run does not refund its payment if a fork made after the payment has reached a `final` state",
-  () => {
-    class Sale extends Workflow.define("Sale")
-      .failure(Schema.Unknown)
-      .state("Pay", Schema.Void, ["Ship"])
-      .state("Ship", Schema.Void, ["Thank"])
-      .state("Thank", Schema.Void, ["Done"], { final: true })
-      .exit("Done")
-      .start("Pay") {}
-    const bank = new Bank()
-    const sale = Sale.implement({
-      Pay: Sale.task("Pay", (context) =>
-        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-      ).compensate({
-        Ship: bank.refund
-      }),
-      Ship: ({ to }) => to.Thank(),
-      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-    })
-    return Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-      bank.check("goods")
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-      passing
-    )
-  }
-)
+// The fork starts after the step, so it relies on the step's side effect.
+it.effect("cancelling a run does not undo a step once a fork has reached a `final` state", () => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Thank"])
+    .state("Thank", Schema.Void, ["Done"], { final: true })
+    .exit("Done")
+    .start("Pay") {}
+  const bank = new Bank()
+  const sale = Sale.implement({
+    Pay: Sale.task("Pay", (context) =>
+      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+    ).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => to.Thank(),
+    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+  })
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+    bank.check("goods")
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+    passing
+  )
+})
 
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
   "`undoAgain` on the top-level run repeats a grandchild's failed compensation, even if the grandchild's failure schema accepts any value (case %#)",
@@ -383,44 +375,42 @@ it.effect.each([0, 1])(
     })
 )
 
-it.effect(
-  "if an operator refunds a child's payment by hand and calls `Durable.resolve`, retrying the parent pays again with a new idempotency key",
-  () =>
-    play(
-      "one process",
-      call,
-      function* (bank, _, [workKey]) {
-        yield* ended
-        yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
-        yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
-        yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
-        bank.isDown = false
-        yield* retried
-        bank.check("goods", "postage")
-      },
-      false
-    )
-)
-
-it.effect(
-  "if an uninterruptible step finishes after its run is cancelled with `compensate: false`, the step is undone when the run is retried and fails",
-  () => {
-    const bank = new Bank()
-    const Ship = Order.task("Ship", (context) =>
-      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-    ).compensate({ Done: bank.refund }, { uninterruptible: true })
-    bank.isDown = false
-    return play("one process", Ship, function* () {
-      yield* terminated
-      bank.check("van")
-      bank.isDown = true
+// The step belongs to a child run. The operator reports the refund with `Durable.resolve`, then retries the parent.
+it.effect("a step gets a new idempotency key after an operator undoes it by hand", () =>
+  play(
+    "one process",
+    call,
+    function* (bank, _, [workKey]) {
+      yield* ended
+      yield* bank.refund({ run: { workKey: workKey!, idempotencyKey: "by hand" } })
+      yield* Durable.resolve(Parcel, yield* firstParcel, "Refunded by hand")
+      yield* Effect.andThen(Durable.undoAgain(Order, "o"), ended)
+      bank.isDown = false
       yield* retried
-      bank.check()
-    })
-  }
+      bank.check("goods", "postage")
+    },
+    false
+  )
 )
 
-it.effect("retrying a cancelled parent resumes a child whose payload was temporarily undecodable", () => {
+// The run is cancelled with `compensate: false`. It rolls back when it is retried and then fails.
+it.effect("a later rollback undoes an uninterruptible step that finished after a cancellation", () => {
+  const bank = new Bank()
+  const Ship = Order.task("Ship", (context) =>
+    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+  ).compensate({ Done: bank.refund }, { uninterruptible: true })
+  bank.isDown = false
+  return play("one process", Ship, function* () {
+    yield* terminated
+    bank.check("van")
+    bank.isDown = true
+    yield* retried
+    bank.check()
+  })
+})
+
+// The parent is cancelled during a deploy that changes the child's schema. The deploy is reverted before the retry.
+it.effect("retrying a cancelled parent resumes its child once the child's payload can be decoded again", () => {
   const memory = new MemoryDatabase()
   const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
     class Letter extends Workflow.define("Letter")

@@ -16,23 +16,22 @@ describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ])("reading a run's progress (journal: %s)", (_, journal) => {
-  it.live(
-    "another process sees progress events while a step is running, and store changes once the step has ended",
-    () =>
-      Effect.gen(function* () {
-        const open = Layer.effect(Durable.Journal, yield* journal)
-        yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(importing), open)))
-        const looking = yield* Layer.build(Layer.fresh(Layer.provide(Durable.client(Import), open)))
-        yield* Effect.gen(function* () {
-          yield* Durable.start(Import, 30, { id: "i-1" })
-          const early = yield* until(Durable.get(Import, "i-1"), ({ events }) => events.Progress !== undefined)
-          assert.deepStrictEqual([early.state, early.store], ["Read", { rows: 0 }])
-          const { events, store } = yield* until(Durable.get(Import, "i-1"), ({ state }) => state === "Check")
-          assert.deepStrictEqual([events.Progress, store.rows, store.note], [30, 30, undefined])
-          assert.strictEqual(Redacted.value(events.Session!), "hunter2")
-          assert.strictEqual(Redacted.value(store.key!), "hunter2")
-        }).pipe(Effect.provide(looking))
-      })
+  // Progress events are visible while a step is running. Changes to the store are visible once the step has ended.
+  it.live("another process can read a run's progress events and store", () =>
+    Effect.gen(function* () {
+      const open = Layer.effect(Durable.Journal, yield* journal)
+      yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(importing), open)))
+      const looking = yield* Layer.build(Layer.fresh(Layer.provide(Durable.client(Import), open)))
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Import, 30, { id: "i-1" })
+        const early = yield* until(Durable.get(Import, "i-1"), ({ events }) => events.Progress !== undefined)
+        assert.deepStrictEqual([early.state, early.store], ["Read", { rows: 0 }])
+        const { events, store } = yield* until(Durable.get(Import, "i-1"), ({ state }) => state === "Check")
+        assert.deepStrictEqual([events.Progress, store.rows, store.note], [30, 30, undefined])
+        assert.strictEqual(Redacted.value(events.Session!), "hunter2")
+        assert.strictEqual(Redacted.value(store.key!), "hunter2")
+      }).pipe(Effect.provide(looking))
+    })
   )
 })
 

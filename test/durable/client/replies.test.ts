@@ -33,9 +33,10 @@ const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
 const confirm = (token: string, id?: string) =>
   Durable.signal(Onboarding, "ada", { signal: "Confirm", payload: { token }, id })
 
-describe("requests (signals that expect a reply) to a durable run", () => {
+// A request is a signal that expects a reply.
+describe("requests to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
-    "repeating a request id returns the same reply, even after the run has ended (Layer: %s)",
+    "a resent request gets the original reply, even after the run has ended (sender's Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
@@ -56,7 +57,7 @@ describe("requests (signals that expect a reply) to a durable run", () => {
   )
 
   it.effect.each(["works", "looks"] as const)(
-    "a request fails with `NotWaiting` if the run is paused or in a state that does not handle it (Layer: %s)",
+    "a request fails with `NotWaiting` unless the run is ready to handle it (sender's Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
@@ -77,7 +78,8 @@ describe("requests (signals that expect a reply) to a durable run", () => {
     }
   )
 
-  it.effect("a request that arrives while a transition is being committed fails promptly with `NotWaiting`", () => {
+  // The request arrives while the transition is still being committed.
+  it.effect("a request fails promptly if the run is entering a state that does not handle it", () => {
     const busy = Onboarding.implement({
       Send,
       Confirm: ({ payload, to }) =>
@@ -103,48 +105,44 @@ describe("requests (signals that expect a reply) to a durable run", () => {
     )
   })
 
-  it.effect(
-    "of several concurrent requests, those handled before the run leaves its waiting state get replies, and the next fails with `NotWaiting`",
-    () =>
-      Effect.gen(function* () {
-        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-        yield* TestClock.adjust("1 minute")
-        const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
-          concurrency: "unbounded"
-        })
-        assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
-      }).pipe(Effect.provide(layers().works))
+  it.effect("concurrent requests get replies until the run stops waiting", () =>
+    Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+        concurrency: "unbounded"
+      })
+      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+    }).pipe(Effect.provide(layers().works))
   )
 
-  it.effect(
-    "if the request's handler fails, the sender gets `NotWaiting` right away, even though the state will be retried later",
-    () => {
-      const flaky = Onboarding.implement({
-        Send,
-        Confirm: Onboarding.wait("Confirm", {
-          Confirm: ({ attempt, to }) =>
-            attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
-          Resend: ({ payload, to }) => to.Send(payload).reply(),
-          Withdraw: ({ to }) => to.Expired()
-        })
-          .retry(Schedule.spaced("1 minute"))
-          .catch(({ to }) => to.Expired()),
-        Create
+  // The sender does not wait for the state's retry.
+  it.effect("a request fails right away with `NotWaiting` if its handler fails", () => {
+    const flaky = Onboarding.implement({
+      Send,
+      Confirm: Onboarding.wait("Confirm", {
+        Confirm: ({ attempt, to }) =>
+          attempt === 1 ? Effect.fail(new Boom({ id: "down" })) : to.Create().reply("welcome"),
+        Resend: ({ payload, to }) => to.Send(payload).reply(),
+        Withdraw: ({ to }) => to.Expired()
       })
-      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-      return Effect.gen(function* () {
-        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-        yield* TestClock.adjust("1 minute")
-        assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
-        yield* TestClock.adjust("1 hour")
-        assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
-        assert.strictEqual(yield* soon(confirm("t")), "welcome")
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
-    }
-  )
+        .retry(Schedule.spaced("1 minute"))
+        .catch(({ to }) => to.Expired()),
+      Create
+    })
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+    return Effect.gen(function* () {
+      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+      yield* TestClock.adjust("1 minute")
+      assert.deepStrictEqual(yield* Effect.flip(soon(confirm("t"))), notWaiting("Confirm"))
+      yield* TestClock.adjust("1 hour")
+      assert.strictEqual((yield* Durable.get(Onboarding, "ada")).state, "Confirm")
+      assert.strictEqual(yield* soon(confirm("t")), "welcome")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
+  })
 
   it.effect.each(["works", "looks"] as const)(
-    "if the handler throws a defect, the sender gets `NotWaiting` while the failed run is still rolling back (sender's Layer: %s)",
+    "a request fails without waiting for the rollback if its handler throws a defect (sender's Layer: %s)",
     (who) => {
       class Order extends Workflow.define("Order")
         .failure(CompensationFailed)
@@ -185,48 +183,43 @@ describe("requests (signals that expect a reply) to a durable run", () => {
     }
   )
 
-  it.effect(
-    "if the worker cannot decode a request's payload, the sender is rejected with `NotWaiting` and the worker goes on handling other messages",
-    () => {
-      class Later extends Workflow.define("Onboarding")
-        .signal("Confirm", Schema.Int, { reply: Schema.Void })
-        .state("Send", Schema.Void, ["Created"])
-        .exit("Created", Schema.Void)
-        .start("Send") {}
-      const memory = new MemoryDatabase()
-      const journal = () => Layer.succeed(Durable.Journal, make(memory))
-      const later = Layer.provide(Durable.client(Later), journal())
-      return Effect.gen(function* () {
-        for (const id of ["ada", "bob"]) yield* Durable.start(Onboarding, { token: "t" }, { id })
-        yield* TestClock.adjust("1 minute")
-        const unread = Effect.provide(Durable.signal(Later, "ada", { signal: "Confirm", payload: 7 }), later)
-        assert.deepStrictEqual(yield* Effect.flip(soon(unread)), notWaiting("Confirm"))
-        yield* Effect.provide(Durable.cancel(Later, "bob"), later)
-        yield* TestClock.adjust("1 minute")
-        assert.strictEqual((yield* Durable.get(Onboarding, "bob")).status, "cancelled")
-        assert.strictEqual(yield* soon(confirm("t")), "welcome")
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(onboarding), journal())))
-    }
-  )
+  it.effect("a request fails with `NotWaiting` if the worker cannot decode the payload", () => {
+    class Later extends Workflow.define("Onboarding")
+      .signal("Confirm", Schema.Int, { reply: Schema.Void })
+      .state("Send", Schema.Void, ["Created"])
+      .exit("Created", Schema.Void)
+      .start("Send") {}
+    const memory = new MemoryDatabase()
+    const journal = () => Layer.succeed(Durable.Journal, make(memory))
+    const later = Layer.provide(Durable.client(Later), journal())
+    return Effect.gen(function* () {
+      for (const id of ["ada", "bob"]) yield* Durable.start(Onboarding, { token: "t" }, { id })
+      yield* TestClock.adjust("1 minute")
+      const unread = Effect.provide(Durable.signal(Later, "ada", { signal: "Confirm", payload: 7 }), later)
+      assert.deepStrictEqual(yield* Effect.flip(soon(unread)), notWaiting("Confirm"))
+      yield* Effect.provide(Durable.cancel(Later, "bob"), later)
+      yield* TestClock.adjust("1 minute")
+      assert.strictEqual((yield* Durable.get(Onboarding, "bob")).status, "cancelled")
+      assert.strictEqual(yield* soon(confirm("t")), "welcome")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(onboarding), journal())))
+  })
 
-  it.effect(
-    "repeating a request with the same id returns the original reply, even if the worker crashes at every journal write",
-    () =>
-      Effect.gen(function* () {
-        const memory = new MemoryDatabase()
-        const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
-        const replies = yield* passing(
-          Effect.gen(function* () {
-            yield* keepUp(memory, Durable.layer(onboarding), undefined, everywhere())
-            yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-            yield* Effect.sleep("1 minute")
-            const wrong = yield* confirm("?", "one")
-            const right = yield* confirm("t", "two")
-            yield* Effect.sleep("1 minute")
-            return [wrong, right, yield* confirm("?", "one"), yield* confirm("t", "two")]
-          }).pipe(Effect.provide(client))
-        )
-        assert.deepStrictEqual(replies, ["wrong token", "welcome", "wrong token", "welcome"])
-      })
+  it.effect("a resent request gets the original reply despite repeated worker crashes", () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      const client = Layer.provide(Durable.client(Onboarding), Layer.succeed(Durable.Journal, make(memory)))
+      const replies = yield* passing(
+        Effect.gen(function* () {
+          yield* keepUp(memory, Durable.layer(onboarding), undefined, everywhere())
+          yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+          yield* Effect.sleep("1 minute")
+          const wrong = yield* confirm("?", "one")
+          const right = yield* confirm("t", "two")
+          yield* Effect.sleep("1 minute")
+          return [wrong, right, yield* confirm("?", "one"), yield* confirm("t", "two")]
+        }).pipe(Effect.provide(client))
+      )
+      assert.deepStrictEqual(replies, ["wrong token", "welcome", "wrong token", "welcome"])
+    })
   )
 })

@@ -48,9 +48,10 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("a parent that has called a failing child workflow twice (journal: %s)", (_, kind) => {
+] as const)("repeated calls to a child workflow (journal: %s)", (_, kind) => {
+  // Retrying the first child would do its work twice. That child can still be forked.
   it.live.each(families)(
-    "the child run from the first call can be forked, but `Durable.retry` rejects it (case: %s)",
+    "a child run cannot be retried once a later call has replaced it (called by: %s)",
     ([, parents]) => {
       let isDown = true
       const logs: Array<string> = []

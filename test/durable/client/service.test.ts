@@ -40,20 +40,17 @@ it.effect(
   }
 )
 
-it.effect(
-  "if a durable run's first handler throws a defect, `run` dies with that same defect and names the state that threw it",
-  () => {
-    const broken = new RangeError("no paper")
-    const failing = Note.implement({
-      Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
-    })
-    return Effect.gen(function* () {
-      const exit = yield* Effect.exit(Note.run("a"))
-      assert.strictEqual(defectsOf(exit)[0], broken)
-      assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
-    }).pipe(Effect.provide(over({}, failing)))
-  }
-)
+it.effect("`run` dies with the original defect if the first handler throws one", () => {
+  const broken = new RangeError("no paper")
+  const failing = Note.implement({
+    Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
+  })
+  return Effect.gen(function* () {
+    const exit = yield* Effect.exit(Note.run("a"))
+    assert.strictEqual(defectsOf(exit)[0], broken)
+    assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
+  }).pipe(Effect.provide(over({}, failing)))
+})
 
 it.effect("interrupting the caller of `run` does not stop the durable run", () =>
   Effect.gen(function* () {

@@ -123,44 +123,42 @@ describe.each([
     )
   })
 
-  it.live(
-    "if a request's handler crashes after it may have paid using its idempotency key, resending the request with the same id is rejected",
-    () => {
-      const keys = new Set<string>()
-      let isDown = true
-      const payment = Payment.implement({
-        Create: ({ to }) => to.Pending(),
-        Pending: Payment.wait("Pending", {
-          Settled: ({ run, signal, stay }) => {
-            keys.add(run.idempotencyKey)
-            if (!isDown) return stay(signal)
-            isDown = false
-            return Effect.die("The bank has paid, and its answer is lost")
-          },
-          Close: ({ to }) => to.Closed()
-        })
+  // The handler may already have had a side effect, so a second request with the same id is rejected.
+  it.live("a request cannot be resent if its failed handler has read the idempotency key", () => {
+    const keys = new Set<string>()
+    let isDown = true
+    const payment = Payment.implement({
+      Create: ({ to }) => to.Pending(),
+      Pending: Payment.wait("Pending", {
+        Settled: ({ run, signal, stay }) => {
+          keys.add(run.idempotencyKey)
+          if (!isDown) return stay(signal)
+          isDown = false
+          return Effect.die("The bank has paid, and its answer is lost")
+        },
+        Close: ({ to }) => to.Closed()
       })
-      const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
-        Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
-      )
-      return inProcess(Durable.layer(payment), (warnings) =>
-        Effect.gen(function* () {
-          yield* Durable.start(Payment, undefined, { id: "p" })
-          yield* until(Durable.get(Payment, "p"), isWaiting)
-          expect(yield* webhook).toBe("refused")
-          yield* Durable.retry(Payment, "p")
-          yield* until(Durable.get(Payment, "p"), isWaiting)
-          expect([yield* webhook, keys.size]).toEqual(["refused", 1])
-          expect(warnings).toEqual([
-            expect.stringContaining(
-              "Request 'Settled' to run 'p' of workflow 'Payment' was rejected because its `id` was already used"
-            )
-          ])
-          expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
-        })
-      )
-    }
-  )
+    })
+    const webhook = Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-1" }).pipe(
+      Effect.catchTag("NotWaiting", () => Effect.succeed("refused"))
+    )
+    return inProcess(Durable.layer(payment), (warnings) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payment, undefined, { id: "p" })
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect(yield* webhook).toBe("refused")
+        yield* Durable.retry(Payment, "p")
+        yield* until(Durable.get(Payment, "p"), isWaiting)
+        expect([yield* webhook, keys.size]).toEqual(["refused", 1])
+        expect(warnings).toEqual([
+          expect.stringContaining(
+            "Request 'Settled' to run 'p' of workflow 'Payment' was rejected because its `id` was already used"
+          )
+        ])
+        expect(yield* Durable.signal(Payment, "p", { signal: "Settled", payload: 100, id: "event-2" })).toBe(100)
+      })
+    )
+  })
 
   it.live.each([
     {
@@ -172,7 +170,7 @@ describe.each([
     { name: "in the last step", first: { signal: "Paid", payload: 1 }, isCancelled: false, status: "done" },
     { name: "before a cancellation", first: { signal: "Paid", payload: 1 }, isCancelled: true, status: "cancelled" }
   ] as const)(
-    "a signal that a run never handles is logged once, and listed in the ended run's `leftOver` field (signal arrives: $name)",
+    "an ended run lists its unhandled signals in `leftOver` (signal arrives: $name)",
     ({ first, isCancelled, status }) => {
       const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const slow = Effect.andThen(begun.open, ended.await)
@@ -203,7 +201,7 @@ describe.each([
     }
   )
 
-  it.live("cancelling a blocked run without compensation lists its unhandled signals in `leftOver`", () => {
+  it.live("a blocked run lists its unhandled signals in `leftOver` after it is cancelled", () => {
     const order = Order.implement({
       Reserve: ({ to }) => to.Await(),
       Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
@@ -229,8 +227,9 @@ describe.each([
     { failing: "Pay", retry: { from: { Approve: undefined } }, isTaken: false }
   ] as const
 
+  // The signals are resent with the same ids. After a retry with `from`, each one is ignored with a warning.
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "after a failed run is retried, its branches accept signals resent with the same ids, unless `from` was used, which logs warnings (failure in: $failing, retry options: $retry)",
+    "branches accept resent signals after a retry, unless the retry uses `from` (failure in: $failing, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -273,7 +272,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "retrying a failed run and resending the signal that led to a payment leaves only one payment in effect (paying state: $way, retry options: $retry, refunded: $isRefunded)",
+    "a resent signal does not duplicate a later step's side effect after a retry (state: $way, retry options: $retry, compensated: $isRefunded)",
     ({ isRefunded, retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
@@ -310,7 +309,7 @@ describe.each([
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "after a run is restarted with `retry({ from })`, resending the signal that led to a payment does not pay again (what happened to the paying task: %s)",
+    "a resent signal does not repeat an unfinished step's side effect after `retry({ from })` (case: the step %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()
@@ -348,64 +347,61 @@ describe.each([
     }
   )
 
-  describe.each(["Paid", "Confirmed"] as const)(
-    "retrying a failed run and resending a signal with the same id (signal: %s)",
-    (signal) => {
-      const cases = [
-        { handler: "sets", retry: {}, isTaken: true, captured: 0 },
-        { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
-        { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: true, captured: 0 },
-        { handler: "is refunded", retry: {}, isTaken: true, captured: 1 },
-        { handler: "captures", retry: {}, isTaken: false, captured: 1 },
-        { handler: "updates", retry: {}, isTaken: false, captured: 0 },
-        { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
-      ] as const
+  describe.each(["Paid", "Confirmed"] as const)("resending a signal after a retry (signal: %s)", (signal) => {
+    const cases = [
+      { handler: "sets", retry: {}, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: true, captured: 0 },
+      { handler: "is refunded", retry: {}, isTaken: true, captured: 1 },
+      { handler: "captures", retry: {}, isTaken: false, captured: 1 },
+      { handler: "updates", retry: {}, isTaken: false, captured: 0 },
+      { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
+    ] as const
 
-      it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
-        "the signal takes effect only once (handler: $handler, retry options: $retry)",
-        ({ captured, handler, isTaken, retry }) => {
-          const bank = new Set<string>()
-          let shipments = 0
-          const pay = ({ run, store }: Pick<Workflow.SignalContext<typeof Sale, "Await", "Paid">, "run" | "store">) => {
-            if (handler === "captures" || handler === "is refunded") bank.add(run.idempotencyKey)
-            if (handler !== "updates") return store.set("paid", 1)
-            return Effect.flatMap(store.getOption("paid"), (paid) =>
-              store.set("paid", Option.getOrElse(paid, () => 0) + 1)
-            )
-          }
-          const waiting = Sale.wait("Await", {
-            Paid: (context) => Effect.as(pay(context), context.to.Ship()),
-            Confirmed: (context) => Effect.as(pay(context), context.to.Ship().reply("thanks"))
-          })
-          const sale = Sale.implement({
-            Reserve: Sale.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => Effect.void }),
-            Await:
-              handler === "is refunded"
-                ? waiting.compensate({ Ship: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
-                : waiting,
-            Ship: ({ to }) => (shipments++ === 0 ? Effect.fail("no courier" as const) : Effect.succeed(to.Shipped()))
-          })
-          const webhook = Durable.signal(Sale, "s", { signal, payload: undefined, id: "event-1" })
-          return inProcess(Durable.layer(sale), (warnings) =>
-            Effect.gen(function* () {
-              yield* Durable.start(Sale, undefined, { id: "s" })
-              yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
-              yield* Effect.flip(Durable.wait(Sale, "s"))
-              yield* Durable.retry(Sale, "s", retry)
-              yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
-              if (isTaken) yield* Effect.andThen(Durable.wait(Sale, "s"), webhook)
-              const { leftOver, status, store } = yield* Durable.get(Sale, "s")
-              expect([status, store.paid, bank.size, leftOver]).toEqual([
-                isTaken ? "done" : "waiting",
-                1,
-                captured,
-                undefined
-              ])
-              expect(warnings).toEqual(isTaken ? [] : [expect.stringContaining("is ignored for its `id`")])
-            })
+    it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
+      "the signal takes effect only once (handler: $handler, retry options: $retry)",
+      ({ captured, handler, isTaken, retry }) => {
+        const bank = new Set<string>()
+        let shipments = 0
+        const pay = ({ run, store }: Pick<Workflow.SignalContext<typeof Sale, "Await", "Paid">, "run" | "store">) => {
+          if (handler === "captures" || handler === "is refunded") bank.add(run.idempotencyKey)
+          if (handler !== "updates") return store.set("paid", 1)
+          return Effect.flatMap(store.getOption("paid"), (paid) =>
+            store.set("paid", Option.getOrElse(paid, () => 0) + 1)
           )
         }
-      )
-    }
-  )
+        const waiting = Sale.wait("Await", {
+          Paid: (context) => Effect.as(pay(context), context.to.Ship()),
+          Confirmed: (context) => Effect.as(pay(context), context.to.Ship().reply("thanks"))
+        })
+        const sale = Sale.implement({
+          Reserve: Sale.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => Effect.void }),
+          Await:
+            handler === "is refunded"
+              ? waiting.compensate({ Ship: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
+              : waiting,
+          Ship: ({ to }) => (shipments++ === 0 ? Effect.fail("no courier" as const) : Effect.succeed(to.Shipped()))
+        })
+        const webhook = Durable.signal(Sale, "s", { signal, payload: undefined, id: "event-1" })
+        return inProcess(Durable.layer(sale), (warnings) =>
+          Effect.gen(function* () {
+            yield* Durable.start(Sale, undefined, { id: "s" })
+            yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
+            yield* Effect.flip(Durable.wait(Sale, "s"))
+            yield* Durable.retry(Sale, "s", retry)
+            yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
+            if (isTaken) yield* Effect.andThen(Durable.wait(Sale, "s"), webhook)
+            const { leftOver, status, store } = yield* Durable.get(Sale, "s")
+            expect([status, store.paid, bank.size, leftOver]).toEqual([
+              isTaken ? "done" : "waiting",
+              1,
+              captured,
+              undefined
+            ])
+            expect(warnings).toEqual(isTaken ? [] : [expect.stringContaining("is ignored for its `id`")])
+          })
+        )
+      }
+    )
+  })
 })

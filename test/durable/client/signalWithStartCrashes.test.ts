@@ -54,7 +54,7 @@ it.effect.each([
   ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
   ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
 ] as const)(
-  "if a worker crashes and a run's wait expires, the handler of a signal sent with the `start` option sees only one idempotency key (signal sent: %s, expiry: %s)",
+  "a signal is never handled under a second idempotency key after a crash (signal sent: %s, wait ended by: %s)",
   ([sent, ending, expected]) =>
     Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

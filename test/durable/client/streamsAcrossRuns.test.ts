@@ -38,7 +38,7 @@ const read = async (id: string, after?: number) => {
   return entries
 }
 
-it("resuming a stream with `after` continues across all runs that used the same id", async () => {
+it("a resumed stream includes the entries of later runs with the same run id", async () => {
   await complete("c", "ab", "cd", "")
   await complete("c~other", "uvwxy", "z")
   await complete("c", "ef", "gh")
@@ -48,7 +48,8 @@ it("resuming a stream with `after` continues across all runs that used the same 
   for (const after of all) expect((await read("c", after)).map(({ n }) => n)).toEqual(all.slice(after + 1))
 })
 
-it("the SSE endpoint sends a position to resume from, even if it has no events to send", async () => {
+// A client needs the id to resume the stream when it reconnects.
+it("the SSE endpoint sends an event id even if the stream has no new entries", async () => {
   const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
   const get = (headers = {}) =>
     handler(
@@ -64,7 +65,7 @@ it("the SSE endpoint sends a position to resume from, even if it has no events t
   expect(await idsOf(await get({ "last-event-id": "2" }))).toEqual(["3", "4"])
 })
 
-it("reading from a position past the end of the stream fails with `RunNotFound`, or 404 over HTTP", async () => {
+it("reading past the end of a run's stream fails with `RunNotFound`", async () => {
   await complete("d", "ab")
   await expect(read("d", 3)).rejects.toMatchObject({
     _tag: "RunNotFound",

@@ -46,22 +46,21 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     return { worker: Layer.provide(Durable.layer(talk), journal), client: Layer.provide(Durable.client(Talk), journal) }
   })
 
-  it.live(
-    "when two senders concurrently signal one run id with the `start` option, each signal is handled by exactly one of the resulting runs",
-    () =>
-      Effect.gen(function* () {
-        const { client, worker } = yield* processes
-        const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
-        const all = Array.from({ length: 30 }, (_, n) => n)
-        const sending = senders.map((sender) =>
-          Effect.provide(
-            Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
-            sender
-          )
+  // Two senders signal the same run id. Each time a run ends, a remaining signal starts the next run.
+  it.live("concurrent signals are each handled exactly once when sent with the `start` option", () =>
+    Effect.gen(function* () {
+      const { client, worker } = yield* processes
+      const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
+      const all = Array.from({ length: 30 }, (_, n) => n)
+      const sending = senders.map((sender) =>
+        Effect.provide(
+          Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
+          sender
         )
-        yield* Effect.all(sending, { concurrency: 2 })
-        expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
-      })
+      )
+      yield* Effect.all(sending, { concurrency: 2 })
+      expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
+    })
   )
 
   it.live(
@@ -94,80 +93,76 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
       })
   )
 
-  it.live(
-    "a signal or request that one run has handled is not delivered to a later run with the same run id when resent without the `start` option",
-    () =>
-      Effect.flatMap(processes, ({ worker }) =>
-        Effect.gen(function* () {
-          const begin = (input: string) =>
-            Durable.signal(Talk, "t", { signal: "Open", payload: undefined, start: { input } })
-          const tell = (n: number, run = "t") => Durable.signal(Talk, run, { signal: "Say", payload: n, id: `m${n}` })
-          const ask = Durable.signal(Talk, "t", { signal: "Ask", payload: 2, id: "m1" })
-          const end = Durable.wait(Talk, "t")
-          // This run's id merely looks like the id given to an earlier run of "t".
-          yield* Effect.all([Durable.start(Talk, "", { id: "t~1" }), tell(3, "t~1"), Durable.wait(Talk, "t~1")])
-          yield* Effect.all([begin("a"), tell(1), end, begin("b"), tell(1), ask, end, begin("c"), tell(1)])
-          expect(yield* ask).toBe("b")
-          yield* Effect.all([tell(3), end, tell(1)])
-          expect(yield* ask).toBe("b")
-          expect(yield* heard).toEqual([3, 1, 2, 3])
-        }).pipe(Effect.provide(worker))
-      )
-  )
-
-  it.live(
-    "a signal with the `start` option creates no run if an earlier run with that run id received a signal with the same signal id",
-    () =>
-      Effect.flatMap(processes, ({ worker }) =>
-        Effect.gen(function* () {
-          // The second run receives two different signals with the id `m2`.
-          for (const n of [1, 2]) {
-            yield* Durable.signal(Talk, "t", {
-              signal: "Open",
-              payload: undefined,
-              id: `m${2 * n - 2}`,
-              start: { input: "" }
-            })
-            yield* Durable.signal(Talk, "t", { signal: "Say", payload: n, id: `m${n}` })
-            yield* Durable.wait(Talk, "t")
-          }
-          yield* Effect.forEach([3, 1, 2, 4], (n) => say(n))
-          expect(yield* heard).toEqual([1, 2, 3, 4])
-        }).pipe(Effect.provide(worker))
-      )
-  )
-
-  it.live(
-    "if a signal's handler reads its idempotency key and then fails, the signal is listed as left over instead of starting a new run",
-    () =>
+  // The signal is resent without the `start` option. The same rule applies to a request.
+  it.live("a resent signal is not delivered to a later run with the same run id", () =>
+    Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
-        const journal = Layer.effect(Durable.Journal, yield* make)
-        const keys = new Set<string>()
-        const Listen = Talk.wait("Listen", {
-          Say: function* ({ run, signal, to }) {
-            if (signal === 1) {
-              keys.add(run.idempotencyKey)
-              return yield* Effect.fail("no answer")
-            }
-            return to.Heard(signal)
-          },
-          Ask: ({ stay }) => stay(""),
-          Open: ({ stay }) => stay(),
-          Knock: ({ stay }) => stay()
-        })
-        const worker = Durable.layer(Talk.implement({ Listen: Listen.catch(({ to }) => to.Heard(0)) }))
-        const sending = Effect.all([Durable.start(Talk, "", { id: "t" }), say(1), say(2)])
-        yield* Effect.provide(sending, Layer.provide(Durable.client(Talk), journal))
-        yield* Effect.gen(function* () {
-          expect(yield* heard).toEqual([0, 2])
-          expect(keys.size).toBe(1)
-          const [, former] = yield* Durable.list(Talk)
-          expect((yield* Durable.get(Talk, former!.id)).leftOver).toMatchObject([{ signal: "Say", payload: 1 }])
-        }).pipe(Effect.provide(Layer.provide(worker, journal)))
-      })
+        const begin = (input: string) =>
+          Durable.signal(Talk, "t", { signal: "Open", payload: undefined, start: { input } })
+        const tell = (n: number, run = "t") => Durable.signal(Talk, run, { signal: "Say", payload: n, id: `m${n}` })
+        const ask = Durable.signal(Talk, "t", { signal: "Ask", payload: 2, id: "m1" })
+        const end = Durable.wait(Talk, "t")
+        // This run's id merely looks like the id given to an earlier run of "t".
+        yield* Effect.all([Durable.start(Talk, "", { id: "t~1" }), tell(3, "t~1"), Durable.wait(Talk, "t~1")])
+        yield* Effect.all([begin("a"), tell(1), end, begin("b"), tell(1), ask, end, begin("c"), tell(1)])
+        expect(yield* ask).toBe("b")
+        yield* Effect.all([tell(3), end, tell(1)])
+        expect(yield* ask).toBe("b")
+        expect(yield* heard).toEqual([3, 1, 2, 3])
+      }).pipe(Effect.provide(worker))
+    )
   )
 
-  it.live("a cancelled run cannot be retried once a signal has started a new run under the same run id", () =>
+  it.live("a duplicate signal does not start a new run, even with the `start` option", () =>
+    Effect.flatMap(processes, ({ worker }) =>
+      Effect.gen(function* () {
+        // The second run receives two different signals with the id `m2`.
+        for (const n of [1, 2]) {
+          yield* Durable.signal(Talk, "t", {
+            signal: "Open",
+            payload: undefined,
+            id: `m${2 * n - 2}`,
+            start: { input: "" }
+          })
+          yield* Durable.signal(Talk, "t", { signal: "Say", payload: n, id: `m${n}` })
+          yield* Durable.wait(Talk, "t")
+        }
+        yield* Effect.forEach([3, 1, 2, 4], (n) => say(n))
+        expect(yield* heard).toEqual([1, 2, 3, 4])
+      }).pipe(Effect.provide(worker))
+    )
+  )
+
+  // A new run would repeat the handler's side effect under a different key. The signal is listed in `leftOver` instead.
+  it.live("a failed signal does not start a new run if its handler read the idempotency key", () =>
+    Effect.gen(function* () {
+      const journal = Layer.effect(Durable.Journal, yield* make)
+      const keys = new Set<string>()
+      const Listen = Talk.wait("Listen", {
+        Say: function* ({ run, signal, to }) {
+          if (signal === 1) {
+            keys.add(run.idempotencyKey)
+            return yield* Effect.fail("no answer")
+          }
+          return to.Heard(signal)
+        },
+        Ask: ({ stay }) => stay(""),
+        Open: ({ stay }) => stay(),
+        Knock: ({ stay }) => stay()
+      })
+      const worker = Durable.layer(Talk.implement({ Listen: Listen.catch(({ to }) => to.Heard(0)) }))
+      const sending = Effect.all([Durable.start(Talk, "", { id: "t" }), say(1), say(2)])
+      yield* Effect.provide(sending, Layer.provide(Durable.client(Talk), journal))
+      yield* Effect.gen(function* () {
+        expect(yield* heard).toEqual([0, 2])
+        expect(keys.size).toBe(1)
+        const [, former] = yield* Durable.list(Talk)
+        expect((yield* Durable.get(Talk, former!.id)).leftOver).toMatchObject([{ signal: "Say", payload: 1 }])
+      }).pipe(Effect.provide(Layer.provide(worker, journal)))
+    })
+  )
+
+  it.live("a cancelled run cannot be retried once a new run has taken its id", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         yield* Durable.start(Talk, "first", { id: "t" })

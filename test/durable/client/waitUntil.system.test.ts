@@ -44,8 +44,8 @@ describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-])("waiting for a run to reach a state (journal: %s)", (_, journal) => {
-  it.live("`wait` with `until` returns the state and its payload, in both a worker and a client", () =>
+])("waiting for a state (journal: %s)", (_, journal) => {
+  it.live("`wait` with `until` returns the requested state and its payload", () =>
     Effect.gen(function* () {
       const open = Layer.effect(Durable.Journal, yield* journal)
       const working = yield* Layer.build(Layer.fresh(Layer.provide(Durable.layer(order), open)))
@@ -55,23 +55,21 @@ describe.each([
   )
 })
 
-it.live(
-  "a client's `wait` with `until` returns the requested state even if the worker runs in a separate operating system process",
-  () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
-        execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
-        stdio: ["ignore", "ignore", "inherit", "ipc"]
-      })
-      const exited = once(child, "exit")
-      yield* Effect.addFinalizer(() => {
-        child.kill("SIGKILL")
-        return Effect.promise(() => exited)
-      })
-      const looking = Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename }))
-      yield* Effect.provide(waitingFor("o-1"), looking)
+it.live("a client can wait for a run's state while the worker is in another process", () =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    const child = fork(join(import.meta.dirname, "packing.ts"), [filename], {
+      execArgv: ["--import", join(import.meta.dirname, "../../support/register.mjs")],
+      stdio: ["ignore", "ignore", "inherit", "ipc"]
     })
+    const exited = once(child, "exit")
+    yield* Effect.addFinalizer(() => {
+      child.kill("SIGKILL")
+      return Effect.promise(() => exited)
+    })
+    const looking = Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename }))
+    yield* Effect.provide(waitingFor("o-1"), looking)
+  })
 )
 
 it.effect(

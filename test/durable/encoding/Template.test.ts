@@ -8,6 +8,7 @@ const prepared = (value: unknown) => Array.makeBy(10, () => templateOf(value)).a
 const row = { n: 1 }
 const table = (size: number) => Object.fromEntries(Array.makeBy(size, (n) => [n === 0 ? "__proto__" : `k${n}`, { n }]))
 
+// A template is the function that `templateOf` returns. It also pairs each copied object with its original.
 it.each(
   Object.entries({
     rows: [{ n: 1 }, null, 2, { tags: [{ at: new Date(5) }], bytes: Uint8Array.of(1) }],
@@ -15,19 +16,16 @@ it.each(
     "a small table": table(3),
     "a large table": table(200)
   })
-)(
-  "the copy function from `templateOf` returns independent deep copies, and reports which original object each copied object came from (value: %s)",
-  (_, value) => {
-    const [template, paired] = [prepared(value)!, new Map<object, object>()]
-    const pairs = template()!
-    const [one, other] = [pairs.value, template()!.value]
-    expect(one).toStrictEqual(value)
-    const parts = nestedObjects(value, 9)
-    expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
-    pairs.forEach((copy, part) => void paired.set(copy, part))
-    for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
-  }
-)
+)("a template makes independent deep copies of a value (value: %s)", (_, value) => {
+  const [template, paired] = [prepared(value)!, new Map<object, object>()]
+  const pairs = template()!
+  const [one, other] = [pairs.value, template()!.value]
+  expect(one).toStrictEqual(value)
+  const parts = nestedObjects(value, 9)
+  expect(new Set([...parts, ...nestedObjects(one, 9), ...nestedObjects(other, 9)]).size).toBe(3 * parts.length)
+  pairs.forEach((copy, part) => void paired.set(copy, part))
+  for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
+})
 
 it.each(
   Object.entries({
@@ -49,18 +47,15 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])(
-  "the copy function from `templateOf` reuses the objects of its previous copy, but returns `undefined` if one was mutated (mutated: %s)",
-  (_, change) => {
-    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-    const template = prepared(value)!
-    const first = template()!
-    const second = template(first)!
-    // The casts are sound because a copy has the same shape as its original.
-    const [one, other] = [first.value as typeof value, second.value as typeof value]
-    expect(one.pop()).toBe(other[0])
-    expect(template(() => undefined)).toBeUndefined()
-    change(other[0]!)
-    expect(template(second)).toBeUndefined()
-  }
-)
+])("a template reuses the objects of an earlier copy only if they are unchanged (mutated: %s)", (_, change) => {
+  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+  const template = prepared(value)!
+  const first = template()!
+  const second = template(first)!
+  // The casts are sound because a copy has the same shape as its original.
+  const [one, other] = [first.value as typeof value, second.value as typeof value]
+  expect(one.pop()).toBe(other[0])
+  expect(template(() => undefined)).toBeUndefined()
+  change(other[0]!)
+  expect(template(second)).toBeUndefined()
+})

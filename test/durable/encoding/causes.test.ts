@@ -68,33 +68,31 @@ const carriers: Record<string, (error: unknown) => unknown> = {
   "Schema.Unknown": (error) => declared({ error })
 }
 
-describe.each(Object.entries(carriers))(
-  "storing an error that the workflow does not declare (wrapper: %s)",
-  (carrier, carry) => {
-    it("the error's stack and cause are stored, but the secrets in its HTTP request are not", () => {
-      const text = stored(carry(callPartner()))
-      expect(text).not.toContain(secret)
-      const shown = failureDetails({ status: "failed", reason: text })
-      for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
-    })
+// An error is undeclared if it is not in the workflow's failure schema.
+describe.each(Object.entries(carriers))("storing an undeclared error (wrapped in: %s)", (carrier, carry) => {
+  it("an HTTP error keeps its stack and cause but loses its secrets", () => {
+    const text = stored(carry(callPartner()))
+    expect(text).not.toContain(secret)
+    const shown = failureDetails({ status: "failed", reason: text })
+    for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
+  })
 
-    it("an error that is a plain object is stored without the secrets in its HTTP request", () => {
-      // `Schema.Unknown` treats plain JSON as declared data, so add a function to make the value more than JSON.
-      const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
-      expect(text).toContain('"status":401')
-      expect(text).not.toContain(secret)
-    })
+  it("secrets are removed from an error that is a plain object", () => {
+    // `Schema.Unknown` treats plain JSON as declared data, so add a function to make the value more than JSON.
+    const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
+    expect(text).toContain('"status":401')
+    expect(text).not.toContain(secret)
+  })
 
-    it("an error with huge messages and fields is stored in fewer than 40,000 characters", () => {
-      const long = "é".repeat(100_000)
-      const errors = Array.from({ length: 100 }, () => new Error(long))
-      const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
-      expect(text.length).toBeLessThan(40_000)
-    })
-  }
-)
+  it("a huge error is stored in fewer than 40,000 characters", () => {
+    const long = "é".repeat(100_000)
+    const errors = Array.from({ length: 100 }, () => new Error(long))
+    const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
+    expect(text.length).toBeLessThan(40_000)
+  })
+})
 
-it("an undeclared error is read back as an `Error`, and storing it again produces the same JSON", () => {
+it("an error is read back as an `Error` if the failure schema does not declare it", () => {
   const original = new AggregateError([callPartner()], "two\n    at lines")
   const read = readBack(original) as AggregateError
   expect(read).toBeInstanceOf(Error)
@@ -140,32 +138,30 @@ it("storing a declared error or `AllBranchesFailed` does not truncate long field
   expect(all.failures[199]).toMatchObject({ index: 199, item: { id: 199 }, error: { status: 401 } })
 })
 
-describe.each(["error", "cause", "errors"])(
-  "a declared error whose field '%s' has the schema `Unknown` or `Any`",
-  (name) => {
-    const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
-    const read = (type: Schema.Top, value: unknown): unknown => {
-      const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
-      return Cause.squash(decode(encode(Cause.fail({ _tag: "Declined", [name]: value }))))
-    }
-
-    it.each([
-      [Schema.Unknown, body],
-      [Schema.Any, [body]],
-      [Schema.Unknown, { ...body, param: undefined }],
-      [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
-    ])("plain JSON in the field is stored unchanged (case %#)", (type, value) => {
-      expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
-    })
-
-    it("secrets are removed if the field holds a nested `Error` or circular data", () => {
-      const circle: Record<string, unknown> = { request }
-      circle.self = circle
-      for (const value of [{ inner: callPartner() }, [callPartner()], circle])
-        expect(inspect(read(Schema.Any, value), { depth: 9 })).not.toContain(secret)
-    })
+// The field has the schema `Unknown` or `Any`.
+describe.each(["error", "cause", "errors"])("untyped fields in a declared error (field: %s)", (name) => {
+  const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
+  const read = (type: Schema.Top, value: unknown): unknown => {
+    const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
+    return Cause.squash(decode(encode(Cause.fail({ _tag: "Declined", [name]: value }))))
   }
-)
+
+  it.each([
+    [Schema.Unknown, body],
+    [Schema.Any, [body]],
+    [Schema.Unknown, { ...body, param: undefined }],
+    [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
+  ])("plain JSON in the field is stored unchanged (case %#)", (type, value) => {
+    expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
+  })
+
+  it("secrets are removed from the field unless it holds plain JSON", () => {
+    const circle: Record<string, unknown> = { request }
+    circle.self = circle
+    for (const value of [{ inner: callPartner() }, [callPartner()], circle])
+      expect(inspect(read(Schema.Any, value), { depth: 9 })).not.toContain(secret)
+  })
+})
 
 it("a stored error is still decoded as its declared class after its schema becomes stricter", () => {
   let isOffered = true
@@ -232,7 +228,7 @@ it.each([
     "Basic authentication failed: invalid token: expired. Why? a=b",
     "at file:///app/node_modules/@scope/a.js:1:2 and http://a.test:80/@b"
   ].map((text) => [text, text])
-])("secret redaction turns %j into %j", (text, expected) => {
+])("`redactSecrets` hides credentials and leaves other text unchanged (input: %j, output: %j)", (text, expected) => {
   expect(redactSecrets(text, 200)).toBe(expected)
   expect(redactSecrets(expected, 200)).toBe(expected)
 })
@@ -255,7 +251,7 @@ describe("printing Sluice's errors with `console.error`", () => {
 })
 
 it.each([Schema.Any, Schema.Unknown])(
-  "an `Error` nested in an `Any` or `Unknown` field of a failure schema is stored with its message but without secrets (case %#)",
+  "credentials are removed from an `Error` nested in an untyped field (case %#)",
   (details) => {
     class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
     const own = causeCodec(Refused)
@@ -279,14 +275,15 @@ it.each([
   }
 )
 
-describe("storing an error whose `cause` is plain JSON and has the schema `Schema.Defect`", () => {
-  it("the message and cause are stored unchanged if they contain no secrets", () => {
+// The error's `cause` field has the schema `Schema.Defect`.
+describe("storing a plain JSON `cause`", () => {
+  it("an error is stored unchanged if it contains no secrets", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })
 
   it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
-    "secrets in the message and cause are not stored (cause: %j)",
+    "secrets are removed from the error's message and cause (cause: %j)",
     (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
   )
 })

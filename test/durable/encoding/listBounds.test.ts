@@ -68,6 +68,9 @@ it.each(
     "ArkType, a union": type("string[] | number[]"),
     "not an array": z.string().max(3)
   })
-)("`listBoundsOf` returns `undefined` for a schema that must validate the whole value at once (%s)", (_, schema) => {
-  expect(bounds(schema)).toBeUndefined()
-})
+)(
+  "`listBoundsOf` returns `undefined` if a list's items cannot be validated one at a time (schema: %s)",
+  (_, schema) => {
+    expect(bounds(schema)).toBeUndefined()
+  }
+)

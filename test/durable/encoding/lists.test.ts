@@ -113,10 +113,10 @@ const libraries: Record<string, (rule: (n: number) => boolean) => unknown> = {
       .atMostLength(20)
 }
 
-describe.each(Object.entries(libraries))("a list in the store, with a schema from %s", (_, schemaOf) => {
+describe.each(Object.entries(libraries))("a list in the store (schema library: %s)", (_, schemaOf) => {
   const first = [line(0), line(1)]
 
-  test("an append does not read, validate or rewrite earlier items, but the maximum length is still enforced", () => {
+  test("an append does not read, validate or rewrite earlier items", () => {
     const checked = new Set<number>()
     const { Chat, chat, next, say, start, stored } = define(
       schemaOf((n) => checked.add(n).has(n)),
@@ -143,7 +143,7 @@ describe.each(Object.entries(libraries))("a list in the store, with a schema fro
     }).pipe(over(Durable.layer(chat), journal))
   })
 
-  test("a `store.update` that only adds items is written as an append, and only the new items are validated", () => {
+  test("`store.update` is written as an append if it only adds items", () => {
     let least = 0
     const { Chat, chat, next, say, start, stored } = define(
       schemaOf((n) => n >= least),
@@ -265,7 +265,7 @@ test("after a migration converts a list in the store, the whole list is written 
   return Effect.andThen(over(Durable.layer(chat), journal)(Effect.andThen(start, next(1, 2))), later)
 })
 
-test("an old-version worker refuses to append to a list that a newer version has already migrated", () => {
+test("an old worker refuses to append to a store key that a newer version has migrated", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(z.number()) }, { lines: [] })
     .signal("Next", z.number())
@@ -318,7 +318,7 @@ describe("`payloadLimit` for lists in the store", () => {
     }).pipe(over(Durable.layer(chat, { payloadLimit: 2000 }))))
 })
 
-describe("a `forEach` with `.journal`, in which each item appends a line to a list in the store", () => {
+describe("appending from a journaled `forEach`", () => {
   class Gather extends Workflow.define("Gather")
     .store({ lines: Lines }, { lines: [line(0)] })
     .state("Ask", z.void(), ["Done"])
@@ -341,12 +341,12 @@ describe("a `forEach` with `.journal`, in which each item appends a line to a li
     expect(numbers(store.lines).sort((one, other) => one - other)).toEqual(Array.range(0, 12))
   })
 
-  test("the journal receives the new lines, rather than a copy of the whole list for each append", () => {
+  test("an append does not rewrite the whole list in the journal", () => {
     const { items, journal } = counting()
     return Effect.map(over(Durable.layer(gather), journal)(gathered), () => expect(items.written).toBeLessThan(2 * 13))
   })
 
-  test("each line ends up in the list exactly once, even if the process crashes and restarts at every journal write", () =>
+  test("each item is appended exactly once despite repeated worker crashes", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* keepUp(memory, Durable.layer(gather), undefined, everywhere())
@@ -359,8 +359,9 @@ describe.each([
   ["is large", () => 100_000, 0],
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
-])("the warning about growing payloads (the test's payload %s)", (_, lengthAt, expected) => {
-  test(`a worker warns once across two runs, and only if the payload keeps growing (expected warnings: ${expected})`, () => {
+])("the warning about growing payloads (case: the payload %s)", (_, lengthAt, expected) => {
+  // The workflow is run twice, but the worker warns at most once.
+  test(`a worker warns only if the payload keeps growing (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -383,8 +384,8 @@ describe.each<
   ["is trimmed on every other step", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
-])("the warning about dropping old items from a long list in the store (the test's list %s)", (_, next, expected) => {
-  test(`a run warns only if its handler drops old items while adding new ones on every step (expected warnings: ${expected})`, () => {
+])("the warning about dropping list items (case: the list %s)", (_, next, expected) => {
+  test(`a run warns only if every step both adds and drops items (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

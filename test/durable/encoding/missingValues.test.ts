@@ -57,7 +57,7 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
 ])(
-  "if a union allows both `null` and `undefined`, a stored value of either is read back as the one listed first (case %#)",
+  "`null` and `undefined` are both read back as whichever comes first in their union (case %#)",
   (schema, value, read) => {
     expect(readBack(schema, value)).toStrictEqual(read)
   }

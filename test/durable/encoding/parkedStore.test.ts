@@ -34,7 +34,7 @@ it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
-  "a handler that writes an invalid store value causes a log message immediately, not after the delay before its next call (next call: $work)",
+  "an invalid store value is logged without waiting for the next poll or retry (case: $work)",
   ({ layer, line, status }) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -35,7 +35,7 @@ const inJournal = <A, E>(effect: Effect.Effect<A, E, Journal>) => Effect.provide
 const inSqlite = <A, E>(effect: Effect.Effect<A, E, Journal>) =>
   Effect.provideServiceEffect(effect, Journal, Effect.flatten(sqliteJournal))
 
-describe("reading a stored value whose schema has refinements", () => {
+describe("reading a stored value with refinements", () => {
   const text = day.toISOString()
   const Day = Schema.String.check(Schema.makeFilter(isOffered))
   class Slot extends Schema.Class<Slot>("Slot")({ on: Day }) {}
@@ -129,13 +129,11 @@ describe("reading a stored value whose schema has refinements", () => {
     expect(codecOf(schema).decode(JSON.stringify(day))).toEqual(day)
   })
 
-  it.each(bookings)(
-    "a value that fails a built-in check, such as a minimum, is rejected even though custom refinements are skipped (%s)",
-    (_, schema) => {
-      offer()
-      expect(() => codecOf(schema).decode(JSON.stringify({ ...booking, seats: 0 }))).toThrow("seats")
-    }
-  )
+  // Reading skips custom refinements, but not built-in checks.
+  it.each(bookings)("a value is rejected if it fails a built-in check, such as a minimum (%s)", (_, schema) => {
+    offer()
+    expect(() => codecOf(schema).decode(JSON.stringify({ ...booking, seats: 0 }))).toThrow("seats")
+  })
 
   it("refinements still decide which member of a union decodes a stored value", () => {
     const schema = z.union([z.object({ on: zodDay }), z.object({ on: z.string(), why: z.string() })])
@@ -150,13 +148,13 @@ describe("reading a stored value whose schema has refinements", () => {
     expect(() => codecOf(schema).decode('"a"')).toThrow("The schema is asynchronous")
   })
 
-  it("if a refinement fails in a Valibot pipe wrapped in `toStandardJsonSchema`, the error suggests putting the pipe into a `v.object`", () => {
+  it("the error suggests using `v.object` if a wrapped Valibot pipe fails a refinement", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
 })
 
-describe.each(bookings)("durable runs whose schemas have refinements and defaults (%s)", (_, Booking) => {
+describe.each(bookings)("durable runs with refinements and defaults (schema: %s)", (_, Booking) => {
   const Trip = Workflow.define("Trip")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .store({ kept: Booking }, { kept: { ...booking, on: otherDay } })
@@ -180,7 +178,7 @@ describe.each(bookings)("durable runs whose schemas have refinements and default
     })
   const later = Effect.andThen(withdraw, TestClock.adjust("2 hours"))
 
-  it.effect("a run still completes after a refinement starts to reject its stored values", () =>
+  it.effect("a run completes even if its stored values no longer pass a refinement", () =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Trip, booking)
       yield* TestClock.adjust("1 minute")
@@ -196,47 +194,42 @@ describe.each(bookings)("durable runs whose schemas have refinements and default
     }).pipe(Effect.provide(Durable.layer(trip())), inJournal)
   )
 
-  it.effect(
-    "a run can be compensated, retried and forked even if its stored input no longer passes a refinement",
-    () => {
-      const refunds: Array<Date> = []
-      return Effect.gen(function* () {
-        for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
-        yield* TestClock.adjust("1 minute")
-        yield* later
-        expect(yield* Durable.get(Trip, "fail")).toMatchObject({
-          status: "failed",
-          reason: expect.stringContaining("full")
-        })
-        expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
-        expect(refunds).toEqual([day, day])
-        yield* Durable.retry(Trip, "fail")
-        yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
-        yield* later
-        expect(refunds).toEqual([day, day, day, day])
-      }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
-    }
+  it.effect("a run can be compensated, retried and forked after a refinement becomes stricter", () => {
+    const refunds: Array<Date> = []
+    return Effect.gen(function* () {
+      for (const ref of ["fail", "move"]) yield* Durable.start(Trip, { ...booking, ref }, { id: ref })
+      yield* TestClock.adjust("1 minute")
+      yield* later
+      expect(yield* Durable.get(Trip, "fail")).toMatchObject({
+        status: "failed",
+        reason: expect.stringContaining("full")
+      })
+      expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
+      expect(refunds).toEqual([day, day])
+      yield* Durable.retry(Trip, "fail")
+      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
+      yield* later
+      expect(refunds).toEqual([day, day, day, day])
+    }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
+  })
+
+  it.effect("a duplicate `start` or `signal` succeeds even if its payload no longer passes a refinement", () =>
+    Effect.gen(function* () {
+      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+      yield* Durable.start(Trip, booking, { id: "a" })
+      yield* change("first")
+      yield* withdraw
+      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+      yield* change("first")
+      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+          "is not offered"
+        )
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 
-  it.effect(
-    "repeating a `start` or `signal` call with the same id succeeds as a duplicate, even if the payload no longer passes a refinement",
-    () =>
-      Effect.gen(function* () {
-        const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
-        yield* Durable.start(Trip, booking, { id: "a" })
-        yield* change("first")
-        yield* withdraw
-        expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
-        yield* change("first")
-        expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
-        for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
-          expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
-            "is not offered"
-          )
-      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
-  )
-
-  it.effect("two starts with the same id count as duplicates even if a computed default in their input differs", () =>
+  it.effect("a computed default is ignored when checking for a duplicate start", () =>
     Effect.gen(function* () {
       const start = (id: string, more: object) =>
         Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
@@ -251,43 +244,41 @@ describe.each(bookings)("durable runs whose schemas have refinements and default
   )
 })
 
-describe("a value that a refinement used to accept but now rejects", () => {
+// The refinement used to accept these values, but now rejects them.
+describe("old values under a stricter refinement", () => {
   const Booking = bookings[1]![1]
   const Day = z.string().refine(isOffered)
 
-  it.effect(
-    "a run that already holds the value can store it as a `forEach` result, and pass it to a child workflow and back",
-    () => {
-      const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
-      const Parent = Workflow.define("Parent")
-        .state("Plan", Booking, ["Each"])
-        .state("Each", Booking, ["Call"])
-        .state("Call", Booking, ["Done"])
-        .exit("Done", Booking)
-        .start("Plan")
-      const child = Child.implement({
-        Wait: Child.wait("Wait", {}).after("1 hour", ({ payload, to }) => to.Back(payload))
-      })
-      const parent = Parent.implement({
-        Plan: ({ payload, to }) => to.Each.after("1 hour", payload),
-        Each: Parent.forEach(
-          "Each",
-          ({ payload }) => [payload],
-          ({ item }) => item
-        )
-          .journal(Booking)
-          .join(Join.all, ({ results, to }) => to.Call(results[0]!)),
-        Call: Workflow.call(Child, ({ payload }) => payload, { Back: ({ result, to }) => to.Done(result) })
-      })
-      return Effect.gen(function* () {
-        const id = yield* Durable.start(Parent, booking)
-        yield* TestClock.adjust("1 minute")
-        yield* withdraw
-        yield* TestClock.adjust("3 hours")
-        expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "done", payload: booking })
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), Durable.layer(child))), inJournal)
-    }
-  )
+  it.effect("a run can pass an old value through a `forEach` and a child workflow", () => {
+    const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
+    const Parent = Workflow.define("Parent")
+      .state("Plan", Booking, ["Each"])
+      .state("Each", Booking, ["Call"])
+      .state("Call", Booking, ["Done"])
+      .exit("Done", Booking)
+      .start("Plan")
+    const child = Child.implement({
+      Wait: Child.wait("Wait", {}).after("1 hour", ({ payload, to }) => to.Back(payload))
+    })
+    const parent = Parent.implement({
+      Plan: ({ payload, to }) => to.Each.after("1 hour", payload),
+      Each: Parent.forEach(
+        "Each",
+        ({ payload }) => [payload],
+        ({ item }) => item
+      )
+        .journal(Booking)
+        .join(Join.all, ({ results, to }) => to.Call(results[0]!)),
+      Call: Workflow.call(Child, ({ payload }) => payload, { Back: ({ result, to }) => to.Done(result) })
+    })
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Parent, booking)
+      yield* TestClock.adjust("1 minute")
+      yield* withdraw
+      yield* TestClock.adjust("3 hours")
+      expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "done", payload: booking })
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), Durable.layer(child))), inJournal)
+  })
 
   it.effect.each([
     ["the run is migrated if the old version had the same refinement", Day, "done"],
@@ -321,51 +312,42 @@ describe("a value that a refinement used to accept but now rejects", () => {
     }).pipe(inSqlite)
   })
 
-  it.effect(
-    "a signal with such a payload, from a client whose schema lacks the refinement, is listed in `setAside` and the run keeps waiting",
-    () => {
-      const hearing = (on: z.ZodType<string, string>) =>
-        Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
-      const [Sender, W] = [hearing(z.string()), hearing(Day)]
-      return Effect.gen(function* () {
-        const id = yield* Durable.start(W, undefined)
-        yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
-        yield* TestClock.adjust("1 minute")
-        expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
-      }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
-    }
-  )
+  // The client's schema lacks the refinement, so the client can send the signal. The run keeps waiting.
+  it.effect("a new signal is set aside if its payload fails the worker's refinement", () => {
+    const hearing = (on: z.ZodType<string, string>) =>
+      Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
+    const [Sender, W] = [hearing(z.string()), hearing(Day)]
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(W, undefined)
+      yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
+    }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
+  })
 })
 
-it.effect(
-  "if its items no longer pass their schema's refinement, a 100-item `forEach` completes without rechecking the whole list for each item",
-  () => {
-    let asked = 0
-    const Line = Schema.Struct({
-      id: Schema.Int,
-      on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
-    })
-    const Lines = Schema.Array(Line)
-    const W = Workflow.define("W")
-      .state("Wait", Lines, ["Pay"])
-      .state("Pay", Lines, ["Done"])
-      .exit("Done")
-      .start("Wait")
-    const workflow = W.implement({
-      Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
-      Pay: W.forEach(
-        "Pay",
-        ({ payload }) => payload,
-        ({ item }) => Effect.succeed(item),
-        { concurrency: 4 }
-      )
-        .journal(Line)
-        .join(Join.all, ({ to }) => to.Done())
-    })
-    const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
-    return Effect.gen(function* () {
-      expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
-      expect(asked).toBeLessThan(50 * lines.length)
-    }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
-  }
-)
+it.effect("a `forEach` does not recheck the whole list for each item that fails a refinement", () => {
+  let asked = 0
+  const Line = Schema.Struct({
+    id: Schema.Int,
+    on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
+  })
+  const Lines = Schema.Array(Line)
+  const W = Workflow.define("W").state("Wait", Lines, ["Pay"]).state("Pay", Lines, ["Done"]).exit("Done").start("Wait")
+  const workflow = W.implement({
+    Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
+    Pay: W.forEach(
+      "Pay",
+      ({ payload }) => payload,
+      ({ item }) => Effect.succeed(item),
+      { concurrency: 4 }
+    )
+      .journal(Line)
+      .join(Join.all, ({ to }) => to.Done())
+  })
+  const lines = Array.from({ length: 100 }, (_, id) => ({ id, on: day }))
+  return Effect.gen(function* () {
+    expect(yield* W.run(lines, { id: "a" })).toMatchObject({ _tag: "Done" })
+    expect(asked).toBeLessThan(50 * lines.length)
+  }).pipe(Effect.provide(Durable.layer(workflow)), inJournal)
+})

@@ -23,7 +23,7 @@ it("the CLI does not show Sluice's reserved entries as part of a run's store", a
   expect([Object.keys(events), Object.keys(store)]).toEqual([["Step"], ["total"]])
 })
 
-it("migrating a run preserves Sluice's reserved store entries without rewriting them", () => {
+it("migrating a run does not rewrite Sluice's internal entries in the store", () => {
   const Old = Workflow.define("W", { version: 1 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
   const New = Workflow.define("W", { version: 2 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
   const migration = Durable.migrate(Old, New)

@@ -31,7 +31,7 @@ const renamed = ({ first_name }: { first_name?: string | undefined }) => (first_
 
 type Row = readonly [name: string, schema: StandardSchema, value: unknown]
 
-describe("storing a value with a Standard Schema", () => {
+describe("storing values with a Standard Schema", () => {
   it.each<Row>([
     ["a Date of Zod", z.object({ at: z.coerce.date() }), { at }],
     ["a Date of Valibot", v.pipe(v.string(), v.toDate()), at],
@@ -74,12 +74,9 @@ describe("storing a value with a Standard Schema", () => {
     ["Zod", z.object({ first_name: z.string().optional() }).transform(renamed), { firstName: "Ada" }],
     ["Valibot", v.pipe(v.object({ first_name: v.optional(v.string()) }), v.transform(renamed)), { firstName: "Ada" }],
     ["ArkType", type({ "+": "delete", "first_name?": "string" }).pipe(renamed), { firstName: "Ada" }]
-  ])(
-    "encoding throws an error that names the property if the schema's transform would lose that property when the value is decoded (%s)",
-    (_, schema, value) => {
-      expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
-    }
-  )
+  ])("encoding throws if the schema's transform would lose a property (library: %s)", (_, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*firstName/)
+  })
 
   it("properties that a Zod schema does not declare are not stored", () => {
     expect(codecOf(z.object({ a: z.string() })).encode({ a: "a", b: 1 })).toBe('{"a":"a"}')
@@ -100,12 +97,9 @@ describe("storing a value with a Standard Schema", () => {
       z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
       paid
     ]
-  ])(
-    "encoding throws if a Zod schema declares a property but would drop it when the stored value is decoded (schema: %s)",
-    (_, schema, value) => {
-      expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
-    }
-  )
+  ])("encoding throws if a Zod schema would drop a property that it declares (schema: %s)", (_, schema, value) => {
+    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
+  })
 
   const tagged = z.discriminatedUnion("is", [
     short.extend({ is: z.literal("free") }),
@@ -142,7 +136,7 @@ describe("storing a value with a Standard Schema", () => {
     expect(() => codecOf(z3.preprocess(down, z3.string())).decodeStrict('"a"')).toThrow("received promise")
   })
 
-  it("a Zod 3 schema still validates correctly after its refinement returned a Promise for an earlier value", () => {
+  it("a Zod 3 schema stays usable after one of its refinements returns a Promise", () => {
     const { decodeStrict: admit } = codecOf(
       z3.object({ a: z3.string().refine((a) => (a === "ask" ? down() : a === "ok"), "not ok") })
     )
@@ -151,7 +145,8 @@ describe("storing a value with a Standard Schema", () => {
     expect(admit('{"a":"ok"}')).toEqual({ a: "ok" })
   })
 
-  it("Sluice validates with the original recursive Zod 3 schema, not a modified copy, if the schema has no refinements or transforms", () => {
+  // Sluice validates with a modified copy of a Zod 3 schema only if the schema has refinements or transforms.
+  it("a recursive Zod 3 schema is used directly if it has no refinements or transforms", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -214,7 +209,7 @@ describe("Standard Schemas in an in-memory workflow", () => {
   )
 })
 
-describe("the fingerprint of a definition that uses Zod schemas", () => {
+describe("definition fingerprints with Zod schemas", () => {
   const of = (schema: StandardSchema) => fingerprint(definitionOf(schema).graph).places.A
 
   it("a computed default does not affect the fingerprint", () => {
@@ -222,7 +217,7 @@ describe("the fingerprint of a definition that uses Zod schemas", () => {
     expect(of(make("1"))).toEqual(of(make("2")))
   })
 
-  it("changing a field of a recursive schema changes the fingerprint, but changing the schema's id does not", () => {
+  it("the fingerprint depends on a recursive schema's fields, but not on the schema's id", () => {
     const tree = (leaf: z.ZodType, id: string) => {
       const node: z.ZodType = z.object({ leaf, children: z.array(z.lazy(() => node)) }).meta({ id })
       return z.object({ node })

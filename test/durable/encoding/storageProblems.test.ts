@@ -23,7 +23,7 @@ const bags = Trip.forEach(
   ({ item }) => item.length
 ).compensate(() => Effect.void)
 
-describe("checking that a workflow can be stored", () => {
+describe("checking a workflow for storage problems", () => {
   it("`storageProblems` reports each payload, signal, store key and failure that lacks a schema", () => {
     class Upload extends Workflow.define("Upload")
       .store({ seen: Workflow.type<Date>(), count: Schema.Number }, { seen: new Date(0) })
@@ -40,7 +40,7 @@ describe("checking that a workflow can be stored", () => {
     ])
   })
 
-  it("`storageProblems` reports branches and items that have a compensation but are not journaled", () => {
+  it("`storageProblems` lists branches that have a compensation but no `.journal` schema", () => {
     const forgetful = Trip.implement({
       Book: rooms.journal({ hotel: Schema.String }).join(Join.all, ({ results, to }) => to.Pack([results.hotel])),
       Pack: bags.join(Join.all, ({ to }) => to.Done(1))
@@ -65,21 +65,19 @@ describe("checking that a workflow can be stored", () => {
     ])
   })
 
-  it.effect(
-    "a workflow that gives all its branch results a schema with `.journal` has no storage problems, and also runs without a journal",
-    () =>
-      Effect.gen(function* () {
-        const trip = Trip.implement({
-          Book: rooms
-            .journal({ hotel: Schema.String })
-            .journal({ flight: Schema.Number })
-            .join(Join.all, ({ results, to }) => to.Pack([results.hotel, `${results.flight}`])),
-          Pack: bags
-            .journal(Schema.Number)
-            .join(Join.all, ({ results, to }) => to.Done(results.reduce((sum, length) => sum + length)))
-        })
-        expect(storageProblems(trip.graph)).toEqual([])
-        expect(yield* trip.run("Rome")).toEqual({ _tag: "Done", payload: 4 })
+  it.effect("`storageProblems` finds nothing if every branch result has a schema", () =>
+    Effect.gen(function* () {
+      const trip = Trip.implement({
+        Book: rooms
+          .journal({ hotel: Schema.String })
+          .journal({ flight: Schema.Number })
+          .join(Join.all, ({ results, to }) => to.Pack([results.hotel, `${results.flight}`])),
+        Pack: bags
+          .journal(Schema.Number)
+          .join(Join.all, ({ results, to }) => to.Done(results.reduce((sum, length) => sum + length)))
       })
+      expect(storageProblems(trip.graph)).toEqual([])
+      expect(yield* trip.run("Rome")).toEqual({ _tag: "Done", payload: 4 })
+    })
   )
 })

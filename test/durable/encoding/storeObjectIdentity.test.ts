@@ -85,13 +85,13 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   return { Payroll, Report, leaves, names, without }
 }
 
-describe.each(Object.entries(forms))("a store key that holds objects (container: %s)", (_, form) => {
+describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, form) => {
   const { rows } = form
 
-  describe.each(["memory", "a journal"])("comparing the objects with `===` (the run's data is kept in %s)", (where) => {
+  describe.each(["memory", "a journal"])("object identity (run kept in: %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect("an object returned by `store.get` is the same instance in the handler's later reads and updates", () => {
+    it.effect("an object keeps its identity across a handler's reads and updates", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         const [first, second, third] = rows(yield* store.get("due"))
         expect(names(yield* store.update("due", without(first)))).toBe("b,a")
@@ -103,7 +103,7 @@ describe.each(Object.entries(forms))("a store key that holds objects (container:
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("repeated calls of `store.get` return the same object", () => {
+    it.effect("`store.get` returns the same object on every call", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         for (const row of rows(yield* store.get("due"))) {
           for (let n = 0; n < 12; n++) expect(rows(yield* store.get("due"))[0]).toBe(row)
@@ -114,7 +114,7 @@ describe.each(Object.entries(forms))("a store key that holds objects (container:
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a `forEach` item that was read from the store keeps its identity inside its branch", () => {
+    it.effect("a branch sees its `forEach` item as the same object as in the store", () => {
       const Pay = Payroll.forEach(
         "Pay",
         ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
@@ -136,28 +136,25 @@ describe.each(Object.entries(forms))("a store key that holds objects (container:
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "a signal handler can filter out an object that it read from the store, while the state's task is also updating the store",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          yield* store.update("due", without(rows(yield* store.get("due"))[0]))
-          yield* Effect.sleep("2 seconds")
-          return to.Report()
-        }).on({
-          *Go({ stay, store }) {
-            yield* store.update("due", without(rows(yield* store.get("due")).at(-1)))
-            return stay()
-          }
-        })
-        return leaves("b", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("an object keeps its identity in a signal handler while a task updates the store", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        yield* store.update("due", without(rows(yield* store.get("due"))[0]))
+        yield* Effect.sleep("2 seconds")
+        return to.Report()
+      }).on({
+        *Go({ stay, store }) {
+          yield* store.update("due", without(rows(yield* store.get("due")).at(-1)))
+          return stay()
+        }
+      })
+      return leaves("b", Payroll.implement({ Pay, Report }))
+    })
   })
 
-  describe("mutating the objects in a durable run", () => {
+  describe("mutations in a durable run", () => {
     const { leaves, names, Payroll, Report } = payrollOf(form, true)
 
-    it.effect("mutating the result of `store.get` does not affect later reads, updates or attempts", () => {
+    it.effect("mutating the result of `store.get` does not change the store", () => {
       let earlier: Row | undefined
       const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
         rows(yield* store.get("due"))[0]!.to = "x"
@@ -172,7 +169,7 @@ describe.each(Object.entries(forms))("a store key that holds objects (container:
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a mutation in one branch is not visible to another branch", () => {
+    it.effect("a branch does not see another branch's mutations", () => {
       const Pay = Payroll.forEach(
         "Pay",
         () => ["x", "y"],
@@ -187,42 +184,36 @@ describe.each(Object.entries(forms))("a store key that holds objects (container:
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "when a task is retried, each attempt reads the objects without the mutations made by earlier attempts",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
-          const due = yield* store.get("due")
-          expect(names(due)).toBe("a,b,a")
-          const [third, , first] = rows(due).reverse()
-          expect(rows(yield* store.get("due"))).toContain(first)
-          first!.to = "x"
-          expect(names(yield* store.get("due"))).toBe("a,b,a")
-          if (attempt < 20) return yield* Effect.fail("busy")
-          yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
-          return to.Report()
-        }).retry({ times: 20 })
-        return leaves("a,b", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("a retried task does not see the mutations of earlier attempts", () => {
+      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+        const due = yield* store.get("due")
+        expect(names(due)).toBe("a,b,a")
+        const [third, , first] = rows(due).reverse()
+        expect(rows(yield* store.get("due"))).toContain(first)
+        first!.to = "x"
+        expect(names(yield* store.get("due"))).toBe("a,b,a")
+        if (attempt < 20) return yield* Effect.fail("busy")
+        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
+        return to.Report()
+      }).retry({ times: 20 })
+      return leaves("a,b", Payroll.implement({ Pay, Report }))
+    })
 
-    it.effect(
-      "a mutation is stored if one `store.update` mutates and removes the object, and a later one adds it back",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          yield* store.get("due")
-          const taken: Array<Row> = []
-          yield* store.update("due", (due) => {
-            taken.push(Object.assign(rows(due)[0]!, { to: "x" }))
-            return form.of(rows(due).slice(1))
-          })
-          yield* store.update("due", (due) => form.of([...rows(due), ...taken]))
-          return to.Report()
+    it.effect("an object keeps its mutations when it is removed and then added back", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        yield* store.get("due")
+        const taken: Array<Row> = []
+        yield* store.update("due", (due) => {
+          taken.push(Object.assign(rows(due)[0]!, { to: "x" }))
+          return form.of(rows(due).slice(1))
         })
-        return leaves("b,a,x", Payroll.implement({ Pay, Report }))
-      }
-    )
+        yield* store.update("due", (due) => form.of([...rows(due), ...taken]))
+        return to.Report()
+      })
+      return leaves("b,a,x", Payroll.implement({ Pay, Report }))
+    })
 
-    it.effect("a mutation inside `update` changes the store, but not the result of an earlier `get`", () => {
+    it.effect("mutating an object inside `update` does not affect the result of an earlier `get`", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         const before = yield* store.get("due")
         const after = yield* store.update("due", (due) => {

@@ -45,7 +45,7 @@ const quietly = Effect.provide(Logger.layer([]))
 describe.each([
   ["in memory", Workflow.layer(implement(Bill))],
   ["in a journal", durably(Durable.layer(implement(Bill)))]
-])("isolation between runs %s", (_, layer) => {
+])("isolation between runs (kept: %s)", (_, layer) => {
   it.effect("each run gets its own copy of its input, signal payloads and initial store values", () =>
     Effect.gen(function* () {
       const line = { cents: 0 }
@@ -153,65 +153,58 @@ it.effect("a retried step keeps its idempotency key if only the order of a Set i
   }).pipe(Effect.provide(durably(Durable.layer(order))), quietly)
 })
 
-describe.each(["10 millis", "1 minute"] as const)(
-  "the values that handlers see in a durable run (delay between retries, if any: %s)",
-  (pause) => {
-    const Row = Schema.Struct({ iban: Schema.String })
-    class Batch extends Workflow.define("Batch")
-      .failure(Schema.String)
-      .signal("Ping", Schema.Void)
-      .store({ rows: Schema.Array(Row) }, { rows: [] })
-      .state("Pay", Schema.mutable(Schema.Array(Row)), ["Left"])
-      .exit("Left", Schema.Array(Row))
-      .start("Pay") {}
-    const rows = [{ iban: "A" }, { iban: "B" }]
-    const again = { times: 1, schedule: Schedule.spaced(pause) }
-    const play = (batch: Workflow.Workflow<typeof Batch, string, never>) =>
-      Effect.gen(function* () {
-        const run = yield* Batch.fork(rows)
-        yield* Effect.ignore(Effect.delay(run.signal("Ping"), "1 second"))
-        return (yield* Fiber.join(run.fiber)).payload
-      }).pipe(Effect.provide(durably(Durable.layer(batch))), passing)
+describe.each(["10 millis", "1 minute"] as const)("values in a durable run's handlers (retry delay: %s)", (pause) => {
+  const Row = Schema.Struct({ iban: Schema.String })
+  class Batch extends Workflow.define("Batch")
+    .failure(Schema.String)
+    .signal("Ping", Schema.Void)
+    .store({ rows: Schema.Array(Row) }, { rows: [] })
+    .state("Pay", Schema.mutable(Schema.Array(Row)), ["Left"])
+    .exit("Left", Schema.Array(Row))
+    .start("Pay") {}
+  const rows = [{ iban: "A" }, { iban: "B" }]
+  const again = { times: 1, schedule: Schedule.spaced(pause) }
+  const play = (batch: Workflow.Workflow<typeof Batch, string, never>) =>
+    Effect.gen(function* () {
+      const run = yield* Batch.fork(rows)
+      yield* Effect.ignore(Effect.delay(run.signal("Ping"), "1 second"))
+      return (yield* Fiber.join(run.fiber)).payload
+    }).pipe(Effect.provide(durably(Durable.layer(batch))), passing)
 
-    it.effect(
-      "`store.get` omits properties that the store key's schema does not declare, even in the attempt that wrote them",
-      () => {
-        const Pay = Batch.task("Pay", function* ({ attempt, store }) {
-          if (attempt === 1) yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
-          expect(yield* store.get("rows")).toEqual(rows)
-          return yield* Effect.fail("busy")
-        })
-        const batch = Batch.implement({
-          Pay: Pay.retry(again).catch(({ store, to }) => Effect.map(store.get("rows"), to.Left))
-        })
-        return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
-      }
-    )
-
-    it.effect("a `catch` handler sees the changes that the last attempt made to the payload", () => {
-      const Pay = Batch.task("Pay", ({ attempt, payload }) => {
-        payload.splice(0, attempt - 1)
-        return Effect.fail("busy")
-      })
-      const batch = Batch.implement({ Pay: Pay.retry(again).catch(({ payload, to }) => to.Left(payload)) })
-      return Effect.map(play(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
+  // This holds even in the attempt that wrote the properties.
+  it.effect("`store.get` omits properties that the schema does not declare", () => {
+    const Pay = Batch.task("Pay", function* ({ attempt, store }) {
+      if (attempt === 1) yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
+      expect(yield* store.get("rows")).toEqual(rows)
+      return yield* Effect.fail("busy")
     })
+    const batch = Batch.implement({
+      Pay: Pay.retry(again).catch(({ store, to }) => Effect.map(store.get("rows"), to.Left))
+    })
+    return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
+  })
 
-    it.effect(
-      "a `forEach` over the run's input returns the same object instances to its join, even if a signal is handled in the meantime",
-      () => {
-        const Pay = Batch.forEach(
-          "Pay",
-          ({ input }) => input,
-          ({ item }) => Effect.delay(Effect.succeed(item), "2 seconds")
-        )
-          .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
-          .on({ Ping: ({ stay }) => stay() })
-        return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
-      }
+  it.effect("a `catch` handler sees the last attempt's changes to the payload", () => {
+    const Pay = Batch.task("Pay", ({ attempt, payload }) => {
+      payload.splice(0, attempt - 1)
+      return Effect.fail("busy")
+    })
+    const batch = Batch.implement({ Pay: Pay.retry(again).catch(({ payload, to }) => to.Left(payload)) })
+    return Effect.map(play(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
+  })
+
+  // A signal is handled while the items are running.
+  it.effect("objects from the run's input keep their identity as `forEach` results", () => {
+    const Pay = Batch.forEach(
+      "Pay",
+      ({ input }) => input,
+      ({ item }) => Effect.delay(Effect.succeed(item), "2 seconds")
     )
-  }
-)
+      .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
+      .on({ Ping: ({ stay }) => stay() })
+    return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
+  })
+})
 
 it.effect.each(["memory", "journal"] as const)(
   "each run gets its own copy of a class instance in the initial store (%s)",

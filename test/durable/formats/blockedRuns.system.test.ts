@@ -15,12 +15,13 @@ const expected = readFileSync(join(import.meta.dirname, "blocks/continued.txt"),
   .trimEnd()
   .split("\n")
 
-describe("runs that 0.3.0 left blocked or waiting for a shared rate limit", () => {
+// The fixture also has runs that are waiting for a shared rate limit.
+describe("blocked runs from release 0.3.0", () => {
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("the runs resume in %s with the same idempotency keys as in release 0.3.0", ([, copy]) =>
+  ] as const)("the runs resume with their original idempotency keys (database: %s)", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continuedBy(resume), yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)

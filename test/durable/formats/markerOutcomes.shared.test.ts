@@ -16,7 +16,7 @@ const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe.each([stored, storedBy030])("runs stored in the fixture $name", (stored) => {
+describe.each([stored, storedBy030])("runs from an earlier Sluice release (fixture: $name)", (stored) => {
   local.it.live(
     "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
     () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
@@ -24,7 +24,7 @@ describe.each([stored, storedBy030])("runs stored in the fixture $name", (stored
 
   system.describe("in PostgreSQL", () => {
     const server = serverOfTests()
-    it.live("the resumed runs behave as they did in the release that stored them", () =>
+    it.live("the runs resume with the same outcomes as in the release that stored them", () =>
       Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
     )
   })

@@ -20,7 +20,7 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
-it("every name that Sluice reserves in the journal appears in a stored fixture, apart from the listed exceptions", () => {
+it("the stored fixtures cover Sluice's reserved journal names, with one known exception", () => {
   const all = {
     ...engineNames,
     ...journalNames,

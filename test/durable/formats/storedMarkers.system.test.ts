@@ -25,7 +25,7 @@ const expected = readFileSync(join(import.meta.dirname, "marks/continued.txt"), 
 describe.each([
   { stored, asTexts },
   { stored: storedBy030, asTexts: storedBy030 }
-])("unfinished payment runs that an earlier Sluice release stored (fixture: $stored.name)", ({ asTexts, stored }) => {
+])("unfinished runs from an earlier release (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
@@ -36,19 +36,20 @@ describe.each([
     }).pipe(Effect.scoped)
   )
 
-  it.live("the current release resumes the runs from browser storage without repeating a payment", () =>
+  it.live("the runs resume from browser storage without repeating a side effect", () =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, inStorage(textOf(asTexts, age, "storage")))).toEqual(expected)
     })
   )
 
-  it("the current release resumes the runs from a Durable Object without repeating a payment", async () => {
+  it("the runs resume from a Durable Object's storage without repeating a side effect", async () => {
     await using object = await startObject()
     await object.call("query", textOf(asTexts, age, "object.sql"))
     expect(await object.call("continueMarks")).toEqual(expected)
   })
 })
 
+// This proves that the tests above would catch an accidental rename of each marker.
 it.live.each([
   "/item.",
   "/value.",
@@ -59,19 +60,17 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])(
-  "the fixture detects a renamed string in the storage format: its runs no longer resume as they did in release 0.2.0 (string: %s)",
-  (mark) =>
-    Effect.gen(function* () {
-      const filename = yield* copyOf(stored, age)
-      const db = new DatabaseSync(filename)
-      for (const [table, column] of [
-        ["cell", "name"],
-        ["cell", "value"],
-        ["run", "notes"]
-      ])
-        db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
-      db.close()
-      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
-    }).pipe(Effect.scoped)
+])("renaming a marker in the storage format changes how stored runs resume (marker: %s)", (mark) =>
+  Effect.gen(function* () {
+    const filename = yield* copyOf(stored, age)
+    const db = new DatabaseSync(filename)
+    for (const [table, column] of [
+      ["cell", "name"],
+      ["cell", "value"],
+      ["run", "notes"]
+    ])
+      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+    db.close()
+    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+  }).pipe(Effect.scoped)
 )

@@ -12,7 +12,7 @@ const server = serverOfTests()
 it.live.each([
   ["SQLite", inFile(stored, "25 days")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
-] as const)("`RunTimeout` reports the configured duration for a stored run with a delayed start (%s)", ([, copy]) =>
+] as const)("`RunTimeout` does not include a stored run's start delay in its duration (database: %s)", ([, copy]) =>
   Effect.gen(function* () {
     const error = yield* Effect.provide(Effect.flip(Durable.wait(Offer, "o")), Layer.provide(offers, yield* copy))
     expect(error).toMatchObject({ _tag: "RunTimeout", duration: Duration.millis(86_400_000) })

@@ -72,7 +72,7 @@ it.live("with a codec, a run's payloads, signals, errors and operator names cann
   })
 )
 
-it.effect("executing the same write effect twice calls the underlying journal's method only once", () =>
+it.effect("`encodedJournal` writes only once if the same Effect is executed twice", () =>
   Effect.gen(function* () {
     const memory = make()
     const called: Array<string> = []
