@@ -35,12 +35,14 @@ describe("racing two attempts with `.guard`", () => {
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
-  ] as const)("a step's work takes effect once per run (compensation declared for: %s)", ([undo, warnings]) =>
-    Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
+  ] as const)(
+    "a step's side effect is not duplicated when a second attempt overlaps the first (compensation declared for: %s)",
+    ([undo, warnings]) =>
+      Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
   // The workflow runs twice, but the warning is logged once.
-  it.effect("Sluice recommends `.retry` if an interrupted attempt has no compensation", () =>
+  it.effect("Sluice warns and suggests `.retry` instead if the losing attempt has no compensation", () =>
     Effect.map(play("completed work"), ({ warnings }) =>
       expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
     )

@@ -511,7 +511,7 @@ const variationsOf = (pair: number) =>
 describe("stopping a run at every point", () => {
   // Also checks that a step is never undone while the run still uses its result.
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
-    "every completed step is undone exactly once (handler: $name)",
+    "each completed step is compensated exactly once, no matter when the run is stopped (handler: $name)",
     ({ kind, nth }) =>
       Effect.gen(function* () {
         const contexts = yield* Effect.all(onlookers.map(({ context }) => context))
@@ -526,15 +526,17 @@ describe("stopping a run at every point", () => {
       })
   )
 
-  it.effect("completed steps are undone once if a run interrupts itself while calling a child workflow", () =>
-    Effect.gen(function* () {
-      const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
-      const happening = { what: "interrupts itself", budget: 7 } as const
-      expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
-    })
+  it.effect(
+    "each completed step is compensated once if a run's fiber interrupts itself around a call to a child workflow",
+    () =>
+      Effect.gen(function* () {
+        const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
+        const happening = { what: "interrupts itself", budget: 7 } as const
+        expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
+      })
   )
 
-  it("the tests above cover more than 4,000 stopping points", () => {
+  it("this suite stops runs at more than 4,000 different moments", () => {
     const { cases, kept, undone } = counts
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`

@@ -163,19 +163,21 @@ describe.each(failing)("rollback after a failed join (join rule: $name)", ({ fai
     })
   )
 
-  it.effect("an uncaught failure undoes a successful `forEach` item before the earlier steps", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.forEach(
-        "Work",
-        () => [10, 20, 30],
-        ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
-      )
-        .compensate(({ value }) => ledger.undo(value))
-        .join(strategy, ({ to }) => to.After("joined"))
-      expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
-      expect(ledger.undone).toEqual(["item 10", "before"])
-    })
+  it.effect(
+    "a rollback compensates a successful `forEach` item first, and then the steps that preceded the `forEach`",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = Round.forEach(
+          "Work",
+          () => [10, 20, 30],
+          ({ item }) => (item === 10 ? succeedAfter(item, `item ${item}`) : failAfter(item, `${item}`))
+        )
+          .compensate(({ value }) => ledger.undo(value))
+          .join(strategy, ({ to }) => to.After("joined"))
+        expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
+        expect(ledger.undone).toEqual(["item 10", "before"])
+      })
   )
 })
 

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import { Job, play } from "../../support/job.ts"
 
 // The `unfinished` option makes the failed items undoable. The order must also hold on the retry.
-it("a large `forEach` undoes unfinished items before completed ones", async () => {
+it("a rollback compensates failed `forEach` items before completed ones, even with hundreds of items", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
   const undone: Array<number> = []
@@ -24,7 +24,7 @@ it("a large `forEach` undoes unfinished items before completed ones", async () =
 })
 
 it.each([1, 3])(
-  "a long loop of resolved Promises does not block the event loop (steps per Promise: %i)",
+  "a looping run does not block the event loop when its steps return resolved Promises (steps per returned Promise: %i)",
   async (period) => {
     class Loop extends Workflow.define("Loop")
       .state("Count", Schema.Int, ["Count", "Done"])

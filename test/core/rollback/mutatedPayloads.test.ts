@@ -21,24 +21,27 @@ describe("mutating a compensation's payload", () => {
     ["hold", (paid) => Object.assign(paid.card, { hold: "h-2" })],
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
-  ])("a rollback warns if a later step overwrote part of the payload (changed field: %s)", async (field, change) => {
-    const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
-    const received: Array<Paid> = []
-    const order = Order.implement({
-      Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
-        Ship: ({ payload }) => void received.push(payload)
-      }),
-      Ship: ({ payload, to }) => {
-        change(payload)
-        return to.Cancelled()
-      }
-    })
-    const { warnings } = await play(order.run())
-    expect(warnings).toEqual(
-      field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
-    )
-    expect(received[0]).toBe(paid)
-  })
+  ])(
+    "a rollback warns if a later step mutated the payload that a compensation receives (changed field: %s)",
+    async (field, change) => {
+      const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
+      const received: Array<Paid> = []
+      const order = Order.implement({
+        Pay: Order.task("Pay", ({ to }) => to.Ship(paid)).compensate({
+          Ship: ({ payload }) => void received.push(payload)
+        }),
+        Ship: ({ payload, to }) => {
+          change(payload)
+          return to.Cancelled()
+        }
+      })
+      const { warnings } = await play(order.run())
+      expect(warnings).toEqual(
+        field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
+      )
+      expect(received[0]).toBe(paid)
+    }
+  )
 
   it.each<[number, (context: { readonly payload: Paid }) => string]>([
     [0, ({ payload }) => payload.receipt],
@@ -50,7 +53,7 @@ describe("mutating a compensation's payload", () => {
     [1, ({ payload: paid }) => paid.card.hold],
     [1, (context) => ({ ...context }).payload.card.hold]
   ])(
-    "only fields that the compensation reads are checked for mutation (warnings: %i, compensation: %s)",
+    "a rollback warns about a mutated field only if the compensation reads that field (warnings: %i, compensation: %s)",
     async (count, undo) => {
       const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
       const order = Order.implement({
@@ -64,7 +67,7 @@ describe("mutating a compensation's payload", () => {
     }
   )
 
-  it("a single warning lists the mutated fields of both a branch's payload and its result", async () => {
+  it("a rollback warns once, listing every changed field, if the join handler mutated a branch's payload and result", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
     const label = { id: "l-1" }
     const order = Order.implement({
@@ -81,8 +84,8 @@ describe("mutating a compensation's payload", () => {
   })
 })
 
-describe("store updates that never execute", () => {
-  it("an async handler that calls `store.update` several times without `await` sees every update in its next `store.get`", async () => {
+describe("store updates that are not awaited", () => {
+  it("`store.update` takes effect in an async handler even if the call is not awaited", async () => {
     const Work = Job.task("Work", async ({ store, to }) => {
       let cents = 0
       while (++cents <= 3) store.update("sum", (sum) => sum + cents)
@@ -103,7 +106,7 @@ describe("store updates that never execute", () => {
 })
 
 // The Effect's `Cause` holds both a failure and an interruption, and the state's `catch` recovers from it.
-it("a step is compensated when it fails and is interrupted at the same time", async () => {
+it("compensations are still called when a step's error is combined with an interruption", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -125,7 +128,7 @@ it("a step is compensated when it fails and is interrupted at the same time", as
 
 // The child workflow is retried. Its `payout` branch has no compensation, so it is repeated without being undone.
 it.each([true, false])(
-  "a retry warns if an idempotency key is reused with a new payload (branch reads its key: %s)",
+  "Sluice warns if a retried branch uses the same idempotency key with a different payload (branch uses its key: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

@@ -189,7 +189,7 @@ describe("the `uninterruptible` option of `.compensate`", () => {
 
 describe("a state timeout with a compensation", () => {
   // A slow `.guard` wrapper keeps the state busy after the handler has returned.
-  it.effect("a step is undone if the state times out after the handler returns", () =>
+  it.effect("a step is compensated if its handler succeeds but a slow `.guard` wrapper then exceeds the timeout", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))

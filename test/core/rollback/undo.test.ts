@@ -52,7 +52,7 @@ const charging = (bank: Bank, seconds: number) =>
 const Ship = Order.task("Ship", ({ to }) => to.Shipped())
 const FailingShip = Order.task("Ship", ({ to }) => Effect.as(Effect.fail("lost"), to.Shipped()))
 
-describe("the `.undo` policy", () => {
+describe("compensating a step with `.undo`", () => {
   it.effect("`.undo` refunds a completed step when a later step fails", () =>
     Effect.gen(function* () {
       const bank = makeBank()
@@ -62,7 +62,7 @@ describe("the `.undo` policy", () => {
     })
   )
 
-  it.effect("a failed step is undone once, between the last retry and the catch handler", () =>
+  it.effect("a failed step is compensated once, after its last retry and before the catch handler is called", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ run, to }) =>
@@ -89,7 +89,7 @@ describe("the `.undo` policy", () => {
     { retry: undefined, seconds: [0, 1, 3, 7, 15, 31, 63, 123, 183, 243, 303] },
     { retry: { times: 1 }, seconds: [0, 0] }
   ])(
-    "a failing undo function is retried on schedule (calls at $seconds seconds, `retry`: $retry)",
+    "a failing undo function is retried with growing delays, unless the `retry` option says otherwise (`retry`: $retry)",
     ({ retry, seconds }) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -132,7 +132,7 @@ describe("the `.undo` policy", () => {
   )
 
   // `.compensate` warns when a later step mutates a payload that it reads. `.undo` does not.
-  it.effect("a mutated payload causes no warning during a rollback", () =>
+  it.effect("unlike `.compensate`, `.undo` does not warn if a later step mutates the compensated step's result", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ payload, to }) =>
@@ -169,7 +169,7 @@ describe("`.undo` on an Effect handler", () => {
   const refundedAfterCharge = ["10s charge o/0", "10s refund o/0 as o/0/refund"]
 
   it.effect.each(["an interruption", "the run's timeout", "the state's timeout", "a signal", "a timer"] as const)(
-    "an interrupted step is undone only after its work finishes (stopped by: %s)",
+    "a stopped step lets its handler finish before the undo function is called (stopped by: %s)",
     (disturbance) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -188,7 +188,7 @@ describe("`.undo` on an Effect handler", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "the loser of `Join.any` is undone only after its work finishes (loser: %s)",
+    "a branch is allowed to finish before being compensated when it loses a `Join.any` race (kind of branch: %s)",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -241,7 +241,7 @@ describe("`.undo` on an Effect handler", () => {
     { grace: "5 seconds", refundAt: 6, warning: "its `grace` of 5s has expired" },
     { grace: 0, refundAt: 1, warning: undefined }
   ] as const)(
-    "unfinished work is undone when the grace period expires (`grace`: $grace, seconds from start to undo: $refundAt)",
+    "an interrupted step is compensated anyway if its handler is still running after the `grace` period (`grace`: $grace)",
     ({ grace, refundAt, warning }) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -261,7 +261,7 @@ describe("`.undo` on an Effect handler", () => {
     })
   )
 
-  it.effect("a forked fiber keeps running until the run ends", () =>
+  it.effect("`.undo` lets a fiber that the handler forks keep running until the run ends", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", function* ({ payload, to }) {
@@ -275,14 +275,16 @@ describe("`.undo` on an Effect handler", () => {
     })
   )
 
-  it.effect("`Testing.run` waits for the grace period before undoing a stub that never finishes", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
-      const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
-      yield* Effect.provide(testing, Logger.layer([]))
-      expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
-    })
+  it.effect(
+    "`Testing.run` gives an interrupted stub the `grace` period to finish before calling the undo function",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
+        const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
+        yield* Effect.provide(testing, Logger.layer([]))
+        expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
+      })
   )
 })
 
@@ -338,7 +340,7 @@ describe("`.undo` on an async handler", () => {
       warning: "waits for the Promise"
     }
   ])(
-    "undoing an interrupted step waits for the handler to finish or be aborted (calls: $calls, seconds of work: $seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
+    "the undo function waits until an interrupted handler finishes or is aborted (seconds of work: $seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

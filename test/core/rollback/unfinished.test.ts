@@ -84,7 +84,7 @@ describe("the `unfinished` option of `.compensate`", () => {
     })
   )
 
-  it.effect("the compensation is not called for a step that completes", () =>
+  it.effect("the `unfinished` compensation is not called when the step and the run both succeed", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => Effect.sleep(10)).compensate(
@@ -96,43 +96,45 @@ describe("the `unfinished` option of `.compensate`", () => {
     })
   )
 
-  it.effect("`.compensate(…).retry(…)` undoes each failed attempt, but the reverse order does not", () =>
-    Effect.gen(function* () {
-      const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
-      const each: Array<string> = []
-      const whole: Array<string> = []
-      const all: Array<string> = []
-      const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
-      yield* valueOf(
-        agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
-      )
-      yield* valueOf(
-        agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
-      )
-      yield* valueOf(
-        agent(
-          all,
-          acting(all, ends)
-            .retry({ times: 1 })
-            .compensate({}, unfinished(all))
-            .catch(({ to }) => {
-              all.push("give up")
-              return to.GivenUp("")
-            })
-        ).run("mail", options)
-      )
-      const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
-      // A retry of an attempt that was undone gets a new idempotency key.
-      expect(each).toEqual([
-        acts[0],
-        "undo mail of r/1: Boom",
-        "act 2 as r/1.2",
-        "undo mail of r/1.2: Boom",
-        "act 3 as r/1.3"
-      ])
-      expect(whole).toEqual(acts)
-      expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
-    })
+  it.effect(
+    "each failed attempt is compensated separately with `.compensate(…).retry(…)`, but not with `.retry(…).compensate(…)`",
+    () =>
+      Effect.gen(function* () {
+        const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
+        const each: Array<string> = []
+        const whole: Array<string> = []
+        const all: Array<string> = []
+        const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
+        yield* valueOf(
+          agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
+        )
+        yield* valueOf(
+          agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
+        )
+        yield* valueOf(
+          agent(
+            all,
+            acting(all, ends)
+              .retry({ times: 1 })
+              .compensate({}, unfinished(all))
+              .catch(({ to }) => {
+                all.push("give up")
+                return to.GivenUp("")
+              })
+          ).run("mail", options)
+        )
+        const acts = ["act 1 as r/1", "act 2 as r/1", "act 3 as r/1"]
+        // A retry of an attempt that was undone gets a new idempotency key.
+        expect(each).toEqual([
+          acts[0],
+          "undo mail of r/1: Boom",
+          "act 2 as r/1.2",
+          "undo mail of r/1.2: Boom",
+          "act 3 as r/1.3"
+        ])
+        expect(whole).toEqual(acts)
+        expect(all).toEqual([acts[0], acts[1], "undo mail of r/1: Boom", "give up"])
+      })
   )
 
   it.effect("the run fails with `CompensationFailed` if the compensation itself fails", () =>
@@ -165,7 +167,7 @@ describe("the `unfinished` option of `.compensate`", () => {
   )
 })
 
-describe("compensating a failed or interrupted branch with the `unfinished` option", () => {
+describe("the `unfinished` option on branches", () => {
   const racing = (log: Array<string>) =>
     Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),
@@ -253,7 +255,7 @@ describe("compensating a failed or interrupted branch with the `unfinished` opti
     })
   )
 
-  it.effect("a branch that dies is undone, and its defect ends the run", () =>
+  it.effect("a branch is compensated even if it ends with a defect instead of an ordinary error", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { one: () => Effect.die("no") })

@@ -157,7 +157,7 @@ describe("invalid arguments to a join rule", () => {
   })
 
   it.effect.each(cases)(
-    "an invalid argument computed at run time causes an `InvalidLimit` defect (problem: %s)",
+    "a run dies with `InvalidLimit` if it computes an invalid argument for `Join.atLeast` or `Join.allSettled` (problem: %s)",
     ([problem, make, value]) =>
       Effect.gen(function* () {
         expect(defectsOf(yield* settle(joinedBy(make(() => value)).run(0)))).toEqual([

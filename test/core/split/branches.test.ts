@@ -95,7 +95,7 @@ describe("branches that complete synchronously", () => {
     })
   )
 
-  it.effect("a join collects results in declaration order until it has enough", () =>
+  it.effect("a join collects results in the order that the branches were declared, until the join rule is met", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", {
         a: () => 1,

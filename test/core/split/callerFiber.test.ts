@@ -31,7 +31,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
         .catch(then)
     }
 
-    it.effect("a forked fiber keeps running until the run ends", () =>
+    it.effect("a handler can fork a fiber that keeps running until the run ends", () =>
       Effect.gen(function* () {
         const log: Array<string> = []
         const note = (what: string) => Effect.sync(() => log.push(what))
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("the printed error mentions the state once if the handler dies", () =>
+    it.effect("`Cause.pretty` does not repeat the state's name when printing a handler's defect", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))

@@ -187,11 +187,13 @@ describe("invalid computed limits", () => {
         )
       })
     ]
-  ])("the run dies with an `InvalidLimit` that names the state and the problem: %s", ([problem, workflow]) =>
-    Effect.gen(function* () {
-      const [defect, ...others] = defectsOf(yield* settle(workflow.run(1)))
-      expect(defect).toEqual(new InvalidLimit({ workflow: "Sized", state: "Work", problem }))
-      expect(others).toEqual([])
-    })
+  ])(
+    "a run dies with `InvalidLimit` if it computes an invalid timeout, concurrency or join rule argument (problem: %s)",
+    ([problem, workflow]) =>
+      Effect.gen(function* () {
+        const [defect, ...others] = defectsOf(yield* settle(workflow.run(1)))
+        expect(defect).toEqual(new InvalidLimit({ workflow: "Sized", state: "Work", problem }))
+        expect(others).toEqual([])
+      })
   )
 })

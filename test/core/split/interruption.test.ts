@@ -92,26 +92,29 @@ describe("stopping branches that the join no longer needs", () => {
     })
   )
 
-  it.effect("the join waits for an uninterruptible losing branch, but still lists it as interrupted", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
-          winner: () => succeedAfter(10, "won")
-        }).join(Join.atLeast(1), function* ({ results, to }) {
-          yield* time.mark("joined")
-          return to.Done(results)
+  // The join waits for the branch to finish, but discards its result.
+  it.effect(
+    "a losing branch appears in `results.interrupted` even if it is uninterruptible and goes on to finish",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            stubborn: () => Effect.uninterruptible(time.track("stubborn", succeedAfter(100, "late"))),
+            winner: () => succeedAfter(10, "won")
+          }).join(Join.atLeast(1), function* ({ results, to }) {
+            yield* time.mark("joined")
+            return to.Done(results)
+          })
+        )
+        const outcome = yield* valueOf(workflow.run())
+        expect(outcome.payload).toEqual({
+          successes: [{ branch: "winner", value: "won" }],
+          failures: [],
+          interrupted: [{ branch: "stubborn" }]
         })
-      )
-      const outcome = yield* valueOf(workflow.run())
-      expect(outcome.payload).toEqual({
-        successes: [{ branch: "winner", value: "won" }],
-        failures: [],
-        interrupted: [{ branch: "stubborn" }]
+        expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
       })
-      expect(time.entries).toEqual(["0 stubborn starts", "100 stubborn done", "100 joined"])
-    })
   )
 
   it.effect("a typed failure in the finalizer of a losing branch is ignored", () =>
@@ -222,7 +225,7 @@ describe("branches that are just starting", () => {
     })
   }
 
-  it.effect("a starting branch is interrupted when another branch wins `Join.any`", () =>
+  it.effect("a branch is still interrupted if it loses a `Join.any` race at the moment it starts", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(
@@ -233,7 +236,7 @@ describe("branches that are just starting", () => {
     })
   )
 
-  it.effect("the run fails with a branch's error or defect while another branch is starting", () =>
+  it.effect("a branch's failure still ends the run if it happens just as another branch starts", () =>
     Effect.gen(function* () {
       const failing = letGo(Effect.fail("bad"), new Timeline()).join(Join.all, ({ results, to }) => to.Done(results))
       expect(yield* failureOf(implement(failing).run())).toBe("bad")
@@ -243,7 +246,7 @@ describe("branches that are just starting", () => {
   )
 
   // Another item wins `Join.any` just as the queued item starts.
-  it.effect("a `forEach` item is stopped before the join handler is called", () =>
+  it.effect("the join handler waits for a losing `forEach` item to stop, even if that item had barely started", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const gate = yield* Deferred.make<void>()
@@ -373,7 +376,7 @@ describe("a defect in a branch", () => {
     })
   )
 
-  it.effect("a run inside `Effect.uninterruptible` dies with the branch's defect and no other defect", () =>
+  it.effect("a branch's defect is reported unchanged even if the run is inside `Effect.uninterruptible`", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -512,30 +515,32 @@ describe("interrupting a run during a split", () => {
       })
   )
 
-  it.effect("the interruption waits for a completed branch that is already releasing its resources", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = implement(
-        Fan.split("Work", {
-          ending: () => Effect.andThen(time.resource("ending", 100), succeedAfter(10, "ending")),
-          other: () => time.track("other", Effect.never)
-        }).join(Join.all, ({ to }) => to.Done("never"))
-      )
-      const fiber = yield* Effect.forkChild(workflow.run())
-      yield* TestClock.adjust(50)
-      yield* Effect.forkChild(Effect.andThen(Fiber.interrupt(fiber), time.mark("interrupted")))
-      yield* TestClock.adjust(1_000)
-      expect(time.entries).toEqual([
-        "0 ending acquired",
-        "0 other starts",
-        "50 other interrupted",
-        "110 ending released",
-        "110 interrupted"
-      ])
-    })
+  it.effect(
+    "the interruption waits for a branch to release its resources, even if the branch's handler has already returned",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = implement(
+          Fan.split("Work", {
+            ending: () => Effect.andThen(time.resource("ending", 100), succeedAfter(10, "ending")),
+            other: () => time.track("other", Effect.never)
+          }).join(Join.all, ({ to }) => to.Done("never"))
+        )
+        const fiber = yield* Effect.forkChild(workflow.run())
+        yield* TestClock.adjust(50)
+        yield* Effect.forkChild(Effect.andThen(Fiber.interrupt(fiber), time.mark("interrupted")))
+        yield* TestClock.adjust(1_000)
+        expect(time.entries).toEqual([
+          "0 ending acquired",
+          "0 other starts",
+          "50 other interrupted",
+          "110 ending released",
+          "110 interrupted"
+        ])
+      })
   )
 
-  it.effect("a running branch is stopped if a starting branch interrupts the run", () =>
+  it.effect("the other branches are stopped even if a branch interrupts the run as its very first action", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const interruptRun = Effect.sync(() => fiber.interruptUnsafe())

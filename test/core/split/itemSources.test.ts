@@ -35,23 +35,26 @@ describe("retrying a `forEach`", () => {
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])("reusing an exhausted source of items causes a warning or an error (source: %s)", async (kind, open) => {
-    const reading = (items: () => Items) =>
-      Job.implement({
-        Work: Job.forEach("Work", items, ({ attempt, item }) =>
-          attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
-        )
-          .join(Join.all, done)
-          .retry({ times: 1 })
-      }).run(0)
-    const source = open()
-    const again = play(reading(() => source))
-    if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
-    else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
-  })
+  ])(
+    "a retry warns if the first attempt used up the source of items, or fails for a Node stream (source: %s)",
+    async (kind, open) => {
+      const reading = (items: () => Items) =>
+        Job.implement({
+          Work: Job.forEach("Work", items, ({ attempt, item }) =>
+            attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
+          )
+            .join(Join.all, done)
+            .retry({ times: 1 })
+        }).run(0)
+      const source = open()
+      const again = play(reading(() => source))
+      if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
+      else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
+      expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+    }
+  )
 
-  it("an exhausted iterator causes a warning under `Join.all`, but not under `Join.any`", async () => {
+  it("a retry warns under `Join.all`, but not under `Join.any`, if the first attempt used up the iterator of items", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -110,7 +113,7 @@ describe("retrying a `forEach`", () => {
     expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
   })
 
-  describe.each(["by itself", "by its parent"])("a second attempt (state retried: %s)", (by) => {
+  describe.each(["by itself", "by its parent"])("items in the second attempt (the step is retried: %s)", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -125,7 +128,7 @@ describe("retrying a `forEach`", () => {
         .warnings
     }
 
-    it("a retry warns about skipped items if the generator is already exhausted", async () => {
+    it("a retry warns about skipped work if the items come from a generator that the first attempt used up", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -133,14 +136,14 @@ describe("retrying a `forEach`", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("a retry warns if a completed item has disappeared from the list (first item: %j)", async (...rows) => {
+    ])("a retry warns if its items lack one that the first attempt completed (missing item: %j)", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("a retry warns if one of two equal items has disappeared from the list", async () => {
+    it("a retry warns if the first attempt had two equal items and the second has just one of them", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -151,7 +154,7 @@ describe("retrying a `forEach`", () => {
     })
 
     // One item succeeds in the first attempt, and the other in the second.
-    it("two equal items get different idempotency keys across attempts", async () => {
+    it("two equal items never share an idempotency key, even if they succeed in different attempts", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -167,7 +170,7 @@ describe("retrying a `forEach`", () => {
       expect(new Set(keys).size).toBe(2)
     })
 
-    it("a warning is logged if items without a `name` change between attempts", async () => {
+    it("a retry warns if the items' contents have changed and no `name` option identifies the items", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
@@ -178,7 +181,7 @@ describe("retrying a `forEach`", () => {
 })
 
 // Duplicates get a suffix such as `~2`, which must not collide with an item that is really named `a~2`.
-it("duplicate `forEach` items never share an idempotency key with another item", async () => {
+it("every `forEach` item gets its own idempotency key, even if some items are equal", async () => {
   const Work = Job.forEach(
     "Work",
     () => ["a", "a", "a~2", "b~2", "b", "b"],

@@ -78,9 +78,9 @@ const sources: ReadonlyArray<{ readonly name: string; readonly from: (numbers: N
   { name: "a Stream", from: (numbers) => numbers.stream() }
 ]
 
-describe.each(sources)("`forEach` over $name", ({ from }) => {
+describe.each(sources)("`forEach` over a lazy source (source: $name)", ({ from }) => {
   it.live.each(everyStrategy)(
-    "the result is the same as for an array of the same items (join rule: $name)",
+    "a lazy source gives the same result as an array of the same items (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         for (const concurrency of [1, 2, "unbounded"] as const) {
@@ -238,7 +238,7 @@ describe.each(sources)("`forEach` over $name", ({ from }) => {
 })
 
 describe("join rules and item counts", () => {
-  it.effect("a percentage is evaluated only after the Stream of items ends", () =>
+  it.effect("a join waits for a Stream of items to end if the join rule is based on a percentage", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(Stream.take(4))

@@ -22,7 +22,7 @@ it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise",
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
-it("a durable `forEach` receives every line from `readline` when the join has a time limit", async () => {
+it("a durable `forEach` misses no lines from `readline`, even if `Join.allSettled` is given a time limit", async () => {
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
@@ -51,7 +51,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "`forEach` items get different idempotency keys even if only a redacted field differs (items on retry: '%s')",
+  "a retry keeps each `forEach` item's own idempotency key, even if the items differ just in a `Redacted` field (items on retry: '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
 it.each(["in memory", "durable"])(
-  "if a `forEach` has read items from a queue but ends before starting them, its join handler finds them in `results.interrupted` (run: %s)",
+  "`results.interrupted` includes items that a `forEach` took from a queue but never started (kind of run: %s)",
   async (how) => {
     const queue = Effect.runSync(Queue.unbounded<number>())
     Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
@@ -57,7 +57,7 @@ it("returning an array of Promises from a branch fails with a hint about `Promis
   await expect(play(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
 
-it("a `forEach` ignores an error in naming an item that never starts", async () => {
+it("a `forEach` still succeeds if its `name` function throws for an item that never starts", async () => {
   const Work = Job.forEach(
     "Work",
     () => Stream.make('"a"', "{"),

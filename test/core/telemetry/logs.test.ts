@@ -203,7 +203,8 @@ describe("log annotations", () => {
 
   const own = { "workflow.name": "One", "workflow.run.id": "1", "workflow.state": "Work" }
 
-  it.effect("the annotations print correctly with Node's `inspect`, which bypasses proxies", () =>
+  // The annotations are a Proxy, and `inspect` bypasses a Proxy's traps.
+  it.effect("Node's `inspect` prints a run's log annotations like a plain object", () =>
     Effect.gen(function* () {
       const shown: Array<string> = []
       const logger = Logger.make(

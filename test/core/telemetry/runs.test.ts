@@ -29,7 +29,7 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("a child's events go to observers, but not to the parent's handle", () =>
+  it.effect("a child run's events reach observers, but are left out of the parent's `handle.events` stream", () =>
     Effect.gen(function* () {
       const seen: Array<RunEvent> = []
       const caller = Trial.implement({
@@ -61,7 +61,7 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("an observer sees a new child run each time a call is retried", () =>
+  it.effect("an observer sees a new child run each time the parent retries its call to a child workflow", () =>
     Effect.gen(function* () {
       let calls = 0
       const layer = sub((to) => succeedAfter(10, ++calls < 3 ? to.Two(8) : to.Good(9)))
@@ -215,35 +215,37 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("a `Signalled` event names the exit if the signal arrives during that exit's rollback", () =>
-    Effect.gen(function* () {
-      class Off extends Workflow.define("Off")
-        .signal("Go", Schema.Void)
-        .state("Work", Schema.Void, ["Off"])
-        .exit("Off", Schema.Void, { rollback: true })
-        .start("Work") {}
-      const off = Off.implement({
-        Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
+  it.effect(
+    "a `Signalled` event gives an exit as its state if the signal arrives during a rollback that the exit triggered",
+    () =>
+      Effect.gen(function* () {
+        class Off extends Workflow.define("Off")
+          .signal("Go", Schema.Void)
+          .state("Work", Schema.Void, ["Off"])
+          .exit("Off", Schema.Void, { rollback: true })
+          .start("Work") {}
+        const off = Off.implement({
+          Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
+        })
+        const events = yield* eventsOf(
+          Effect.gen(function* () {
+            const handle = yield* off.fork()
+            yield* Effect.sleep(5)
+            yield* handle.signal("Go")
+            yield* Fiber.await(handle.fiber)
+          }).pipe(Effect.scoped)
+        )
+        expect(events.map(told).slice(-4)).toEqual([
+          "0 Work Compensating Work with nothing",
+          "5 Off Signalled Go with nothing",
+          "10 Work Compensated Work after 10",
+          "10 Off RunFinished well after 10"
+        ])
+        expect(problemsOf(events)).toEqual([])
       })
-      const events = yield* eventsOf(
-        Effect.gen(function* () {
-          const handle = yield* off.fork()
-          yield* Effect.sleep(5)
-          yield* handle.signal("Go")
-          yield* Fiber.await(handle.fiber)
-        }).pipe(Effect.scoped)
-      )
-      expect(events.map(told).slice(-4)).toEqual([
-        "0 Work Compensating Work with nothing",
-        "5 Off Signalled Go with nothing",
-        "10 Work Compensated Work after 10",
-        "10 Off RunFinished well after 10"
-      ])
-      expect(problemsOf(events)).toEqual([])
-    })
   )
 
-  it.effect("a signal sent as the run ends emits `Signalled` only if it was accepted", () =>
+  it.effect("an ending run emits `Signalled` for a last-moment signal only if sending the signal succeeded", () =>
     Effect.gen(function* () {
       const endings = new Set<boolean>()
       for (const turns of Array.from({ length: 60 }, (_, index) => index)) {

@@ -152,7 +152,7 @@ describe("the tracing spans of a run", () => {
     })
   )
 
-  it.effect("a child run's span nests under the span of the parent's attempt", () =>
+  it.effect("a child run's span nests under the span for the parent's attempt at the calling step", () =>
     Effect.gen(function* () {
       const call = Trial.task(
         "Work",
@@ -348,13 +348,15 @@ describe("runs with and without a tracer", () => {
     }
   })
 
-  it.effect("without a custom tracer, a handler sees the caller's span", () =>
-    Effect.gen(function* () {
-      expect((yield* seeing.run()).payload).toBeUndefined()
-      expect((yield* Effect.withSpan(seeing.run(), "caller")).payload).toBe("caller")
-      const handle = yield* Effect.withSpan(seeing.fork(), "caller")
-      expect((yield* Fiber.join(handle.fiber)).payload).toBe("caller")
-    })
+  it.effect(
+    "without a tracer provided, `Effect.currentSpan` in a handler returns the span of the code that started the run",
+    () =>
+      Effect.gen(function* () {
+        expect((yield* seeing.run()).payload).toBeUndefined()
+        expect((yield* Effect.withSpan(seeing.run(), "caller")).payload).toBe("caller")
+        const handle = yield* Effect.withSpan(seeing.fork(), "caller")
+        expect((yield* Fiber.join(handle.fiber)).payload).toBe("caller")
+      })
   )
 
   it.effect("a run creates no spans when tracing is disabled, even if a tracer is provided", () =>

@@ -61,7 +61,7 @@ export interface Row {
 export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
   const held = orders.filter((order) => order.of === of)
 
-  it(`every event sequence that the docs list under "${of}" has a test case`, () => {
+  it(`a test exists for every event sequence in \`event-order.md\` (section: ${of})`, () => {
     expect([...new Set(rows.map(({ what }) => what))]).toEqual(held.map(({ what }) => what))
   })
 

@@ -294,7 +294,7 @@ describe("pages sharing storage without Web Locks", () => {
     })
   )
 
-  it.effect("an open page does not restore old runs after the storage is cleared", () =>
+  it.effect("an open page does not write its cached runs back after the storage is cleared", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       const page = yield* shared.load()
@@ -355,7 +355,7 @@ describe("running out of browser storage", () => {
 
   // The cancellation completes once space is freed, or once it is repeated with `compensate: false`.
   it.effect.each(["room", "no compensation"])(
-    "a run can be cancelled after a step's result proves too large to store (remedy: %s)",
+    "a cancellation can still complete after a step's result is too large to store (unblocked by: %s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

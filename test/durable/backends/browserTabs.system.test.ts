@@ -141,7 +141,7 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("another tab takes over the runs when the executing tab enters the back/forward cache", () =>
     takeOver(goElsewhere)
   )
-  it.effect("another tab takes over the runs when the executing tab receives a `freeze` event", () =>
+  it.effect("a second tab takes over a tab's runs when the browser sends that tab a `freeze` event", () =>
     takeOver(({ run }) => run("document.dispatchEvent(new Event('freeze'))"))
   )
   it.effect("another tab takes over the runs when the executing tab crashes", () =>
@@ -159,8 +159,9 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("a duplicated window whose `opener` is null does not repeat the original window's running step", () =>
     openWindow("localhost", "window.open(location.href).opener = null")
   )
-  it.effect("without Web Locks, duplicating a browser window does not repeat a running step", () =>
-    openWindow("tabs.test", "void window.open(location.href)")
+  it.effect(
+    "a duplicated window does not repeat the original window's running step, even if Web Locks are unavailable",
+    () => openWindow("tabs.test", "void window.open(location.href)")
   )
   it.effect("a reloaded tab resumes its runs instead of being mistaken for a duplicated tab", () =>
     withTabs(

@@ -155,7 +155,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
       { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
       { way: "Charge", end: "rollback", status: "done", balance: 1 }
     ] as const)(
-      "a run waits for an uncommitted cancellation before ending (run state: $way, transaction: $end, final status: $status)",
+      "a run cannot end until a transaction that cancels it commits or rolls back (run state: $way, transaction: $end)",
       ({ balance, end, status, way }) =>
         withShop((shop) =>
           Effect.gen(function* () {
@@ -169,7 +169,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
         )
     )
 
-    it.live("a run waits for an uncommitted signal before ending", () =>
+    it.live("a run does not end while a transaction that signalled it is still open", () =>
       withShop((shop) =>
         Effect.gen(function* () {
           yield* Durable.start(Order, "Charge", { id: "o" })
@@ -184,7 +184,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
     )
 
     it.live.each(["Await", "Pack"] as const)(
-      "a signal beats a later timer even if the commit comes after the deadline (run state: %s)",
+      "a signal beats a timer if sent before the deadline, even if its transaction commits afterwards (run state: %s)",
       (way) =>
         withShop((shop) =>
           Effect.gen(function* () {
@@ -220,7 +220,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
       { way: "Pack", by: "its deadline", state: "Expired" },
       { way: "Seal", by: "its work", state: "Shipped" }
     ] as const)(
-      "a constant stream of overlapping transactions does not stop a run from finishing (run state: $way, woken by: $by)",
+      "a run still finishes while overlapping transactions keep sending it signals (run state: $way, ended by: $by)",
       ({ by, state, way }) =>
         withShop((shop) =>
           Effect.gen(function* () {
@@ -238,7 +238,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
     )
 
     // The run has finished its work, and a second transaction cancels it before the first one commits.
-    it.live("a run can be cancelled while waiting for an uncommitted signal", () =>
+    it.live("a run can be cancelled while an open transaction that signalled it is delaying its end", () =>
       withShop((shop) =>
         Effect.gen(function* () {
           yield* Durable.start(Order, "Charge", { id: "o" })
@@ -308,7 +308,8 @@ describe.each(["PostgreSQL", "SQLite"] as const)(
       )
     )
 
-    it.live("resending an uncommitted signal does not block the journal's other writes", () =>
+    // The waiting duplicate must not block the journal's other writes.
+    it.live("a run still finishes while a duplicate signal waits for the original signal's transaction to commit", () =>
       withShop((shop) =>
         Effect.gen(function* () {
           const sql = yield* SqlClient.SqlClient

@@ -42,21 +42,23 @@ const replicated = Effect.gen(function* () {
 })
 
 describe("Durable.once", () => {
-  it.live("`Durable.once` works behind a connection pooler, but prepared statements trigger a warning", () =>
-    Effect.gen(function* () {
-      const server = yield* started(() => startServer())
-      const pooler = yield* started(() => startPooler(server.url))
-      yield* query(server.url, "create table public.booked (id text)")
-      const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
-      const ids = idsOf("b", 30)
-      yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
-      expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
-      expect(problems()).toEqual([])
-      const preparing = yield* program(Durable.client(Booking), pooler.url)
-      const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
-      yield* preparing.run(Effect.exit(starting))
-      expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
-    }).pipe(Effect.scoped)
+  it.live(
+    "`Durable.once` works behind a connection pooler, and Sluice warns if the application's client uses prepared statements",
+    () =>
+      Effect.gen(function* () {
+        const server = yield* started(() => startServer())
+        const pooler = yield* started(() => startPooler(server.url))
+        yield* query(server.url, "create table public.booked (id text)")
+        const { problems, run } = yield* program(Durable.layer(booking), pooler.url, { prepare: false })
+        const ids = idsOf("b", 30)
+        yield* run(Effect.forEach(ids, book, { concurrency: 10 }))
+        expect(yield* bookedIn(server.url)).toEqual(ids.toSorted())
+        expect(problems()).toEqual([])
+        const preparing = yield* program(Durable.client(Booking), pooler.url)
+        const starting = SqlClient.SqlClient.use((sql) => sql.withTransaction(Durable.start(Booking, undefined)))
+        yield* preparing.run(Effect.exit(starting))
+        expect(preparing.problems()).toEqual([expect.stringMatching(/give the client `prepare: false`/)])
+      }).pipe(Effect.scoped)
   )
 
   it.live("after a failover, `Durable.once` writes only to the new primary", () =>
@@ -74,35 +76,37 @@ describe("Durable.once", () => {
   )
 })
 
-describe("requests during a failover", () => {
+describe("signal replies during a database failover", () => {
   class Desk extends Workflow.define("Desk")
     .signal("Ask", Schema.Void, { reply: Schema.String })
     .state("Open", Schema.Void, ["Closed"])
     .exit("Closed")
     .start("Open") {}
 
-  it.live("waiting for a signal's reply fails with `JournalUnavailable` and `mayBeDone: true`", () =>
-    Effect.gen(function* () {
-      const { address, promote } = yield* replicated
-      const asked = Latch.makeUnsafe()
-      const desk = Desk.implement({
-        Open: Desk.wait("Open", {
-          Ask: ({ to }) => Effect.as(Effect.andThen(asked.open, Effect.never), to.Closed().reply("closed"))
+  it.live(
+    "a signal's sender gets `JournalUnavailable` with `mayBeDone: true` if PostgreSQL fails over before the reply arrives",
+    () =>
+      Effect.gen(function* () {
+        const { address, promote } = yield* replicated
+        const asked = Latch.makeUnsafe()
+        const desk = Desk.implement({
+          Open: Desk.wait("Open", {
+            Ask: ({ to }) => Effect.as(Effect.andThen(asked.open, Effect.never), to.Closed().reply("closed"))
+          })
         })
-      })
-      const { run } = yield* program(Durable.layer(desk, { shutdownTimeout: 0 }), address.url, { lease: "5 seconds" })
-      const id = yield* run(Durable.start(Desk, undefined))
-      yield* until(run(Durable.get(Desk, id)), ({ status }) => status === "waiting")
-      const replica = yield* promote
-      const asking = yield* Effect.forkScoped(
-        run(Effect.flip(Durable.signal(Desk, id, { signal: "Ask", payload: undefined })))
-      )
-      yield* Effect.timeout(asked.await, "1 minute")
-      address.pointTo(replica.url)
-      expect(yield* Effect.timeout(Fiber.join(asking), "1 minute")).toMatchObject({
-        _tag: "JournalUnavailable",
-        mayBeDone: true
-      })
-    }).pipe(Effect.scoped)
+        const { run } = yield* program(Durable.layer(desk, { shutdownTimeout: 0 }), address.url, { lease: "5 seconds" })
+        const id = yield* run(Durable.start(Desk, undefined))
+        yield* until(run(Durable.get(Desk, id)), ({ status }) => status === "waiting")
+        const replica = yield* promote
+        const asking = yield* Effect.forkScoped(
+          run(Effect.flip(Durable.signal(Desk, id, { signal: "Ask", payload: undefined })))
+        )
+        yield* Effect.timeout(asked.await, "1 minute")
+        address.pointTo(replica.url)
+        expect(yield* Effect.timeout(Fiber.join(asking), "1 minute")).toMatchObject({
+          _tag: "JournalUnavailable",
+          mayBeDone: true
+        })
+      }).pipe(Effect.scoped)
   )
 })

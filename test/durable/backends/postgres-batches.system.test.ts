@@ -25,7 +25,7 @@ it.live("batched `find` calls return the right runs despite unknown or invalid i
   })
 )
 
-it.live("a `find` with a non-string id fails without affecting the other calls in its batch", () =>
+it.live("a `journal.find` call fails on a non-string id without affecting concurrent calls that share its query", () =>
   Effect.gen(function* () {
     const journal = yield* owning
     yield* journal.create(newRun("o"))
@@ -38,15 +38,18 @@ it.live("a `find` with a non-string id fails without affecting the other calls i
   })
 )
 
-it.live("a batched `find` returns a run whose id was altered by the database's encoding", () =>
-  Effect.gen(function* () {
-    yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
-    const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
-    const ids = ["a¦b", "o"]
-    const created = yield* Effect.forEach(ids, (id) => journal.create(newRun(id, { wakeAt: 1000 })))
-    const found = yield* Effect.forEach(ids, (id) => journal.find("Order", id), concurrently)
-    expect(found.map((run) => run?.key)).toEqual(created.map(({ key }) => key))
-  })
+// Concurrent calls are combined into one query.
+it.live(
+  "concurrent `journal.find` calls find a run even if the database's character encoding changes a character in its id",
+  () =>
+    Effect.gen(function* () {
+      yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
+      const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
+      const ids = ["a¦b", "o"]
+      const created = yield* Effect.forEach(ids, (id) => journal.create(newRun(id, { wakeAt: 1000 })))
+      const found = yield* Effect.forEach(ids, (id) => journal.find("Order", id), concurrently)
+      expect(found.map((run) => run?.key)).toEqual(created.map(({ key }) => key))
+    })
 )
 
 it.live("if one transition in a batch is rejected as stale, the others are still written exactly once", () =>
@@ -65,7 +68,7 @@ it.live("if one transition in a batch is rejected as stale, the others are still
 )
 
 it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 6] }])(
-  "`take` returns runs without truncating their payloads (payload sizes in bytes: $sizes)",
+  "`journal.take` returns each run intact when it claims runs with payloads of different sizes (sizes in bytes: $sizes)",
   ({ sizes }) =>
     Effect.gen(function* () {
       const journal = yield* owning
@@ -108,24 +111,27 @@ it.live("a signal notifies all workers only if it wakes a waiting run", () =>
   })
 )
 
+// Concurrent transitions are written in one batch.
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
-] as const)("a batch saves the join results of every transition except a stale one (batch contains: %s)", ([, store]) =>
-  Effect.gen(function* () {
-    const journal = yield* owning
-    const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
-    const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
-    // A run that parked during its split has already stored a summary for the same step.
-    yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
-    const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
-    const results = yield* Effect.forEach(
-      runs,
-      ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
-      concurrently
-    )
-    expect(results).toEqual(["Written", "Lost", "Written", "Written"])
-    const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
-    expect(stored).toEqual([cells[0], {}, {}, cells[3]])
-  })
+] as const)(
+  "concurrent transitions each save their own join results, unless the journal rejects the transition as out of date (writes: %s)",
+  ([, store]) =>
+    Effect.gen(function* () {
+      const journal = yield* owning
+      const runs = yield* Effect.forEach(["a", "lost", "plain", "d"], (id) => journal.create(newRun(id)))
+      const summary = (text: string) => ({ [lastJoinEntryName]: JSON.stringify([text]) })
+      // A run that parked during its split has already stored a summary for the same step.
+      yield* journal.commit({ run: runs[0]!.key, seq: 0, cells: summary("earlier") })
+      const cells = [summary("ä 'a'"), summary("lost"), undefined, { ...summary("d"), ...store }]
+      const results = yield* Effect.forEach(
+        runs,
+        ({ key }, at) => journal.commit({ run: key, seq: at === 1 ? 1 : 0, next, cells: cells[at] }),
+        concurrently
+      )
+      expect(results).toEqual(["Written", "Lost", "Written", "Written"])
+      const stored = yield* Effect.forEach(runs, ({ key }) => journal.cellsAt(key, 2))
+      expect(stored).toEqual([cells[0], {}, {}, cells[3]])
+    })
 )

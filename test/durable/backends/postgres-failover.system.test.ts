@@ -191,7 +191,7 @@ if (isLong)
 describe("a database server losing recent writes", () => {
   // The worker has not noticed the loss yet, so the rollback is the first operation to report it.
   it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
-    "a worker fails to roll back a child run, leaving the child unchanged (operation: %s)",
+    "the journal refuses to roll back a child run if the server has lost this worker's recent writes (operation: %s)",
     (how) =>
       Effect.gen(function* () {
         const primary = yield* started(() => startServer())
@@ -233,7 +233,7 @@ long.describe("restoring a backup while workers are running", () => {
   )
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
     it.live(
-      `restored runs keep the correct data and idempotency keys (backup: ${kind}, connected: ${isPooled ? "through a pooler" : "directly"})`,
+      `runs continue with the correct data and idempotency keys from the backup (backup: ${kind}, workers connect: ${isPooled ? "through a pooler" : "directly"})`,
       () =>
         Effect.gen(function* () {
           const server = yield* started(() => startServer())

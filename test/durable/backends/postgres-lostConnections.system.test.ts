@@ -161,18 +161,20 @@ describe("lost responses from PostgreSQL", () => {
   it.live.each([
     ["no codec", undefined],
     ["a codec", { encode: (text: string) => text, decode: (text: string) => text }]
-  ] as const)("a transition can be written again after the response is lost (journal has: %s)", ([, codec]) =>
-    Effect.gen(function* () {
-      const network = yield* forgetfulNetwork(server().url)
-      const journal = yield* openIn(network.url, { schema: newSchema(), codec })
-      yield* journal.own(() => {})
-      const { key } = yield* journal.create(newRun("o-1"))
-      yield* network.loseAnswerTo('"Charge"')
-      const writing = journal.commit({ run: key, seq: 0, next: to("Charge") })
-      expect(yield* Effect.flip(writing)).toMatchObject({ _tag: "JournalUnavailable" })
-      expect(yield* writing).toBe("Written")
-      expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
-    })
+  ] as const)(
+    "retrying `journal.commit` succeeds if the first call was saved but its response was lost (journal configured with: %s)",
+    ([, codec]) =>
+      Effect.gen(function* () {
+        const network = yield* forgetfulNetwork(server().url)
+        const journal = yield* openIn(network.url, { schema: newSchema(), codec })
+        yield* journal.own(() => {})
+        const { key } = yield* journal.create(newRun("o-1"))
+        yield* network.loseAnswerTo('"Charge"')
+        const writing = journal.commit({ run: key, seq: 0, next: to("Charge") })
+        expect(yield* Effect.flip(writing)).toMatchObject({ _tag: "JournalUnavailable" })
+        expect(yield* writing).toBe("Written")
+        expect(yield* journal.commit({ run: key, seq: 1, next: to("Ship") })).toBe("Written")
+      })
   )
 
   long.it.live(

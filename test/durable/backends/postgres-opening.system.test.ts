@@ -44,7 +44,7 @@ describe("replacing a killed process", () => {
     return { key, journal: yield* openIn(url, { schema }) }
   })
 
-  it.live("a new process can take over the orphaned runs immediately after registering", () =>
+  it.live("a new process can take over the killed process's runs as soon as `journal.own` returns", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       yield* journal.own(() => {})
@@ -52,21 +52,24 @@ describe("replacing a killed process", () => {
     })
   )
 
-  it.live("a long-lived process is notified when it can take over the orphaned runs", () =>
-    Effect.gen(function* () {
-      const { journal, key } = yield* afterKill
-      const changed = Latch.makeUnsafe(true)
-      yield* Effect.provideService(
-        journal.own(() => changed.openUnsafe()),
-        IsLongLived,
-        true
-      )
-      const takeWhenNotified = changed.await.pipe(
-        Effect.andThen(changed.close),
-        Effect.andThen(journal.take({ Order: [1] }, 9000, 9))
-      )
-      expect(yield* until(takeWhenNotified, ({ length }) => length > 0)).toMatchObject([{ key }])
-    })
+  // For such a process, `own` does not wait for the runs of dead processes to be released.
+  it.live(
+    "the journal notifies a new process marked `IsLongLived` when the killed process's runs can be taken over",
+    () =>
+      Effect.gen(function* () {
+        const { journal, key } = yield* afterKill
+        const changed = Latch.makeUnsafe(true)
+        yield* Effect.provideService(
+          journal.own(() => changed.openUnsafe()),
+          IsLongLived,
+          true
+        )
+        const takeWhenNotified = changed.await.pipe(
+          Effect.andThen(changed.close),
+          Effect.andThen(journal.take({ Order: [1] }, 9000, 9))
+        )
+        expect(yield* until(takeWhenNotified, ({ length }) => length > 0)).toMatchObject([{ key }])
+      })
   )
 })
 
@@ -223,7 +226,7 @@ describe("a PostgreSQL role with short timeouts", () => {
     })
   )
 
-  it.live("the timeouts do not prevent taking over a frozen process's runs", () =>
+  it.live("a process can take over a frozen process's runs despite a tiny `statement_timeout` and `lock_timeout`", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({ statement_timeout: "5ms", lock_timeout: "1ms" })
       yield* client.unsafe(`grant create on database postgres to ${role}`)

@@ -183,7 +183,7 @@ describe.each(["directly", "through a pooler"] as const)(
       })
     )
 
-    it.live("starting a run waits for an open transaction that is starting the same id", () =>
+    it.live("starting a run waits if an open transaction has started a run with the same id", () =>
       Effect.gen(function* () {
         const { direct, url } = yield* database(["lock_timeout = '20s'"])
         const { run } = yield* worker(new Partner(), url)

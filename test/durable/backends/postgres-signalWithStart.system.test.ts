@@ -27,7 +27,7 @@ long.describe("with a codec", () => {
   )
 })
 
-describe("signalling with `start` in a transaction", () => {
+describe("a signal's `start` option in transactions", () => {
   const begun = Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })
@@ -56,7 +56,7 @@ describe("signalling with `start` in a transaction", () => {
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "committed signals go to a new run if the target run ends before the transaction (transaction outcome: %s)",
+    "a new run receives the pending signals if the old run ends while a sender's transaction is open (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -76,7 +76,7 @@ describe("signalling with `start` in a transaction", () => {
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "a competing signal waits until the transaction ends (run id: '%s', transaction outcome: %s)",
+    "a second signal waits if an open transaction is starting a run with the same id (run id: '%s', transaction outcome: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -95,7 +95,7 @@ describe("signalling with `start` in a transaction", () => {
       })
   )
 
-  it.live("a signal is rejected immediately if the run id is too long for PostgreSQL", () =>
+  it.live("a signal is rejected immediately if it would start a run whose id is too long for PostgreSQL", () =>
     Effect.gen(function* () {
       const { send } = yield* begun
       expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")
@@ -114,7 +114,7 @@ describe("characters outside the database's encoding", () => {
 
   // Two processes add the strings to the same list in a run's store.
   it.live.each(["append", "update"] as const)(
-    "a stored list keeps strings with these characters in order, without duplicates (method: `store.%s`)",
+    "a run's store preserves a list of strings that the database's character encoding cannot represent (method: `store.%s`)",
     (how) =>
       Effect.gen(function* () {
         const chat = Chat.implement({

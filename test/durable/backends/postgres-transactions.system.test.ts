@@ -291,7 +291,7 @@ describe.each(setups)(
       expect(begun).not.toContain("chair")
     })
 
-    it("under repeatable read isolation, starting a run fails if another connection just took its id", async () => {
+    it("a repeatable read transaction cannot start a run whose id another connection just took", async () => {
       const conflicting = driver.transact(async (transaction, sql) => {
         await sql("set transaction isolation level repeatable read")
         const within = runs.with({ transaction })
@@ -419,7 +419,7 @@ describe("the `transaction` option", () => {
     await expect(runs.get("cut")).rejects.toMatchObject({ _tag: "RunNotFound" })
   })
 
-  it("the option is rejected if the journal is not in PostgreSQL, or if the value is not a driver's transaction", async () => {
+  it("`start` rejects the option unless the journal uses PostgreSQL and the value is a database driver's transaction", async () => {
     await using inMemory = await open.client(Sale, { journal: MemoryJournal.layer })
     await expect(inMemory.with({ transaction: driver.pool }).start("lamp")).rejects.toThrow(
       "needs a journal in PostgreSQL"

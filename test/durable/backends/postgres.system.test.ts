@@ -103,7 +103,7 @@ describe("run ownership between processes", () => {
   )
 
   it.effect(
-    "a run that its owner releases is picked up immediately by another process, and does not count as a recovery",
+    "another process picks up a released run immediately, without counting the handover as a crash recovery",
     () =>
       Effect.gen(function* () {
         const { key, next, other } = yield* twoProcesses("1 hour")
@@ -480,7 +480,7 @@ describe("tables upgraded by a newer release", () => {
   )
 
   // The step is not repeated.
-  it.live("an older worker keeps a step's result until the tables accept writes again", () =>
+  it.live("an older worker holds a step's result in memory until the tables allow writes from its release again", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
@@ -613,24 +613,26 @@ describe("sharing connections with the application", () => {
     })
   )
 
-  it.live("the journal stays readable while many duplicate `create` calls wait for a transaction", () =>
-    Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const journal = yield* openWith(client, { schema: newSchema() })
-      const runs = Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`))
-      const [isOpen, isOver] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-      const creating = Effect.forEach(runs, (run) => journal.create(run))
-      const transaction = Effect.andThen(Effect.andThen(creating, isOpen.open), isOver.await)
-      const open = yield* Effect.forkChild(client.withTransaction(transaction))
-      yield* isOpen.await
-      const others = yield* Effect.forEach(runs, (run) => Effect.forkChild(journal.create(run)))
-      const waiting = client`select from pg_stat_activity where wait_event_type = 'Lock' and query like '%sluice_create%'`
-      yield* until(waiting, ({ length }) => length > 1)
-      expect(yield* Effect.timeout(journal.find("Order", "o-1"), "1 minute")).toBeUndefined()
-      yield* isOver.open
-      yield* Fiber.join(open)
-      expect(yield* Effect.forEach(others, Fiber.join)).toMatchObject(runs.map(() => ({ isNew: false })))
-    })
+  it.live(
+    "the journal stays readable while many `journal.create` calls wait for an open transaction that created the same runs",
+    () =>
+      Effect.gen(function* () {
+        const client = yield* connect(server().url)
+        const journal = yield* openWith(client, { schema: newSchema() })
+        const runs = Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`))
+        const [isOpen, isOver] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const creating = Effect.forEach(runs, (run) => journal.create(run))
+        const transaction = Effect.andThen(Effect.andThen(creating, isOpen.open), isOver.await)
+        const open = yield* Effect.forkChild(client.withTransaction(transaction))
+        yield* isOpen.await
+        const others = yield* Effect.forEach(runs, (run) => Effect.forkChild(journal.create(run)))
+        const waiting = client`select from pg_stat_activity where wait_event_type = 'Lock' and query like '%sluice_create%'`
+        yield* until(waiting, ({ length }) => length > 1)
+        expect(yield* Effect.timeout(journal.find("Order", "o-1"), "1 minute")).toBeUndefined()
+        yield* isOver.open
+        yield* Fiber.join(open)
+        expect(yield* Effect.forEach(others, Fiber.join)).toMatchObject(runs.map(() => ({ isNew: false })))
+      })
   )
 
   it.live("the journal falls back to the application's pool if it cannot open connections of its own", () =>
@@ -708,7 +710,7 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a run can end even if the transaction has locked the run queued behind it", () =>
+  it.live("a run can end even if the transaction has locked the next run in the same concurrency queue", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) =>

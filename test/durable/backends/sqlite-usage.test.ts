@@ -38,7 +38,7 @@ it.live.each([
   { earlier: 0, logged: [] },
   { earlier: 2, logged: ["Workflow 'Job' started with runs in its journal: 2 waiting"] }
 ])(
-  "a starting worker mentions only pre-existing runs in its log (pre-existing runs: $earlier)",
+  "a worker logs at startup how many runs the journal already holds, or nothing if there are none (runs: $earlier)",
   ({ earlier, logged }) =>
     Effect.gen(function* () {
       const journal = SqliteJournal.layer({ filename: yield* newFile })

@@ -475,7 +475,7 @@ describe("the `lease` option", () => {
 })
 
 describe("runs that SQLite cannot store", () => {
-  it.effect("an invalid run does not affect concurrent writes", () =>
+  it.effect("creating a run with a `NaN` start time fails without affecting other runs created concurrently", () =>
     Effect.gen(function* () {
       const journal = yield* open({ filename: yield* newFile })
       const created = yield* Effect.forEach(
@@ -491,7 +491,7 @@ describe("runs that SQLite cannot store", () => {
 })
 
 // That many runs have to be read in several pages.
-it.effect("`journal.counts` is accurate for 25,000 runs, with or without a limit or state filter", () =>
+it.effect("`journal.counts` counts 25,000 runs correctly, and can stop at a maximum or filter by state", () =>
   Effect.gen(function* () {
     const filename = yield* newFile
     const journal = yield* open({ filename })

@@ -49,7 +49,7 @@ describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
   // The order of an array does matter.
-  it.live("inputs match even if object keys or set members are reordered", () =>
+  it.live("a second start counts as having the same input even if object keys or set members are reordered", () =>
     Effect.gen(function* () {
       const client = Layer.provide(Durable.client(Cart), yield* open)
       const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
@@ -63,19 +63,21 @@ describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_
     })
   )
 
-  it.live("the second start accepts the migrated form of the original input", () =>
-    Effect.gen(function* () {
-      const journal = yield* open
-      const old = (euros: number) =>
-        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
-      const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
-      const answers = Effect.all([old(5), current(500), old(6), current(5)])
-      yield* old(5)
-      yield* Effect.gen(function* () {
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
-    })
+  it.live(
+    "a second start counts as having the same input if it passes the original input migrated to a newer version",
+    () =>
+      Effect.gen(function* () {
+        const journal = yield* open
+        const old = (euros: number) =>
+          Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+        const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+        const answers = Effect.all([old(5), current(500), old(6), current(5)])
+        yield* old(5)
+        yield* Effect.gen(function* () {
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+          yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+      })
   )
 })

@@ -15,9 +15,11 @@ const syncs = Durable.client(Sync, { tags: ({ input }) => ({ customer: JSON.pars
 it.effect.each([
   [{ customer: "c" }, 1],
   [{}, 2]
-] as const)("`latest: true` replaces a queued run only if both runs have a tag value (input: %j)", ([webhook, runs]) =>
-  Effect.gen(function* () {
-    for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))
-    expect(yield* Durable.list(Sync)).toHaveLength(runs)
-  }).pipe(Effect.provide(Layer.provide(syncs, MemoryJournal.layer)))
+] as const)(
+  "a new run replaces a queued run under `latest: true` if they share a tag value, but not if untagged (input: %j)",
+  ([webhook, runs]) =>
+    Effect.gen(function* () {
+      for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))
+      expect(yield* Durable.list(Sync)).toHaveLength(runs)
+    }).pipe(Effect.provide(Layer.provide(syncs, MemoryJournal.layer)))
 )

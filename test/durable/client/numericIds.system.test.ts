@@ -46,7 +46,7 @@ it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server
   ({ kind }) => Effect.flatMap(Effect.flatten(kind), (journal) => countsOnce(journal, [id, "42"]))
 )
 
-it.live("numeric ids still match the run ids and signal ids stored by an earlier release", () =>
+it.live("a caller can pass a number to match a run id or signal id that an earlier release stored", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(sqliteJournal)
     yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })

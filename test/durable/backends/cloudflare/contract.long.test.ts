@@ -34,13 +34,13 @@ describe("the journal of a Durable Object", () => {
   for (const [n, name] of names.entries())
     if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
 
-  it("this file's lists of exceptions contain only existing contract tests", () => {
+  it("the lists of skipped and adapted tests name contract tests that still exist", () => {
     expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
   })
 })
 
 it.each(["toEqual", "toMatchObject"] as const)(
-  "the test kit's own `%s` matcher never accepts a value that vitest rejects",
+  "the stand-in for vitest's `expect` inside workerd rejects every value that vitest rejects (matcher: `%s`)",
   (matcher) => {
     const values = [
       ...[1, "1", null, undefined, {}, { b: undefined }, { b: 1 }, { b: 2 }, { b: 1, c: 1 }],

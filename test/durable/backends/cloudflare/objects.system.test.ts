@@ -45,7 +45,7 @@ if (isLong)
     })
 
     // Each run ends after one signal, so the next signal has to start a new run.
-    it("concurrent signals with the `start` option can create successive runs under one id", async () => {
+    it("concurrent signals each start a new run under the same id if they have the `start` option", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -157,7 +157,7 @@ if (isLong)
       expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
     })
 
-    it("an alarm deletes an ended run's encoded data when its retention period expires", async () => {
+    it("an alarm deletes an ended run after its retention period, even if the journal uses a codec", async () => {
       await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: String(2 * hour) } })
       const { call } = shop
       const id = await call("Order/start", lamp)

@@ -48,7 +48,7 @@ it("a Worker's cached client for a Durable Object serves concurrent requests, an
 if (isLong)
   describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "an endlessly looping run is blocked after the object restarts twice (run input: '%s')",
+      "a run gets the status `blocked` after its infinite loop forces the object to restart twice (run input: '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -133,7 +133,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "a running step does not write to deleted storage (step behaviour: '%s')",
+      "a running step writes nothing more after the tenant's storage is deleted (step behaviour: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop

@@ -44,7 +44,7 @@ it.each([
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
 ] as const)(
-  "a reader gets the complete text if the worker stops mid-stream (journal: %s, API: `%s`, signal: %s)",
+  "a reader gets all of a run's streamed text even if the worker is killed or frozen midway (journal: %s, API: `%s`, OS signal: %s)",
   async (kind, way, signal) => {
     const address = await addressOf(kind)
     await using chats = await open.client(Chat, { journal: journalAt(address) })
