@@ -34,7 +34,7 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
 describe("`Durable.retry` and `.never` rules", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect("a retry onto a forbidden path goes ahead with a warning", () =>
+  it.effect("a retry logs a warning but goes ahead if it resumes at a state that violates a rule", () =>
     Effect.gen(function* () {
       yield* failAt("Check")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
@@ -42,7 +42,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry straight to an exit warns once for each broken rule", () =>
+  it.effect("a retry that jumps to an exit logs one warning for each rule that the jump violates", () =>
     Effect.gen(function* () {
       yield* failAt("Refund")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
@@ -60,7 +60,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry onto an allowed path gives no warning (options: $options, failed state: $state)",
+    "a retry logs no warning if the run's path still obeys the rules (options: $options, failed state: $state)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)
@@ -68,8 +68,7 @@ describe("`Durable.retry` and `.never` rules", () => {
       }).pipe(Effect.provide(runs))
   )
 
-  // The second retry is rejected because the run has already completed.
-  it.effect("a rejected retry does not warn about broken rules", () =>
+  it.effect("retrying a completed run is rejected without a warning about `.never` rules", () =>
     Effect.gen(function* () {
       yield* failAt("Check")
       yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
@@ -79,7 +78,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry warns about a broken rule even if the rule is newer than the run", () =>
+  it.effect("a retry warns about violating a rule even if the rule was added after the run started", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -143,7 +142,7 @@ describe("`sluice runs retry --from`", () => {
     return { runs, serve }
   }
 
-  it("a retry onto a forbidden path prints a warning on stderr", async () => {
+  it("the command prints a warning on stderr if resuming at the given state violates a `.never` rule", async () => {
     const { runs, serve } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
     const stderr = expect.stringContaining(skipsApproval)
@@ -158,7 +157,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await orders.wait("o")).toMatchObject({ _tag: "Shipped" })
   })
 
-  it("retrying from a state that the workflow's `.never` rules allow puts the run in that state and prints nothing", async () => {
+  it("the command silently moves the run to the given state if no `.never` rule is violated", async () => {
     const { runs } = await setUp()
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,

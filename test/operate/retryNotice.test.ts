@@ -30,7 +30,7 @@ const order = Order.implement({
   Ship: ({ to }) => Promise.reject(new Error("503")).then(() => to.Shipped())
 })
 
-it("the dashboard and the CLI say which states and signals a retry needs to repeat", async () => {
+it("the dashboard and CLI say which states a retry will repeat and which signals must be sent again", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-retry-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const filename = join(folder, "orders.db")

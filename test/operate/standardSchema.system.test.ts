@@ -157,7 +157,7 @@ describe("the deploy check", () => {
       z.object({ a: z.email().refine((a) => a.length > 99) })
     ],
     ["a lower bound", type({ a: "number" }), type({ a: "number > 0" })]
-  ])("a changed schema is incompatible if it gains %s", ([, before, now]) =>
+  ])("a schema is reported as incompatible with stored values if a deploy adds %s", ([, before, now]) =>
     Effect.map(compared(before, now), ({ problems }) =>
       expect(problems).toMatchObject([{ kind: "input" }, { kind: "state" }])
     )

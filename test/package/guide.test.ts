@@ -69,22 +69,23 @@ describe.each(selected)("the program in $page, written with $form", async (progr
   for (const file of program.files.keys()) if (file.endsWith(".test.ts")) await load(folder, file)
 })
 
-describe.each([...new Set(programs.map(({ page }) => page))])("the page %s", (page) => {
+describe.each([...new Set(programs.map(({ page }) => page))])("the user guide (page: %s)", (page) => {
   const own = programs.filter((program) => program.page === page)
   const { blocks } = own[0]!
 
-  it("the page shows its example in each code style that it covers", () => {
+  // The README counts as Effect-specific.
+  it("the example is written with Effect and, unless the page is Effect-specific, also with async functions", () => {
     const forms = ["README.md", "docs/guide/effect.md"].includes(page) ? ["Effect"] : ["Effect", "async functions"]
     expect(own.map(({ form }) => form).sort()).toEqual(forms)
   })
 
-  it("the page's code has no `declare` placeholders, and no line longer than 100 characters", () => {
+  it("the code samples contain no `declare` statements and no lines longer than 100 characters", () => {
     const lines = blocks.filter(({ info }) => info.startsWith("ts")).flatMap(({ code }) => code)
     expect(lines.filter((line) => line.length > 100 || line.startsWith("declare "))).toEqual([])
   })
 
   if (page.startsWith("docs/guide/")) {
-    it("the page has a diagram or a timeline", () => {
+    it("the page includes a diagram or a timeline", () => {
       expect(blocks.filter(({ info }) => info === "mermaid" || info === "text timeline")).not.toEqual([])
     })
   }

@@ -68,7 +68,7 @@ const lateBank = ({ bank, charge, ledger }: Untyped, delay: Duration.Input) =>
     })
   )
 
-describe.each(["async functions", "Effect"])("the guide's examples (code style: %s)", (form) => {
+describe.each(["async functions", "Effect"])("the user guide's examples (code style: %s)", (form) => {
   it.each([
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
@@ -92,7 +92,7 @@ describe.each(["async functions", "Effect"])("the guide's examples (code style: 
     }
   )
 
-  it("an order whose charge never gets a response is refunded when the run times out", async () => {
+  it("the order example refunds a charge when the run times out before the bank confirms the charge", async () => {
     const { bank, books, charge, order } = await money(form)
     bank.charge = (cents: number, key: string) => charge(cents, key).then(down)
     const report = await survives(order, 4000, { ...books, timeout: "1 minute" })
@@ -179,7 +179,8 @@ it("in the guide's billing workflow, a charge that fails during a bank outage is
   expect(Math.max(...declinedAt)).toBeLessThan(5000)
 })
 
-it("in the guide's offer workflow, retries of the offer email do not extend the deadline, so a late acceptance finds the offer expired", async () => {
+// The acceptance arrives just after the deadline, and would be in time if the retries had extended it.
+it("the user guide's offer example expires on time even if sending the offer email takes several attempts", async () => {
   const { makeOffer } = await exportsOf("signals.md")
   const keys: Array<string> = []
   const report = await survives(

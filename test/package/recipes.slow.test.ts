@@ -190,7 +190,8 @@ describe("the subscription recipe", () => {
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3])
   })
 
-  test("a charge that gets no answer for three days is refunded, and the subscription lapses", function* () {
+  // The bank takes the money, but every call to it fails.
+  test("a charge is refunded and the subscription lapses if the bank does not confirm the charge within three days", function* () {
     const ledger = new Map<string, number>()
     const { payment, subscription } = yield* recipe("A subscription", {
       charge: (_: string, key: string) =>
@@ -212,8 +213,7 @@ describe("the payment webhook recipe", () => {
   const heading = "A webhook with the provider's id"
   const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
 
-  // The webhook arrives before the order's run has started.
-  test("an early webhook is delivered once, even if it arrives twice", function* () {
+  test("a webhook reaches the order's run once, even if it arrives twice before the run starts", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       yield* receive("p-1", true)
@@ -401,7 +401,7 @@ describe("the recipe for adding a state", () => {
     expect([...ledger.values()]).toEqual([4000, -4000])
   })
 
-  test("a new run is compensated exactly once, no matter when the process crashes", function* () {
+  test("a run that starts on the new version is rolled back exactly once, no matter when the process crashes", function* () {
     const ledger = new Map<string, number>()
     const { order } = yield* withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {

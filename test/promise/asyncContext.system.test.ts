@@ -109,7 +109,7 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
     expect([...seen].sort()).toEqual(["abort open", "late open", "signal open"])
   })
 
-  it("with Effect, handlers execute in the async context in which the Layer was built", async () => {
+  it("with `Durable.layer`, handlers see the async context in which the Layer was built, not the caller's context", async () => {
     const { note, seen } = makeRecorder()
     await using runtime = ManagedRuntime.make(Layer.provide(Durable.layer(makeOrder(note)), journal()))
     await tenant.run("layer", () => runtime.context())

@@ -41,7 +41,7 @@ const inLastStep = async (last: () => Promise<string>) => {
 }
 
 it.each([true, false])(
-  "a running step can still start another workflow's run after `close` is called on both workflows' handles (other handle closed first: %s)",
+  "a step can start a run of a second workflow while both workflows are closing (second workflow closed first: %s)",
   async (isFirst) => {
     const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
     const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
@@ -51,7 +51,7 @@ it.each([true, false])(
   }
 )
 
-it("a step that is finishing during `close` can close another workflow's client without a deadlock", async () => {
+it("a step can close a second workflow's client without a deadlock while the step's own workflow is closing", async () => {
   const mails = await open.client(Mail, { journal })
   const sales = await inLastStep(() => mails.close().then(() => "closed"))
   await sales.close()
@@ -115,7 +115,7 @@ it("`close` cleanly ends a streaming response that has not yet read from the jou
   expect(text).not.toContain("data:")
 })
 
-it("after a workflow's client is closed, its HTTP handler answers an EventSource request with an empty stream, but rejects an ordinary request", async () => {
+it("a closed client's HTTP handler returns an empty stream for an EventSource request, but rejects an ordinary request", async () => {
   const mails = await open.client(Mail, { journal })
   const handler = mails.handler({ api: "/mails", endpoints: ["get"] })
   await mails.close()

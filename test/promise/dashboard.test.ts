@@ -30,7 +30,7 @@ it("one dashboard shows several workflows, and links each parent step to its chi
   expect(await read(links[0]![0]!)).toContain('href="/runs/Year/2027"')
 })
 
-it("creating an HTTP handler throws if the `workflows` option is misused", async () => {
+it("creating an HTTP handler throws if `workflows` is given without the `page` option or lists an unopened workflow", async () => {
   await using invoices = await open(invoice, { journal })
   expect(() => invoices.handler({ api: "/api", workflows: [invoices] })).toThrow("give `page` a path")
   // @ts-expect-error A workflow is not open runs.

@@ -80,7 +80,7 @@ it.each(Object.entries(ways))(
   }
 )
 
-it('the HTTP API describes a defect as "unexpected error", even if it matches the failure schema', async () => {
+it('the HTTP API describes a defect as "unexpected error", even if the defect matches the workflow\'s failure schema', async () => {
   await using shop = await opened(undefined)
   await shop.end("text")
   expect(JSON.parse(await shop.ask("/api/text")).reason).toBe("unexpected error")

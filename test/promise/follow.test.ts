@@ -18,7 +18,7 @@ const following = async (read: number) => {
 const done = { done: true, value: undefined }
 const reason = new Error("gone")
 
-describe("stopping `follow` while the run is waiting", () => {
+describe("stopping `follow` on a waiting run", () => {
   it("calling `return` on the iterator also ends a pending `next`", async () => {
     const { steps } = await following(2)
     expect(await Promise.all([steps.next(), steps.return!(), steps.next()])).toEqual([done, done, done])
@@ -39,7 +39,7 @@ describe("stopping `follow` while the run is waiting", () => {
   })
 
   it.each([0, 1, 2])(
-    "aborting the AbortSignal after reading %i steps makes the following `next` reject",
+    "the iterator's `next` method rejects once the AbortSignal is aborted (steps already read: %i)",
     async (read) => {
       const { controller, steps } = await following(read)
       controller.abort(reason)

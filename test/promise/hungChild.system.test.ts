@@ -67,12 +67,11 @@ it.concurrent.for(["SQLite", "PostgreSQL"])(
   }
 )
 
-// The parent and the child each have a `shutdownTimeout`.
 it.each([
   [undefined, 5],
   ["10 seconds", 10]
 ] as const)(
-  "`close` waits for a hung child workflow until the longer shutdown timeout expires (child's timeout: %s, seconds waited: %i)",
+  "`close` waits for a hung child workflow until both the parent's and child's shutdown timeouts expire (child's timeout: %s, seconds waited: %i)",
   async (shutdownTimeout, seconds) => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())

@@ -57,7 +57,7 @@ it("the logger passed to `open.client` receives the HTTP handler's warnings, and
   expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining("`endpoints`"), expect.anything())
 })
 
-it("a logger that has a `child` method receives log annotations through that method", async () => {
+it("a pino-style logger receives log annotations through its `child` method", async () => {
   const inner = makeLogger()
   const child = vi.fn(() => inner)
   await toPromise(Effect.annotateLogs(Effect.logFatal("late by", { days: 2 }), "id", 7), { logger: { child } })

@@ -11,7 +11,7 @@ import { makePayout, Payout } from "../testing/bank.ts"
 const journal = MemoryJournal.layer
 
 // The migration removes a state that made a charge, and `undo` refunds that charge.
-describe("a migration's async `undo` function", () => {
+describe("async `undo` functions in migrations", () => {
   class V1 extends Workflow.define("Order")
     .state("Charge", z.int(), ["Ship"])
     .state("Ship", z.int(), ["Done"])
@@ -46,7 +46,7 @@ describe("a migration's async `undo` function", () => {
     return [(await orders.get(id)).status, (await orders.toUndo(id)).length]
   }
 
-  it("a rollback waits for `undo` to finish", async () => {
+  it("a rollback waits for the `undo` function to finish compensating a state that the migration removed", async () => {
     const refunds: Array<number> = []
     expect(await cancelled((cents) => new Promise(setImmediate).then(() => refunds.push(cents)))).toEqual([
       "cancelled",
@@ -56,7 +56,7 @@ describe("a migration's async `undo` function", () => {
   })
 
   // The step stays in `toUndo`, since it has not been undone.
-  it("a cancelled run fails if `undo` rejects", async () => {
+  it("a cancelled run ends as failed if the `undo` function rejects while compensating a removed state", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })

@@ -24,7 +24,7 @@ const logged = (): ReadonlyArray<string> => {
 }
 
 describe("the `provide` and `alongside` options", () => {
-  it("observers may be async or plain functions, and their errors are logged", async () => {
+  it("an observer passed in `provide` may be an async or plain function, and its errors are logged", async () => {
     const lines = logged()
     const seen: Array<string> = []
     const provide = [
@@ -60,7 +60,7 @@ describe("the `provide` and `alongside` options", () => {
     expect(() => Guard.layer({ failures: 0 })).toThrow("failures")
   })
 
-  it("a job can be triggered if its scheduler is passed in `alongside`", async () => {
+  it("a scheduled job can be triggered if its scheduler is started through the `alongside` option of `open`", async () => {
     class Jobs extends Scheduler.define("Jobs", { restock: Scheduler.job(Order, { every: "1 day", input: "lamp" }) }) {}
     await using orders = await open(order, { journal, alongside: [Jobs.layer({ shutdownTimeout: 0 })] })
     const { id } = await toPromise(Jobs.trigger("restock", { input: "desk" }), { provide: [orders.layer] })
@@ -69,7 +69,7 @@ describe("the `provide` and `alongside` options", () => {
   })
 })
 
-describe("the fetch handler", () => {
+describe("serving a workflow over HTTP", () => {
   const get = (path: string) => new Request(`http://localhost${path}`)
   const post = (path: string, body: unknown, headers = {}) =>
     new Request(get(path), {
@@ -110,7 +110,7 @@ describe("the fetch handler", () => {
     await expect(handler(get("/runs"))).rejects.toThrow("are closed")
   })
 
-  it("`handler` warns about a missing `endpoints` option and rejects invalid options", async () => {
+  it("creating an HTTP handler throws if an option is invalid, and warns if the `endpoints` option is missing", async () => {
     const lines = logged()
     await using orders = await open.client(Order, { journal })
     expect((await orders.handler({ api: "/orders" })(get("/orders"))).status).toBe(200)

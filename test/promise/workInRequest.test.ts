@@ -70,7 +70,6 @@ class WithoutSymbol {
   readonly runInAsyncScope = AsyncLocalStorage.snapshot()
 }
 
-// `work()` hides the caller's AsyncLocalStorage values from handlers, or warns if it cannot.
 it.each([
   ["an internal symbol is renamed: values stay hidden", WithOtherSymbol, undefined, []],
   [
@@ -80,7 +79,7 @@ it.each([
     [expect.stringContaining("outside of any request")]
   ]
 ])(
-  "`work()` copes with changes to the internals of Node's `AsyncResource` (change: %s)",
+  "`work()` hides the caller's AsyncLocalStorage values from handlers, or else warns, if Node's `AsyncResource` internals change (change: %s)",
   async (_, AsyncResource, store, warnings) => {
     const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
     onTestFinished(() => hooks.mockRestore())

@@ -29,7 +29,7 @@ const journal = MemoryJournal.layer
 const working = () => work(other, { journal }).then(() => "worked", String)
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve))
 
-describe("where `work()` may be called", () => {
+describe("processing pending runs with `work()`", () => {
   it("`work()` rejects inside an async handler or compensation, even after an `await`", async () => {
     const results: Array<string> = []
     const calling = async () => {
@@ -44,8 +44,8 @@ describe("where `work()` may be called", () => {
     expect(results).toEqual(Array(6).fill(expect.stringContaining("within a run of workflow 'Task'")))
   })
 
-  // The fiber was started outside any run, so it does not count as being inside the handler.
-  it("`work()` succeeds in an unrelated fiber, even if a handler wakes that fiber", async () => {
+  // `work()` is forbidden inside a step. Being resumed by a step must not count as being inside it.
+  it("`work()` succeeds in a fiber that started outside a run, even if a step resumes that fiber", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {
@@ -67,7 +67,7 @@ describe("where `work()` may be called", () => {
     expect([...results, await working()]).toEqual(Array(4).fill("worked"))
   })
 
-  it("`work()` succeeds in a callback left over from a finished run", async () => {
+  it("`work()` succeeds in a callback that a step scheduled, if the callback fires after the run has ended", async () => {
     const ended = Latch.makeUnsafe()
     let later: Promise<string> | undefined
     const task = taskOf(async () => {

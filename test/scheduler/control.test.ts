@@ -431,7 +431,7 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect("an interrupted program waits for the scheduler's current run to finish", () => {
+  it.effect("interrupting a program that uses the Layer waits for a running job to finish", () => {
     const time = new Timeline()
     const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
     return Effect.gen(function* () {
@@ -447,7 +447,7 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect("the Layer requires the scheduled workflows, but not the services that those workflows use", () =>
+  it.effect("the Layer depends on the scheduled workflows, but not on the services that those workflows use", () =>
     Effect.gen(function* () {
       class Rate extends Context.Service<Rate, number>()("test/Rate") {}
       class Price extends Workflow.define("Price")

@@ -235,7 +235,7 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("a finished run immediately frees its place in the job's queue for the other process", () =>
+  it.effect("one process sees room in a job's queue as soon as a run finishes in the other process", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
       const { await: ended } = yield* inFirst(Queue.trigger("queue"))
@@ -260,7 +260,7 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("both processes share a job's failure count, backoff and `tripped` flag", () =>
+  it.effect("both processes see a job's failure count, its backoff and whether it has reached its failure limit", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute", "1970-01-02", "1970-01-03"))
       yield* TestClock.adjust("24 hours")
@@ -307,7 +307,7 @@ describe("the `missed` option", () => {
   )
 })
 
-describe("the input of a triggered run", () => {
+describe("a manually triggered job's input", () => {
   // JSON cannot tell `null` from `undefined`, so each gets its own workflow.
   const Maybe = Schema.UndefinedOr(Schema.Union([Schema.Finite, Schema.String]))
   class Any extends Workflow.define("Any").state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
@@ -351,15 +351,17 @@ describe("the input of a triggered run", () => {
       }).pipe(provided)
     )
 
-    it.effect("an `undefined` input falls back to the job's default if the schema rejects `undefined`", () =>
-      Effect.gen(function* () {
-        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-      }).pipe(provided)
+    it.effect(
+      "`trigger` uses the job's default input if it is given `undefined` and the workflow's input schema rejects `undefined`",
+      () =>
+        Effect.gen(function* () {
+          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+        }).pipe(provided)
     )
 
-    it.effect("an exception in the job's `input` function fails the run, not the `trigger` call", () =>
+    it.effect("`trigger` succeeds but the run fails if the job's `input` function throws", () =>
       Effect.gen(function* () {
         const run = yield* Jobs.trigger("broken")
         expect(Exit.isFailure(yield* run.await)).toBe(true)

@@ -254,19 +254,21 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), working(inTurn(fail, Effect.void))))
   )
 
-  it.effect("a queued run skips the backoff only if it was triggered manually", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("24 minutes")
-      const run = yield* Jobs.trigger("queueing", { input: "now" })
-      yield* TestClock.adjust("16 minutes")
-      expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
-      expect(briefly(yield* Jobs.history("queueing"))).toEqual([
-        "00:10:00: 00:10:00 to 00:29:00, failed",
-        "00:24:00: 00:29:00 to 00:29:00, failed"
-      ])
-      yield* TestClock.adjust("5 minutes")
-      expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
-    }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
+  it.effect(
+    "after a failure, a manually triggered run starts at once, while a queued scheduled run waits for the backoff",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("24 minutes")
+        const run = yield* Jobs.trigger("queueing", { input: "now" })
+        yield* TestClock.adjust("16 minutes")
+        expect(Exit.findErrorOption(yield* run.await)).toEqual(Option.some(new Broken({ why: "test" })))
+        expect(briefly(yield* Jobs.history("queueing"))).toEqual([
+          "00:10:00: 00:10:00 to 00:29:00, failed",
+          "00:24:00: 00:29:00 to 00:29:00, failed"
+        ])
+        yield* TestClock.adjust("5 minutes")
+        expect(briefly(yield* Jobs.history("queueing")).slice(2)).toEqual(["00:20:00: 00:44:00 to 00:44:00, failed"])
+      }).pipe(running(Jobs.layer(), working(inTurn(Effect.andThen(Effect.sleep("19 minutes"), fail), fail))))
   )
 
   it.effect("resetting the job ends the backoff immediately", () =>
@@ -354,7 +356,7 @@ describe("a job's failure limit (`trip`)", () => {
     )
   )
 
-  it.effect("`reset` restarts a stopped job with a failure count of zero", () =>
+  it.effect("`reset` restarts a job that reached its failure limit, and sets the failure count to zero", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("45 minutes")
       yield* Jobs.reset("job")

@@ -91,9 +91,9 @@ it.effect.each(["a process", "calls of `work`"])(
     })
 )
 
-describe('`missed: "all"`', () => {
+describe('catching up with `missed: "all"`', () => {
   it.effect.each(overlaps)(
-    "every missed tick runs, even if there are more than a queue can hold (overlap policy: %j)",
+    "a job executes every missed tick, even if there are more than its queue can hold (overlap policy: %j)",
     (overlap) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -123,7 +123,7 @@ describe('`missed: "all"`', () => {
   )
 
   it.effect.each(["a process", "calls of `work`"])(
-    'after downtime, a job with `overlap: "cancel"` returns to its schedule even if every run outlasts the interval (scheduler runs in %s)',
+    'a job with `overlap: "cancel"` stops catching up and resumes its schedule even if every run outlasts the interval (scheduler runs in: %s)',
     (where) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 day")
@@ -142,22 +142,24 @@ describe('`missed: "all"`', () => {
       })
   )
 
-  it.effect("a manual trigger during a backoff does not discard the ticks missed during downtime", () =>
-    Effect.gen(function* () {
-      const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
-      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-      yield* upUntil(5)
-      yield* downUntil(35)
-      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-    })
+  it.effect(
+    "a job still catches up on missed ticks if it is triggered manually while backing off after a failure",
+    () =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+        yield* upUntil(5)
+        yield* downUntil(35)
+        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+      })
   )
 })
 
-describe("a job's schedule across a deploy", () => {
+describe("a job across restarts and deploys", () => {
   // Between the stop and the restart, a `Durable.work` call also runs the scheduler.
-  it.effect("a durable job's queue keeps its order across a restart", () =>
+  it.effect("a durable job starts its queued runs in their original order after the scheduler restarts", () =>
     Effect.gen(function* () {
       const { billed, deploy } = setUp("25 minutes")
       const { upUntil, work } = deploy({ overlap: "queue" })
@@ -230,7 +232,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "stopping a job from catching up warns about the remaining missed ticks (operation: `%s`)",
+    "the scheduler warns about the remaining missed ticks if a job is stopped while catching up on them (operation: `%s`)",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -261,7 +263,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "triggering a job from a short-lived script does not block later runs (history of finished runs: %s)",
+    "a job keeps working after a short-lived script triggers it and exits (records of finished runs: %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -277,7 +279,7 @@ describe("manually triggered runs", () => {
   )
 
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a queued run either starts or is dropped with one warning (event while queued: %s)",
+    "a queued run starts normally, but a cancellation, crash or exhausted failure limit drops it with one warning (disruption: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")

@@ -146,17 +146,19 @@ describe('the overlap policy "cancel"', () => {
     }
   )
 
-  // The other ticks that occur during the cleanup count as missed.
-  it.effect("only the newest scheduled run starts after an interrupted run has cleaned up", () => {
-    const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
-    return Effect.gen(function* () {
-      yield* TestClock.adjust("46 minutes")
-      expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
-      const { missed, running: run } = yield* Jobs.status("job")
-      expect(missed).toBe(2)
-      expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
-    }).pipe(running(Jobs.layer(), work))
-  })
+  it.effect(
+    "if several ticks occur while a cancelled run cleans up, the latest starts a run and the others are missed",
+    () => {
+      const work = working(() => Effect.onInterrupt(Effect.sleep("1 day"), () => Effect.sleep("25 minutes")))
+      return Effect.gen(function* () {
+        yield* TestClock.adjust("46 minutes")
+        expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:45:00, interrupted"])
+        const { missed, running: run } = yield* Jobs.status("job")
+        expect(missed).toBe(2)
+        expect(Option.map(run, ({ id }) => id)).toEqual(Option.some("Jobs/job/1970-01-01T00:40:00.000Z"))
+      }).pipe(running(Jobs.layer(), work))
+    }
+  )
 
   it.effect("a run is not interrupted if it ends before the next run is due", () =>
     Effect.gen(function* () {
@@ -168,7 +170,7 @@ describe('the overlap policy "cancel"', () => {
     }).pipe(running(Jobs.layer(), working(workFor("9 minutes"))))
   )
 
-  it.effect("a manual trigger interrupts the current run, and receives the result of the new run", () =>
+  it.effect("triggering a job interrupts the current run, and the caller receives the result of the new run", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("11 minutes")
       const run = yield* Jobs.trigger("job", { input: "now" })
@@ -215,7 +217,7 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("manual and scheduled runs share the queue's capacity when they are due together", () =>
+  it.effect("manual and scheduled runs count towards the same queue limit when they are due at the same time", () =>
     Effect.gen(function* () {
       const trigger = Jobs.trigger("queue")
       const meeting = yield* Effect.forkChild(Effect.delay(answers(trigger, trigger), "10 minutes"))
@@ -228,17 +230,19 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
-  it.effect("during a backoff, a job accepts only one manual trigger if its queue is full", () =>
-    Effect.gen(function* () {
-      yield* TestClock.adjust("25 minutes")
-      expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
-      const trigger = Jobs.trigger("held")
-      expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
-    }).pipe(
-      running(
-        Jobs.layer(),
-        working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
+  it.effect(
+    "a job that is backing off accepts one of two simultaneous manual triggers, although a scheduled run fills its queue",
+    () =>
+      Effect.gen(function* () {
+        yield* TestClock.adjust("25 minutes")
+        expect(yield* Jobs.status("held")).toMatchObject({ failures: 1, waiting: 1 })
+        const trigger = Jobs.trigger("held")
+        expect(yield* answers(trigger, trigger)).toEqual(["accepted", "EntryBusy"])
+      }).pipe(
+        running(
+          Jobs.layer(),
+          working(() => Effect.andThen(Effect.sleep("1 minute"), fail))
+        )
       )
-    )
   )
 })

@@ -90,7 +90,7 @@ const check = (scenario: Scenario) =>
     for (const trigger of triggers) expect(trigger.pollUnsafe()).toBeDefined()
   }).pipe(Effect.scoped, Effect.provide([patientClock, Logger.layer([])]))
 
-it("a job's runs never overlap, and every trigger gets an answer, for random sequences of operations", async () => {
+it("a job's runs never overlap, and every `trigger` call returns or fails, in random sequences of operations", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, (scenario) => Effect.runPromise(check(scenario))),
     { numRuns: 250 }

@@ -30,7 +30,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "retrying a blocked `split` after a deploy makes each payment exactly once (change: '%s', payments: %j)",
+  "retrying a `split` that a failing branch has blocked makes each branch's payment exactly once after a deploy (change: '%s', payments: %j)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",
@@ -48,7 +48,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
 )
 
 // The first deploy adds a timer to the run's state. The second delays a timer, which blocks the run.
-it("a run can still be cancelled after changes to its timers have blocked it", async () => {
+it("a run can still be cancelled while it is blocked by a deploy that changed one of its timers", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],

@@ -20,7 +20,7 @@ const withNeedlessBlock = replacing(
 )
 
 // The broken build blocks a run the first time that the run is recovered.
-it("comparing two builds fails when the new build blocks runs needlessly", () =>
+it("comparing two builds of Sluice fails if the new build blocks runs that the old build does not block", () =>
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(

@@ -199,11 +199,14 @@ const lives: Record<string, Life> = {
   }
 }
 
-it.each(Object.entries(lives))("%s", async (_, life) => {
-  const { payments, violation } = await withStorages((storages) => play(life, storages))
-  expect(violation).toBeUndefined()
-  expect(payments).toBeGreaterThan(0)
-})
+it.each(Object.entries(lives))(
+  "a simulation with child workflows violates no invariant (regression: %s)",
+  async (_, life) => {
+    const { payments, violation } = await withStorages((storages) => play(life, storages))
+    expect(violation).toBeUndefined()
+    expect(payments).toBeGreaterThan(0)
+  }
+)
 
 it.each([
   { guard: "again" },
@@ -212,7 +215,7 @@ it.each([
   { guard: "hedge", kind: "forEach", join: "any" },
   { guard: "again", retry: "long" }
 ] as const)(
-  "unloading a waiting parent from memory does not change how often its child workflow pays (step: %j)",
+  "a child workflow performs the same number of side effects whether or not its waiting parent stays in memory (step: %j)",
   (features) =>
     withStorages(async (storages) => {
       const child = {

@@ -601,10 +601,13 @@ const lives: Record<string, Life> = {
   }
 }
 
-it.each(Object.entries(lives))("%s", async (_, life) => {
-  const { violation } = await withStorages((storages) => play(life, storages))
-  expect(violation).toBeUndefined()
-})
+it.each(Object.entries(lives))(
+  "a simulation that once exposed a bug violates no invariant (regression: %s)",
+  async (_, life) => {
+    const { violation } = await withStorages((storages) => play(life, storages))
+    expect(violation).toBeUndefined()
+  }
+)
 
 // The children roll back because the parent's step has timed out.
 it("unloading a parent from memory does not restart child workflows that are rolling back", async () => {
@@ -642,7 +645,7 @@ it("a process drops a pending journal write once it no longer owns the run", asy
 })
 
 // The deploy interrupts the step while it is making a payment.
-it("a deploy can safely remove a state whose step is in progress", async () => {
+it("a run violates none of the simulator's invariants if a deploy removes the state that the run is executing", async () => {
   const life: Life = {
     steps: [
       { id: "S2", kind: "wait", undo: true, unfinished: true },
@@ -676,8 +679,9 @@ it.each([
   }
 )
 
-// The items' child workflows might repeat their payments, so even a retry leaves the run blocked.
-it("a run stays blocked if a deploy gives names to `forEach` items in progress", async () => {
+// The deploy gives names to items that had none.
+// Their child workflows might repeat their payments, so even a retry leaves the run blocked.
+it("a deploy blocks a run if it changes how `forEach` items are identified while they are in progress", async () => {
   const life: Life = {
     steps: [
       {
@@ -762,7 +766,7 @@ it.each<[string, Life]>([
       stream: true
     }
   ]
-])("%s", async (_, life) => {
+])("replaying a past failure in the simulator violates no invariant (regression: %s)", async (_, life) => {
   const { violation } = await withStorages((storages) => play(life, storages))
   expect(violation).toBeUndefined()
 })

@@ -22,7 +22,7 @@ const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<L
     .slice(0, 10)
 
 it.each(["sharedRate", "backsOff"])(
-  "ten simulated scenarios with the rate-limit feature `%s` violate no invariant",
+  "the simulator finds no violation in ten scenarios with a shared rate limit (scenario option: `%s`)",
   async (feature) => {
     const lives = firstLivesWith(feature)
     expect(lives).toHaveLength(10)
@@ -30,7 +30,7 @@ it.each(["sharedRate", "backsOff"])(
   }
 )
 
-it("skipping signals violates no invariant in ten simulated scenarios", async () => {
+it("the simulator finds no violation in ten scenarios in which an operator skips signals", async () => {
   let skips = 0
   for (const life of firstLivesWith("act=skipSignal", { forward: true })) {
     const { trace, violation } = await played(life)

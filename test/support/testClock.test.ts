@@ -2,7 +2,7 @@ import { expect, it } from "@effect/vitest"
 import { Clock, Effect, Fiber } from "effect"
 import { TestClock } from "effect/testing"
 
-it.effect("the test clock waits for a busy fiber, even after a second of real time", () =>
+it.effect("the test clock does not advance past a busy fiber, even if the fiber takes over a real second", () =>
   Effect.gen(function* () {
     const woken = Effect.gen(function* () {
       yield* Effect.sleep(10)

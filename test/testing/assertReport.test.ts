@@ -101,7 +101,9 @@ describe("`Testing.assertReport` with a matching report", () => {
         ]
       }
     ]
-  ])("%s", ([, input, expected]) => Effect.map(report(input), (report) => Testing.assertReport(report, expected)))
+  ])("a correct expectation is accepted (rule: %s)", ([, input, expected]) =>
+    Effect.map(report(input), (report) => Testing.assertReport(report, expected))
+  )
 
   it.effect("an interrupted run matches an expected `exit` of `Exit.interrupt()`", () =>
     Effect.map(Testing.run(errand, "walk", { interruptAt: "1 minute" }), (report) =>

@@ -136,23 +136,25 @@ describe("collecting coverage with a Layer", () => {
 })
 
 // A fallback transition leads from any state to a target. Coverage writes it as `* > Target`.
-describe("coverage of fallback transitions", () => {
-  it.effect("a declared transition is counted separately from a fallback transition to the same exit", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      const approved = {
-        Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
-      }
-      coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
-      const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
-      coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
-    }).pipe(Effect.provide(openShop().layer))
+describe("coverage of workflow-wide (`fallback`) transitions", () => {
+  it.effect(
+    "a state's own transition to an exit is counted separately from the workflow-wide transition to that exit",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        const approved = {
+          Approve: ({ payload, to }: Workflow.Context<typeof Checkout, "Approve">) => to.Deliver(payload)
+        }
+        coverage.add(yield* Testing.run(checkout, { ...order, id: "huge" }, { stubs: approved }))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp"])
+        const reserve = () => Effect.fail(new Unavailable({ service: "stock" }))
+        coverage.add(yield* Testing.run(checkout, order).pipe(Effect.provide(openShop({ reserve }).layer)))
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["GivenUp", "Deliver > GivenUp", "* > GivenUp"])
+      }).pipe(Effect.provide(openShop().layer))
   )
 
   // The transition to the exit still counts as covered.
-  it.effect("an exit is not covered if the rollback on the way to it fails", () =>
+  it.effect("an exit does not count as covered if the exit triggers a rollback that fails", () =>
     Effect.gen(function* () {
       const coverage = Testing.coverage(checkout)
       const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
@@ -178,31 +180,35 @@ describe("coverage of fallback transitions", () => {
     { policy: (step) => step.catch(({ to }) => to.Broken()) }
   )
 
-  it.effect("a workflow-wide `catch` covers the fallback transition, not the declared one", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(either)
-      coverage.add(yield* Testing.run(either, false))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-      coverage.add(yield* Testing.run(either, true))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
-    })
+  it.effect(
+    "a failure caught by the workflow-wide `catch` counts as covering the workflow-wide transition, not the state's own transition",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(either)
+        coverage.add(yield* Testing.run(either, false))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+        coverage.add(yield* Testing.run(either, true))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done"])
+      })
   )
 
-  it.effect("a successful retry covers the declared transition, not the fallback one", () =>
-    Effect.gen(function* () {
-      const retrying = Either.implement(
-        {
-          Try: Either.task("Try", ({ attempt, to }) => {
-            if (attempt === 1) return Effect.fail("no")
-            return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
-          }).retry({ times: 1 })
-        },
-        { policy: (step) => step.catch(({ to }) => to.Broken()) }
-      )
-      const coverage = Testing.coverage(retrying)
-      coverage.add(yield* Testing.run(retrying, true))
-      expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
-    })
+  it.effect(
+    "a step that succeeds on a retry counts as covering its own transition, not the workflow-wide transition",
+    () =>
+      Effect.gen(function* () {
+        const retrying = Either.implement(
+          {
+            Try: Either.task("Try", ({ attempt, to }) => {
+              if (attempt === 1) return Effect.fail("no")
+              return Effect.succeed(Math.random() > 2 ? to.Done() : to.Broken())
+            }).retry({ times: 1 })
+          },
+          { policy: (step) => step.catch(({ to }) => to.Broken()) }
+        )
+        const coverage = Testing.coverage(retrying)
+        coverage.add(yield* Testing.run(retrying, true))
+        expect(coverage.figures().edges.missing).toEqual(["Try > Done", "* > Broken"])
+      })
   )
 })
 
@@ -266,17 +272,19 @@ describe("`Testing.assertCovered`", () => {
     }
   }
 
-  it.effect("a recovered `split` branch counts as both `failed` and `succeeded`", () =>
-    Effect.gen(function* () {
-      const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
-        .policy({ one: (branch) => branch.catch(() => 1) })
-        .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
-      const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
-      coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
-      expect(coverage.toJSON().exercised).toEqual(
-        expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
-      )
-    })
+  it.effect(
+    "a `split` branch counts as covering both `failed` and `succeeded` if its `catch` handler recovers from a failure",
+    () =>
+      Effect.gen(function* () {
+        const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
+          .policy({ one: (branch) => branch.catch(() => 1) })
+          .join(Join.all, ({ payload, to }) => (payload === "" ? to.Left() : to.Each(payload)))
+        const coverage = Testing.coverage(Fork.implement({ Split: recovering, Each }))
+        coverage.add(yield* Testing.run(Fork.implement({ Split: recovering, Each }), "a"))
+        expect(coverage.toJSON().exercised).toEqual(
+          expect.arrayContaining(["Split.one succeeded", "Split.one failed", "Each succeeded"])
+        )
+      })
   )
 
   it.effect("the error lists the missing states, exits, edges and branches", () =>
@@ -334,7 +342,7 @@ describe("`Testing.assertCovered`", () => {
   )
 
   it.effect(
-    "`split` branches and `forEach` items need not be covered if `Testing.coverage` was given a definition instead of an implemented workflow",
+    "`split` branches and `forEach` items are not checked if coverage is measured against a workflow definition without handlers",
     () =>
       Effect.gen(function* () {
         const coverage = Testing.coverage(Fork)

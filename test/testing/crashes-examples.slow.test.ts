@@ -30,8 +30,8 @@ const market = Layer.mergeAll(
   })
 )
 
-describe("crashing examples without idempotency keys", () => {
-  it.effect("the ad auction reaches the same outcome no matter when the process crashes", () =>
+describe("crash recovery without idempotency keys", () => {
+  it.effect("the ad auction example reaches the same outcome no matter when the process crashes", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(adExchange, request, { world: market })
       expect(report.run.state).toBe("Filled")

@@ -105,24 +105,23 @@ describe("`Testing.crashes`", () => {
       }).pipe(Effect.provide(bank))
   )
 
-  it.effect(
-    "if a child workflow runs in the same crashing process as its parent (the `process` option), the customer is still charged only once",
-    () =>
-      Effect.gen(function* () {
-        class Sale extends Workflow.define("Sale")
-          .state("Buy", Schema.Int, ["Sold"])
-          .exit("Sold", Schema.Int)
-          .start("Buy") {}
-        const sale = Sale.implement({
-          Buy: Workflow.call(Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
-        })
-        const report = yield* Testing.crashes(sale, 1200, { world: bank, process: Durable.layer(safe), effects })
-        expect(report).toMatchObject({
-          run: { status: "done", outcome: { _tag: "Sold", payload: 1200 } },
-          effects: 1200
-        })
-        Testing.assertSurvives(report)
+  // The `process` option puts the child in the same simulated process as its parent.
+  it.effect("a child workflow's side effect happens once even if the child crashes together with its parent", () =>
+    Effect.gen(function* () {
+      class Sale extends Workflow.define("Sale")
+        .state("Buy", Schema.Int, ["Sold"])
+        .exit("Sold", Schema.Int)
+        .start("Buy") {}
+      const sale = Sale.implement({
+        Buy: Workflow.call(Purchase, ({ payload }) => payload, { Shipped: ({ result, to }) => to.Sold(result) })
       })
+      const report = yield* Testing.crashes(sale, 1200, { world: bank, process: Durable.layer(safe), effects })
+      expect(report).toMatchObject({
+        run: { status: "done", outcome: { _tag: "Sold", payload: 1200 } },
+        effects: 1200
+      })
+      Testing.assertSurvives(report)
+    })
   )
 })
 
@@ -202,7 +201,7 @@ describe("crash tests of the examples", () => {
       made: ["mails test/1"]
     }
   ])(
-    "no matter when the process crashes, the onboarding example leaves only the expected accounts ($what)",
+    "the onboarding example leaves no duplicate or unwanted accounts, no matter when the process crashes (scenario: $what)",
     ({ forum, made, state }) =>
       Effect.gen(function* () {
         const report = yield* Testing.crashes(

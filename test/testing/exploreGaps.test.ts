@@ -37,9 +37,9 @@ const outcomeOf = async <A>(test: Effect.Effect<A>) => {
   return { log, answer: Exit.isSuccess(exit) ? exit.value : (Cause.squash(exit.cause) as Error).message }
 }
 
-describe("the scope of `Testing.explore`", () => {
+describe("searching for bugs with `Testing.explore`", () => {
   it.each(["10 seconds", "30 seconds", "400 days"] as const)(
-    "the search tries a timeout after a step's side effect (timeout: %s)",
+    "the search simulates a step timing out after the step's side effect has happened (timeout: %s)",
     async (limit) => {
       const Pay = paying(Effect.andThen(charge, confirm))
         .timeout(limit)
@@ -79,17 +79,20 @@ describe("the scope of `Testing.explore`", () => {
         )
       )
     }
-  ])("the search finds a violation in a step that waits (kind of wait: $what)", async ({ wait, what }) => {
-    const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
-    const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
-      outcomeOf(Testing.explore(order, undefined, { world, invariant }))
-    expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
-      answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
-    })
-    expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
-  })
+  ])(
+    "the search finds a violation of the invariant even if a step waits (kind of wait: $what)",
+    async ({ wait, what }) => {
+      const order = Order.implement({ Pay: paying(Effect.all([wait, charge, wait])) })
+      const explore = (invariant: ExploreOptions<typeof Order, typeof world.initial, never>["invariant"]) =>
+        outcomeOf(Testing.explore(order, undefined, { world, invariant }))
+      expect(await explore(({ run }) => (run.status === "done" && run.state === "Paid") || run.status)).toMatchObject({
+        answer: { leftOut: what.startsWith("awaits") ? [expect.stringMatching(/while a run awaits a Promise/)] : [] }
+      })
+      expect((await explore(({ world }) => world.charges.get("card") === 1n || "too much")).answer).toMatch(/^too much/)
+    }
+  )
 
-  it("a step does not time out while awaiting a slow Promise", async () => {
+  it("a step's timeout does not fire in virtual time while the step awaits a slow real Promise", async () => {
     const Pay = paying(Effect.andThen(later(150), charge))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())
@@ -101,7 +104,7 @@ describe("the scope of `Testing.explore`", () => {
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("the result says that success went unchecked if every explored run fails", async () => {
+  it("the result says that no successful run was checked if every explored run fails", async () => {
     const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
     expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
       {
@@ -110,7 +113,7 @@ describe("the scope of `Testing.explore`", () => {
     )
   })
 
-  it("the search reports a hanging step unless one of the `signals` can end the step", async () => {
+  it("the search reports a hanging step unless a signal from the `signals` option can interrupt the step", async () => {
     const order = Order.implement({ Pay: paying(Effect.never) })
     const explore = (signals: ReadonlyArray<{ signal: "Abort" }>) =>
       outcomeOf(Testing.explore(order, undefined, { world, signals, invariant: () => true }))
@@ -118,7 +121,7 @@ describe("the scope of `Testing.explore`", () => {
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("the search says what it left unchecked when it reaches the `processes` limit", async () => {
+  it("the search says what it left unchecked when it reaches its limit on the number of simulated processes", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -129,7 +132,7 @@ describe("the scope of `Testing.explore`", () => {
     })
   })
 
-  it("`Testing.explore` can be run with `Effect.runSync`", () => {
+  it("the search can be executed synchronously with `Effect.runSync`", () => {
     const order = Order.implement({ Pay: paying(Effect.delay(charge, 100)) })
     expect(Effect.runSync(Testing.explore(order, undefined, { world, invariant: () => true })).ends).toBeGreaterThan(1)
   })
@@ -145,8 +148,7 @@ describe("`Testing.explore` with an endless workflow", () => {
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  // The invariant is checked only when a run waits or ends.
-  it('`explore` fails with "checked nothing" if the run never waits', async () => {
+  it('the search fails with "checked nothing" if the run never waits or ends, which is when invariants are checked', async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
@@ -154,9 +156,8 @@ describe("`Testing.explore` with an endless workflow", () => {
   })
 })
 
-describe("the scope of `Testing.crashes`", () => {
-  // The timeout uses virtual time, and the Promise takes real time.
-  it("a step does not time out while briefly awaiting a Promise", async () => {
+describe("simulating crashes with `Testing.crashes`", () => {
+  it("a step's timeout does not fire in virtual time while the step briefly awaits a real Promise", async () => {
     const Pay = Order.task("Pay", ({ to }) => Effect.as(later(20), to.Paid()))
       .timeout("1 hour")
       .catch(({ to }) => to.Declined())

@@ -25,7 +25,7 @@ const survived = async (options: Options) => {
 it("`Testing.assertSurvives` passes if a run ends up blocked in the same way with and without a crash", async () =>
   expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
 
-it("in a crash test, a run that stays blocked is rolled back when it times out", async () =>
+it("under `Testing.crashes`, a blocked run is rolled back when the run's timeout expires", async () =>
   expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([
     "failed",
     "charge",

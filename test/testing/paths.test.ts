@@ -125,10 +125,12 @@ describe("`Testing.paths`", () => {
     { policy: (step) => step.timeout("1 second").catch(({ to }) => to.Rescue()) }
   )
 
-  it.effect.each([...Testing.paths(errand, { visits: 2 })])("a run with stubs can follow the listed path %s", (path) =>
-    Effect.map(Testing.run(errand, undefined, { stubs: along(path) }), (report) =>
-      Testing.assertReport(report, { path })
-    )
+  it.effect.each([...Testing.paths(errand, { visits: 2 })])(
+    "a run with stubbed steps can follow each path that `Testing.paths` returns (path: %s)",
+    (path) =>
+      Effect.map(Testing.run(errand, undefined, { stubs: along(path) }), (report) =>
+        Testing.assertReport(report, { path })
+      )
   )
 })
 

@@ -111,7 +111,7 @@ it("stubs may be async functions, and a stub's rejection reaches the state's `ca
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
-it("a leftover Promise cannot change the run's store after a simulated crash", async () => {
+it("a Promise cannot change a run's store if it is still pending from before a simulated crash", async () => {
   let keys: Array<string> = []
   const { Charge } = make(async (_, key) => {
     await after(1)
@@ -134,7 +134,7 @@ it("a leftover Promise cannot change the run's store after a simulated crash", a
   expect(new Set(charges)).toEqual(new Set([1, 2]))
 })
 
-it("generated scenarios work with async compensations, and count towards coverage", async () => {
+it("async compensations do not hang or fail in runs that `scenarios` generates, and those runs cover the whole workflow", async () => {
   const { order } = make(() => after(1))
   const coverage = Testing.coverage(Order)
   const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {

@@ -69,7 +69,7 @@ describe("`Testing.run` with signal and timer handlers", () => {
     })
   )
 
-  it.effect("timelines and diagrams show whether a signal ended the current step", () =>
+  it.effect("timelines and diagrams show whether a signal ended a step or let the step continue", () =>
     Effect.gen(function* () {
       const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
       expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`

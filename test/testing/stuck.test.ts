@@ -87,7 +87,7 @@ describe("the report of a hanging run", () => {
       "Wait",
       "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"
     ]
-  ])("%s", ([, stubs, state, detail]) =>
+  ])("the report says where the run hangs (rule: %s)", ([, stubs, state, detail]) =>
     Effect.gen(function* () {
       const { exit, outcome, path, stuck } = yield* Testing.run(patient, undefined, { stubs })
       expect(stuck).toEqual({ reason: "hangs", state, detail })
@@ -125,7 +125,7 @@ describe("the report of a hanging run", () => {
     })
   )
 
-  it.effect("`stuck` names the state whose timer handler never ends", () =>
+  it.effect("the report's `stuck` field names the state whose timer handler never ends", () =>
     Effect.gen(function* () {
       const late = Wait.after("1 hour", () => Effect.never)
       const { stuck } = yield* Testing.run(patientWith({ Wait: late }), undefined, { patience: "10 millis" })
@@ -158,7 +158,7 @@ describe("the report of a hanging run", () => {
       Patient.task("Split", ({ attempt }) => (attempt < 3 ? Effect.fail("no") : Effect.never)).retry({ times: 3 }),
       "its work has not ended"
     ]
-  ] as const)("%s", ([, handler, waiting]) =>
+  ] as const)("the report says which part of a step hangs (rule: %s)", ([, handler, waiting]) =>
     Effect.gen(function* () {
       const { stuck } = yield* Testing.run(patientWith({ Split: handler }), undefined, {
         patience: "10 millis"
@@ -258,7 +258,7 @@ describe("overlong and looping runs in `Testing.run`", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run is stopped only if it exceeds the `limit` option", () =>
+  it.effect("a run is stopped if it exceeds the time in the `limit` option, but may end exactly at that time", () =>
     Effect.gen(function* () {
       const signals = [{ at: "2 hours", signal: "Stop" }] as const
       const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
@@ -284,7 +284,8 @@ describe("overlong and looping runs in `Testing.run`", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a wait resets the count of transitions that is used to detect loops", () =>
+  // A delay resets the count of transitions that the loop detection uses.
+  it.effect("a run is not reported as looping if a delay splits its many transitions into shorter sequences", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import { z } from "zod"
 import { makePayout, Payout } from "./bank.ts"
 
-describe("crash tests with plain callbacks", () => {
+describe("`Testing.crashes` with non-Effect callbacks", () => {
   const ledger: Array<number> = []
   const careless = makePayout((_, cents) => ledger.push(cents))
   const reset = async () => void ledger.splice(0)
@@ -19,7 +19,7 @@ describe("crash tests with plain callbacks", () => {
     ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
   ])(
-    "`assertSurvives` detects a repeated side effect in any form that `effects` returns (form: %s)",
+    "`assertSurvives` detects a repeated side effect however the `effects` callback represents the side effects (representation: %s)",
     async (_, effects) => {
       const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
       expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
@@ -33,13 +33,13 @@ describe("crash tests with plain callbacks", () => {
     ["a Promise", () => ({ paid: Promise.resolve(ledger) })],
     ["a `Bank` without public fields", () => new (class Bank {})()]
   ])(
-    "`Testing.crashes` fails if `effects` returns a value that cannot be compared (value: %s)",
+    "`Testing.crashes` fails if the `effects` callback returns a value that cannot be compared between runs (value: %s)",
     async (what, effects) => {
       await expect(toPromise(Testing.crashes(careless, 5, { effects, reset }))).rejects.toThrow(`has returned ${what}`)
     }
   )
 
-  it("`assertSurvives` suggests checking `reset` if side effects carry over between runs", async () => {
+  it("the error from `assertSurvives` suggests checking the `reset` callback if side effects carry over between runs", async () => {
     const report = await toPromise(Testing.crashes(careless, 5, { effects: () => ledger }))
     expect(() => Testing.assertSurvives(report)).toThrow("Does `reset` empty the ledger")
   })

@@ -164,7 +164,7 @@ describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => 
     expect(disagreements((index) => problemsAtRunTime(cases[index]!.source))).toEqual([])
   })
 
-  describe.each(newest)("TypeScript %s", (compiler) => {
+  describe.each(newest)("type checking with TypeScript %s", (compiler) => {
     let project: string
     beforeAll(() => {
       project = makeProject()
@@ -188,7 +188,7 @@ describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => 
     })
 
     // Otherwise the type is `never`.
-    it("the type `Workflow.BrokenRule` gives an error message exactly when the rule is broken", async () => {
+    it("the type `Workflow.BrokenRule` gives an error message exactly when a workflow has a path that a `.never` rule forbids", async () => {
       const lines = cases.map(
         ({ definition, rule }) =>
           `{ const D = ${definition}; const holds: never = {} as Workflow.BrokenRule<typeof D, ${rule}> }`

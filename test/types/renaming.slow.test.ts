@@ -58,7 +58,7 @@ describe.each(newest)("TypeScript %s", (compiler) => {
 
     // The result is the same whichever occurrence the cursor is on.
     it.each(names)(
-      "Find References and Rename locate every key and property with a given name (name: %s)",
+      "Find References and Rename locate every key and property that refers to a name declared in a workflow definition (name: %s)",
       async (name) => {
         const declaration = `${definition}:${read(definition).indexOf(`${name}: {`)}`
         const places = placesOf(name)

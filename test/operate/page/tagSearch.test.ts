@@ -33,7 +33,7 @@ const listed = async (path: string) =>
   [...(await request(path)).matchAll(/href="\/runs\/Order\/(o-\d+)"/g)].map(([, id]) => id)
 const search = (text: string) => `/runs?${new URLSearchParams({ search: text })}`
 
-it("each tag link on a workflow's page lists only the runs with exactly that tag value", async () => {
+it("clicking a tag on a workflow's page lists just the runs whose tag has exactly that value", async () => {
   const links = [...(await request("/runs/Order")).matchAll(/href="([^"]*search=[^"]*)"/g)].map(([, a]) =>
     unescaped(a!)
   )

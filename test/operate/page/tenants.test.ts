@@ -124,14 +124,14 @@ it("'Cancel all' skips a run listed in its confirmation form if the run has sinc
   await until("d-1", "done")
 })
 
-it("'Cancel all' offers no more runs than fit in one request", async () => {
+it("the 'Cancel all' confirmation form leaves out runs whose IDs would make the request too large", async () => {
   const { ask, show, start } = await service()
   for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
   expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
   expect(await (await ask("search=p", "cancel"))()).toContain("2 runs changed.")
 })
 
-it("'Retry all' does not retry a run a second time if the same form is submitted again", async () => {
+it("submitting the 'Retry all' confirmation form twice does not retry a run twice", async () => {
   const { ask, documents, start, until } = await service()
   const cancel = async () => {
     await until("a", "waiting")
