@@ -160,7 +160,7 @@ describe("many workflows in one process", () => {
     }).pipe(Effect.provide(Layer.provide(Layer.mergeAll(workers[0]!, ...workers.slice(1)), journal)))
   }
 
-  it.effect("a signal from another process costs as many journal calls with 21 workflows as with one", () =>
+  it.effect("handling a signal from another process takes no more journal calls with 21 workflows than with one", () =>
     Effect.gen(function* () {
       const alone = yield* journalCallsWith(1)
       assert.include(alone, "take")
@@ -261,7 +261,7 @@ describe("processing cost as runs grow", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "saving a branch's store change costs about the same regardless of the number of branches (kind of change: %s)",
+    "the work of saving a branch's change to the run's store does not grow with the number of branches (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -287,7 +287,7 @@ describe("processing cost as runs grow", () => {
 
 // The retry starts the `forEach` over, so it needs the same signals again.
 it.effect.each(["its join", "a later state"])(
-  "a `forEach` accepts resent signals with their original ids after `Durable.retry` (run failed in: %s)",
+  "after `Durable.retry`, a caller can reuse signal ids to resend the signals that a `forEach` waits for (run failed in: %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

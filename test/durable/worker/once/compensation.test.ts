@@ -207,18 +207,20 @@ describe.each(durableHosts)("`Durable.once` in a compensation (host: %s)", (host
   )
 })
 
-it.effect("a retry repeats the `Durable.once` transaction of an in-memory child that was rolled back", () =>
-  Effect.gen(function* () {
-    class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-    const again = () => Effect.fail("again")
-    const parent = Parent.implement({
-      Call: Parent.task(
-        "Call",
-        Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
-      ).retry({ times: 1 })
+it.effect(
+  "retrying a call to an in-memory child workflow repeats the child's `Durable.once` transaction if the child was compensated",
+  () =>
+    Effect.gen(function* () {
+      class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+      const again = () => Effect.fail("again")
+      const parent = Parent.implement({
+        Call: Parent.task(
+          "Call",
+          Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
+        ).retry({ times: 1 })
+      })
+      const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
+        Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
     })
-    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
-      Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
-    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
-  })
 )

@@ -70,24 +70,26 @@ const stopped = (id: string) =>
 const retried = (id: string) => Effect.andThen(Durable.retry(Order, id), stopped(id))
 const failedOrder = Effect.tap(Durable.start(Order, undefined), stopped)
 
-it.live("a `Durable.once` transaction commits once even if earlier attempts skipped it", () =>
-  Effect.gen(function* () {
-    let visits = 0
-    const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
-    const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
-    const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
-      Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
-    )
-    assert.deepStrictEqual(
-      statuses.map(({ status }) => status),
-      ["failed", "failed", "done"]
-    )
-    assert.deepStrictEqual(yield* booked, ["mail", "pay"])
-  }).pipe(withLedger)
+it.live(
+  "a step commits its `Durable.once` transaction exactly once, even if the step's earlier attempts did not call `Durable.once`",
+  () =>
+    Effect.gen(function* () {
+      let visits = 0
+      const Pay = Order.task("Pay", (context) => (++visits < 3 ? Effect.succeed(context.to.Mail()) : pay(context)))
+      const live = Durable.layer(Order.implement({ ...around(3).states, Pay }))
+      const statuses = yield* Effect.flatMap(failedOrder, (id) => Effect.replicateEffect(retried(id), 3)).pipe(
+        Effect.provide(Layer.provide(live, layerOf(make(new MemoryDatabase()))))
+      )
+      assert.deepStrictEqual(
+        statuses.map(({ status }) => status),
+        ["failed", "failed", "done"]
+      )
+      assert.deepStrictEqual(yield* booked, ["mail", "pay"])
+    }).pipe(withLedger)
 )
 
 it.live.each(["a later state", "the same state"])(
-  "`Durable.retry` does not repeat the `Durable.once` transactions of a recurring timer (run failed in: %s)",
+  "`Durable.retry` does not repeat the `Durable.once` transactions that a recurring timer's handler has already committed (run failed in: %s)",
   (where) =>
     Effect.gen(function* () {
       let visits = 0
@@ -111,7 +113,8 @@ it.live.each(["a later state", "the same state"])(
     }).pipe(withLedger)
 )
 
-it.live("a retried run does not repeat SQL that was committed just before an earlier crash", () => {
+// The crash keeps the commit out of the journal. The recovered run skips `Durable.once`, then fails and is retried.
+it.live("`Durable.retry` does not repeat a `Durable.once` transaction that committed just before a crash", () => {
   const memory = new MemoryDatabase()
   const paid = Latch.makeUnsafe()
   const { states } = around()
@@ -148,34 +151,36 @@ it.live("trimming history during `Durable.retry` does not repeat a `Durable.once
   }).pipe(withLedger)
 )
 
-it.live("a retried child does not repeat a `Durable.once` transaction even if its earlier run is deleted", () =>
-  Effect.gen(function* () {
-    const real = make(new MemoryDatabase())
-    const ids: Array<string> = []
-    const removeFirst = Effect.gen(function* () {
-      const first = yield* real.find("Order", ids[0]!)
-      assert.strictEqual(yield* real.remove([first!.key]), 1)
-      yield* column("delete from sluice_once")
-    })
-    const Pay = Order.task("Pay", (context) =>
-      Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
-    )
-    const Shop = Workflow.define("Shop")
-      .failure(CompensationFailed)
-      .state("Sell", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Sell")
-    const Sell = Shop.task(
-      "Sell",
-      Workflow.call(Order, () => undefined, {
-        Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
+it.live(
+  "retrying a child workflow does not repeat a committed `Durable.once` transaction, even if the first child run has been deleted",
+  () =>
+    Effect.gen(function* () {
+      const real = make(new MemoryDatabase())
+      const ids: Array<string> = []
+      const removeFirst = Effect.gen(function* () {
+        const first = yield* real.find("Order", ids[0]!)
+        assert.strictEqual(yield* real.remove([first!.key]), 1)
+        yield* column("delete from sluice_once")
       })
-    )
-    const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
-    const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
-    yield* Effect.provide(shop.run(), live)
-    assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
-  }).pipe(withLedger)
+      const Pay = Order.task("Pay", (context) =>
+        Effect.andThen(ids.push(context.run.id) === 2 ? Effect.orDie(removeFirst) : Effect.void, pay(context))
+      )
+      const Shop = Workflow.define("Shop")
+        .failure(CompensationFailed)
+        .state("Sell", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Sell")
+      const Sell = Shop.task(
+        "Sell",
+        Workflow.call(Order, () => undefined, {
+          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? Effect.fail("lost") : Effect.void, to.Done())
+        })
+      )
+      const shop = Shop.implement({ Sell: Sell.retry({ times: 1 }) })
+      const live = Layer.provide(Durable.layer(Order.implement({ ...around(0).states, Pay })), layerOf(real))
+      yield* Effect.provide(shop.run(), live)
+      assert.deepStrictEqual([ids.length, yield* booked], [2, ["mail", "pay"]])
+    }).pipe(withLedger)
 )
 
 /**
@@ -200,7 +205,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 
 // Older Sluice releases did not record that outcome in the journal.
 it.live.each(["written", "not written"])(
-  "`Durable.retry` blocks the run if the outcome of a `Durable.once` transaction is unknown (SQL: %s)",
+  "a retried run is marked as blocked if the journal does not say whether a `Durable.once` transaction committed (the transaction's SQL was: %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

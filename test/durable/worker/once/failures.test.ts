@@ -55,10 +55,12 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
   it.effect.each([
     ["fails", Effect.fail("deadlock")],
     ["times out", Effect.never]
-  ] as const)("a rolled-back transaction also discards its store changes (the function: %s)", ([, trouble]) =>
-    Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
-      expect(result).toEqual({ total: 100, lines: [100], log: [] })
-    )
+  ] as const)(
+    "rolling back a transaction also discards the callback's changes to the run's store (the callback: %s)",
+    ([, trouble]) =>
+      Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
+        expect(result).toEqual({ total: 100, lines: [100], log: [] })
+      )
   )
 
   it.effect("a timed-out compensation rolls back both its SQL and its store changes", () => {
@@ -88,7 +90,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
   })
 
   // Both calls would share one idempotency key, so the second function's SQL would be skipped silently.
-  it.effect("calling two different `once` functions in one handler is a defect", () =>
+  it.effect("a run dies if one handler calls two different functions that are each wrapped in `Durable.once`", () =>
     Effect.gen(function* () {
       const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
       const inline = Bill.task("Book", function* (context) {
@@ -100,16 +102,19 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     })
   )
 
-  it.effect("a retry gets the committed result, even if it calls a different `once` function", () => {
-    const ways = [book(1), book(2)]
-    const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
-    const Book = Bill.task("Book", (context) =>
-      Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
-    )
-    return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
-  })
+  it.effect(
+    "a retried step gets the result that its first attempt committed, even if the retry gives `Durable.once` another callback",
+    () => {
+      const ways = [book(1), book(2)]
+      const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
+      const Book = Bill.task("Book", (context) =>
+        Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+      )
+      return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+    }
+  )
 
-  it.effect("a second call with the same idempotency key skips its SQL and warns", () => {
+  it.effect("a second call with the same idempotency key logs a warning instead of executing its transaction", () => {
     const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
       Sum: (context) =>
         Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
@@ -120,10 +125,13 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     )
   })
 
-  it.effect("a retry does not repeat committed SQL, even if it creates a new `once` function", () => {
-    let attempts = 0
-    const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
-    const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
-    return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
-  })
+  it.effect(
+    "a retried step does not repeat a committed transaction, even if each attempt wraps a new callback in `Durable.once`",
+    () => {
+      let attempts = 0
+      const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
+      const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
+      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
+    }
+  )
 })

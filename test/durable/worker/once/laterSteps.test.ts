@@ -52,7 +52,7 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
   )
 
 // The row's key must keep the format of release 0.2.0.
-it.live("`Durable.once` keeps one database row for all signals handled during a task", () =>
+it.live("calls to `Durable.once` from signal handlers share one bookkeeping row while a task is executing", () =>
   Effect.gen(function* () {
     let key = ""
     const Work = endless.on({
@@ -85,29 +85,31 @@ const inner = Inner.implement({
 })
 
 // The child is durable. The workflow that the child calls runs in memory.
-it.effect("retrying a child workflow does not repeat `Durable.once` SQL from a nested workflow", () =>
-  Effect.gen(function* () {
-    const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-    const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-    // Running another `once` function deletes the rows that are no longer needed.
-    const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-    const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-    const root = Root.implement({
-      Call: Root.task(
-        "Call",
-        Workflow.call(Outer, () => undefined, {
-          Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-        })
-      ).retry({ times: 1 })
-    })
-    const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-    yield* Effect.provide(root.run(), children)
-    assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-  }).pipe(withLedger)
+it.effect(
+  "retrying a child workflow does not repeat the `Durable.once` transactions that the child's own child has committed",
+  () =>
+    Effect.gen(function* () {
+      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
+      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
+      // Running another `once` function deletes the rows that are no longer needed.
+      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
+      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
+      const root = Root.implement({
+        Call: Root.task(
+          "Call",
+          Workflow.call(Outer, () => undefined, {
+            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
+          })
+        ).retry({ times: 1 })
+      })
+      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
+      yield* Effect.provide(root.run(), children)
+      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
+    }).pipe(withLedger)
 )
 
 it.effect.each(["a retry", "a restart"])(
-  "calling a non-durable child workflow again does not repeat its `Durable.once` SQL (called again after: %s)",
+  "a parent does not repeat an in-memory child's committed `Durable.once` transactions when repeating the step that calls the child (step repeated after: %s)",
   (how) =>
     Effect.gen(function* () {
       const outer = (after: Effect.Effect<unknown, string>) =>
@@ -226,7 +228,7 @@ it.live.each(["in memory", "durable"])(
 )
 
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
-  "if a signal handler and a task that uses `Durable.once` update the same store key, both updates are kept (signal sent %s)",
+  "committing a task's `Durable.once` transaction does not lose a signal handler's update to the same store key (when the signal is sent: %s)",
   (when) => {
     const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
@@ -268,8 +270,9 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
   }
 )
 
+// The handler updates the store during the failed attempt, after the task's transaction has committed.
 it.live(
-  "in an in-memory run, retrying a task that uses `Durable.once` keeps the store update that a signal handler made during the failed attempt",
+  "reusing a `Durable.once` result when an in-memory task is retried does not overwrite a signal handler's store update",
   () =>
     Effect.gen(function* () {
       const { halt, reached, resume } = newHalt()
@@ -286,7 +289,7 @@ it.live(
 )
 
 it.effect.each([1, undefined])(
-  "`Durable.once` fails in a parallel branch and commits nothing (value returned by the branch: %s)",
+  "using `Durable.once` in a parallel branch is an error and commits nothing (value returned by the callback: %s)",
   (result) =>
     Effect.gen(function* () {
       const Call = Outer.split("Call", { a: Durable.once(() => Effect.as(book("a"), result)) }).join(

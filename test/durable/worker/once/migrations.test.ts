@@ -67,21 +67,23 @@ const database = Effect.provide(
 )
 
 // Ending the run would leave the committed SQL uncompensated, so the run is blocked instead.
-it.effect("a migration cannot end a run whose interrupted step has committed SQL with `Durable.once`", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const second = yield* crash(office, true, "Done")
-    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-    yield* office.process(second, Durable.cancel(V2, "o"))
-    assert.strictEqual(yield* balance, 0)
-  }).pipe(database)
+it.effect(
+  "a migration cannot move a run to an exit if an interrupted step has already committed a `Durable.once` transaction",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const second = yield* crash(office, true, "Done")
+      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+      yield* office.process(second, Durable.cancel(V2, "o"))
+      assert.strictEqual(yield* balance, 0)
+    }).pipe(database)
 )
 
 it.effect.each([
   ["a committed debit is refunded if the new state uses no idempotency key", true, "Open"],
   ["the run may move to an exit if the debit had not committed", false, "Done"]
 ] as const)(
-  "a run that crashed while debiting with `Durable.once` completes after a migration: %s",
+  "a run completes when it is migrated after a crash in a step that uses `Durable.once` (rule checked: %s)",
   ([, hasCommitted, place]) =>
     Effect.gen(function* () {
       const office = new Office()

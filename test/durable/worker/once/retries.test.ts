@@ -106,7 +106,7 @@ it.live.each([
   [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
 ] as const)(
-  "`Durable.retry` repeats `Durable.once` SQL only for steps that were compensated (second step has a compensation: %s)",
+  "`Durable.retry` repeats a step's committed `Durable.once` transaction if the step was compensated, and skips it otherwise (the middle of three steps has a compensation: %s)",
   ([isUndone, rows]) =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])

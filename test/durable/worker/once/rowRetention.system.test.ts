@@ -130,27 +130,30 @@ describe.each([
   )
 })
 
-it.effect("`Durable.once` retries its transaction if reading the journal fails", () =>
-  Effect.gen(function* () {
-    const journal = make(new MemoryDatabase())
-    let calls = 0
-    let isAway = false
-    const find: Journal["find"] = (workflow, id) => {
-      if (!isAway) return journal.find(workflow, id)
-      isAway = false
-      return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
-    }
-    const before = Effect.sync(() => {
-      isAway = ++calls === 1
-    })
-    const book = yield* begin({ before, journal: { ...journal, find } })
-    assert.strictEqual((yield* book(1)).payload, 1)
-    assert.deepStrictEqual([calls, yield* booked], [2, [1]])
-  }).pipe(withAccount(inFile))
+it.effect(
+  "`Durable.once` retries its transaction if the journal is unavailable for the check that precedes the commit",
+  () =>
+    Effect.gen(function* () {
+      const journal = make(new MemoryDatabase())
+      let calls = 0
+      let isAway = false
+      const find: Journal["find"] = (workflow, id) => {
+        if (!isAway) return journal.find(workflow, id)
+        isAway = false
+        return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
+      }
+      const before = Effect.sync(() => {
+        isAway = ++calls === 1
+      })
+      const book = yield* begin({ before, journal: { ...journal, find } })
+      assert.strictEqual((yield* book(1)).payload, 1)
+      assert.deepStrictEqual([calls, yield* booked], [2, [1]])
+    }).pipe(withAccount(inFile))
 )
 
+// That record is a row in the `sluice_once` table.
 it.effect.each(["exists", "is deleted"])(
-  "a stalled process cannot commit with `Durable.once` after losing its run (new owner's `sluice_once` row: %s)",
+  "a stalled process cannot commit a `Durable.once` transaction after another process takes over the run (the other process's record of its commit: %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -204,7 +207,7 @@ it.effect("`Durable.once` fails with the handler's error, even if the database c
 
 // The process stops right after the commit. The sender must still get the handler's reply.
 it.live.each(["stays", "leaves"])(
-  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (stays in or leaves its state: %s)",
+  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (whether the run stays in its state or leaves: %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

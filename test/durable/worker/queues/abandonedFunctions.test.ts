@@ -107,7 +107,7 @@ describe.each([
     { how: "timeout", state: "Limited", by: undefined },
     { how: "parked", state: "Limited", by: undefined }
   ] as const)(
-    "a queued run waits until the previous run's aborted function ends (scenario: $how, operator's command: $by)",
+    "a run keeps its slot until an aborted step has stopped executing (scenario: $how, operator's command: $by)",
     ({ by, how, state }) =>
       Effect.gen(function* () {
         const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
@@ -128,7 +128,7 @@ describe.each([
       })
   )
 
-  it.effect("a queued run does not wait for a branch that lost a `Join.any`", () =>
+  it.effect("a run frees its slot without waiting for a branch that lost a `Join.any` race", () =>
     Effect.gen(function* () {
       const { ended, warnings } = yield* twoRuns(kind, "loser")
       yield* TestClock.adjust("1 second")
@@ -138,12 +138,14 @@ describe.each([
   )
 
   // The handler aborts the function by leaving the state. The signal's reply does not wait either.
-  it.effect("a queued run does not wait for a function that a signal handler aborted", () =>
-    Effect.gen(function* () {
-      const { ended, id, provided } = yield* twoRuns(kind, "handler")
-      expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
-      yield* ended
-    })
+  it.effect(
+    "a run frees its slot without waiting for a step that was aborted when a signal changed the run's state",
+    () =>
+      Effect.gen(function* () {
+        const { ended, id, provided } = yield* twoRuns(kind, "handler")
+        expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
+        yield* ended
+      })
   )
 
   it.effect("a queued run starts immediately if the aborted function obeys its `abortSignal`", () =>
@@ -155,7 +157,7 @@ describe.each([
     })
   )
 
-  it.effect("a queued run waits at most 30 seconds for an aborted function", () =>
+  it.effect("a run frees its slot after 30 seconds if an aborted step is still executing", () =>
     Effect.gen(function* () {
       const { ended, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       expect(yield* untilWarnings(2)).toBe(31)
@@ -164,7 +166,7 @@ describe.each([
     })
   )
 
-  it.effect("a shutdown does not wait for an aborted function", () =>
+  it.effect("a shutdown does not wait for a timed-out step that is still executing and holding a slot", () =>
     Effect.gen(function* () {
       const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       yield* untilWarnings(1)

@@ -69,21 +69,24 @@ describe("pausing a rate-limited run", () => {
     ["immediately", undefined],
     ["at a date", DateTime.makeUnsafe(200)]
   ] as const)
-    it.live(`a run does not execute its rate-limited task until it is resumed (start time: ${when})`, () => {
-      const { calls, task } = reading()
-      return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
-        const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
-        yield* Effect.sleep(2900)
-        const waiting = ids.slice(3)
-        for (const id of waiting) yield* Durable.pause(Document, id)
-        yield* Effect.sleep("10 minutes")
-        expect(calls).toEqual([1, 2, 3])
-        for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
-        for (const id of waiting) yield* Durable.resume(Document, id)
-        for (const id of waiting) yield* Durable.wait(Document, id)
-        expect(calls).toEqual(Array.range(1, 10))
-      })
-    })
+    it.live(
+      `a paused run does not execute its rate-limited task until the run is resumed (start time: ${when})`,
+      () => {
+        const { calls, task } = reading()
+        return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
+          const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
+          yield* Effect.sleep(2900)
+          const waiting = ids.slice(3)
+          for (const id of waiting) yield* Durable.pause(Document, id)
+          yield* Effect.sleep("10 minutes")
+          expect(calls).toEqual([1, 2, 3])
+          for (const id of waiting) expect(yield* get(id)).toBe("paused in Read")
+          for (const id of waiting) yield* Durable.resume(Document, id)
+          for (const id of waiting) yield* Durable.wait(Document, id)
+          expect(calls).toEqual(Array.range(1, 10))
+        })
+      }
+    )
 
   for (const millis of [100, 3000])
     it.live(`a paused \`forEach\` starts no more items until it is resumed (item duration: ${millis} ms)`, () => {
@@ -115,7 +118,7 @@ describe("pausing a rate-limited run", () => {
 })
 
 // Each run is waiting for a rate limit when it is paused.
-describe("pausing when an interruption is unsafe", () => {
+describe("delayed pauses of rate-limited runs", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
@@ -139,16 +142,19 @@ describe("pausing when an interruption is unsafe", () => {
         .guard((work) => work)
   }
   for (const [what, handlerOf] of Object.entries(cases))
-    it.live(`a run finishes its current state before pausing (the state: ${what})`, () => {
-      const parts = reading()
-      return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
-        expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
-      })
-    })
+    it.live(
+      `a pause waits for the current state to finish if that state cannot safely be interrupted (reason: the state ${what})`,
+      () => {
+        const parts = reading()
+        return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
+          expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
+        })
+      }
+    )
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("a run finishes its `split` before pausing if a branch is executing a child workflow", () => {
+  it.live("a pause waits for a `split` to finish if one of the branches is executing a child workflow", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -163,19 +169,22 @@ describe("pausing when an interruption is unsafe", () => {
     })
   })
 
-  it.live("a run finishes its `split` before pausing if one branch depends on a rate-limited branch", () => {
-    const { call } = reading()
-    const isRead = Deferred.makeUnsafe<void>()
-    const Read = Document.split("Read", {
-      a: () => call(1),
-      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-      index: () => Deferred.await(isRead)
-    })
-      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-      .join(Join.all, toFile)
-    return play(Document.implement({ Read, File }), function* () {
-      expect(yield* pauseSoon(1)).toBe("paused in File")
-    })
-  })
+  it.live(
+    "a pause waits for a `split` to finish if one branch is waiting for another branch that is rate-limited",
+    () => {
+      const { call } = reading()
+      const isRead = Deferred.makeUnsafe<void>()
+      const Read = Document.split("Read", {
+        a: () => call(1),
+        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+        index: () => Deferred.await(isRead)
+      })
+        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect(yield* pauseSoon(1)).toBe("paused in File")
+      })
+    }
+  )
 })

@@ -73,7 +73,7 @@ it.effect("`concurrency: 1` executes runs with the same tag one at a time, even 
   )
 )
 
-it.effect("scheduled, cancelled and timed-out runs do not hold up other runs with the same tag", () =>
+it.effect("a run takes no slot in a tag's concurrency limit if it is cancelled, timed out or not yet due", () =>
   paying(() =>
     Effect.gen(function* () {
       yield* start("tomorrow", "Ada", { at: DateTime.makeUnsafe(24 * 3600 * 1000) })
@@ -234,27 +234,29 @@ describe("replacing queued input with `latest: true`", () => {
       Layer.sync(Durable.Journal, () => make())
     )
 
-  it.effect("`Durable.start` replaces the input of a queued run with the same tag value", () =>
-    Effect.gen(function* () {
-      log.length = 0
-      const ids: Array<string> = []
-      for (const n of [0, 1, 2, 3]) {
-        ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
-        yield* minutes(0.1)
-      }
-      expect(new Set(ids.slice(1)).size).toBe(1)
-      expect(ids[0]).not.toBe(ids[1])
-      // `run` waits for its own result, so it always gets a separate run.
-      const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
-      yield* minutes(9)
-      expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
-      expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
-      expect((yield* Fiber.join(own)).payload.n).toBe(4)
-      // Setting an operator name does not prevent starts from being merged.
-    }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
+  it.effect(
+    "`Durable.start` replaces a queued run's input instead of adding a run if both inputs have the same tag value",
+    () =>
+      Effect.gen(function* () {
+        log.length = 0
+        const ids: Array<string> = []
+        for (const n of [0, 1, 2, 3]) {
+          ids.push(yield* Durable.start(Copy, { shop: "s-1", n }))
+          yield* minutes(0.1)
+        }
+        expect(new Set(ids.slice(1)).size).toBe(1)
+        expect(ids[0]).not.toBe(ids[1])
+        // `run` waits for its own result, so it always gets a separate run.
+        const own = yield* Effect.forkChild(Copy.run({ shop: "s-1", n: 4 }))
+        yield* minutes(9)
+        expect(log).toEqual(["0: s-1 0", "1: s-1 3", "2: s-1 4"])
+        expect((yield* Durable.wait(Copy, ids[1]!)).payload.n).toBe(3)
+        expect((yield* Fiber.join(own)).payload.n).toBe(4)
+        // Setting an operator name does not prevent starts from being merged.
+      }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("a scheduled run keeps its start time when its input is replaced", () =>
+  it.effect("a delayed run keeps its start time when a later `Durable.start` call replaces the run's input", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {

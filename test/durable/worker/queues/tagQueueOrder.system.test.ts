@@ -85,12 +85,12 @@ const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, kind) => {
+describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)", (_, kind) => {
   const open = Effect.flatten(kind)
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "asking a queued run for a reply does not start the run early (limits: %j)",
+    "sending a queued run a signal that expects a reply does not start the run early (limits: %j)",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -112,7 +112,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
   )
 
   // Resuming, retrying and timing out each wake the queued run, which must not start it.
-  it.live("an unread signal does not let a queued run start out of turn", () =>
+  it.live("a queued run still waits for a free slot when it is woken up and has an unread signal", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
       const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
@@ -136,7 +136,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
     })
   )
 
-  it.live("resuming a run before its scheduled start does not use up a concurrency slot", () =>
+  it.live("a delayed run takes no concurrency slot when it is paused and resumed before its start time", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
       yield* gate.open
@@ -167,21 +167,23 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
     })
   )
 
-  it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])("a very large limit of %d lets all runs start", (limit) =>
-    Effect.gen(function* () {
-      const rate = { limit, window: Number.MAX_SAFE_INTEGER }
-      const { begun, hasBegun, start, working } = yield* limited({ concurrency: limit, rate })
-      yield* working(
-        Effect.andThen(
-          Effect.forEach([0, 1, 2], (n) => start(n)),
-          hasBegun(3)
+  it.live.each([1e9, 2 ** 31, Number.MAX_SAFE_INTEGER, 1e30])(
+    "all runs start if the concurrency and rate limits are very large (limit: %d)",
+    (limit) =>
+      Effect.gen(function* () {
+        const rate = { limit, window: Number.MAX_SAFE_INTEGER }
+        const { begun, hasBegun, start, working } = yield* limited({ concurrency: limit, rate })
+        yield* working(
+          Effect.andThen(
+            Effect.forEach([0, 1, 2], (n) => start(n)),
+            hasBegun(3)
+          )
         )
-      )
-      expect(begun.toSorted()).toEqual([0, 1, 2])
-    })
+        expect(begun.toSorted()).toEqual([0, 1, 2])
+      })
   )
 
-  it.live("a huge rate limit window caps `wakeAt` at the latest possible `Date`", () =>
+  it.live("a queued run gets the latest possible `Date` as its `wakeAt` time if the rate limit's window is huge", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({
         rate: { limit: 1, window: Number.MAX_SAFE_INTEGER }
@@ -199,7 +201,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
   describe("replacing queued input with `latest: true`", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
-    it.live("`Durable.start` does not replace the input of a retried run", () =>
+    it.live("`Durable.start` does not replace the input of a run that `Durable.retry` has put back in the queue", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
@@ -213,7 +215,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
     )
 
     // A run that `fork` has queued also counts as the last run, although its input is never replaced.
-    it.live("`Durable.start` replaces only the input of the last run in the queue", () =>
+    it.live("`Durable.start` replaces the input of the last queued run and leaves earlier runs unchanged", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -231,7 +233,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
       })
     )
 
-    it.live("a new run does not overtake an older, paused run", () =>
+    it.live("a new run queues behind a paused run instead of replacing the paused run's input or starting first", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -249,7 +251,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
       })
     )
 
-    it.live("a scheduled run uses the input of a newer run, even one that has finished", () =>
+    it.live("a delayed run uses the input of a newer run with the same tag value, even after that run finishes", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -304,7 +306,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
       })
 
     it.live.each([1, 2])(
-      "parents are reported as stalled if they hold every slot that their children need (limit: %i)",
+      "parents are marked as stalled if they hold every concurrency slot that their children need (limit: %i)",
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
@@ -316,7 +318,7 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
         })
     )
 
-    it.live("parents are not reported as stalled if a slot is free for their children", () =>
+    it.live("a parent is not marked as stalled if a concurrency slot is free for its child", () =>
       Effect.gen(function* () {
         expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
         expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
@@ -326,33 +328,39 @@ describe.each(Object.entries(kinds))("limits per tag value (journal: %s)", (_, k
 })
 
 // Only the last run in the queue may have its input replaced. A run queued in a transaction counts too.
-it.live("`latest: true` keeps a run's input if a newer run was queued in an SQL transaction", () =>
-  Effect.gen(function* () {
-    const sql = yield* connect(server().url)
-    const journal = yield* openWith(sql, { schema: newSchema() })
-    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
-    yield* gate.open
-    yield* working(reaches(last, "done"))
-    expect(begun).toEqual([0, 1, 2])
-  })
+it.live(
+  "`latest: true` does not replace a queued run's input once an SQL transaction has queued another run behind that run",
+  () =>
+    Effect.gen(function* () {
+      const sql = yield* connect(server().url)
+      const journal = yield* openWith(sql, { schema: newSchema() })
+      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+      const last = yield* outside(
+        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
+      )
+      yield* gate.open
+      yield* working(reaches(last, "done"))
+      expect(begun).toEqual([0, 1, 2])
+    })
 )
 
 it.effect.each<readonly [TagOptions, number]>([
   [{ concurrency: 1 }, 1],
   [{ rate: { limit: 1, window: "1 second" } }, 1],
   [{}, 0]
-])("`Workflow.layer` warns that it ignores any limits declared on a tag (tag options: %j)", ([limits, warnings]) =>
-  Effect.gen(function* () {
-    class Copy extends Workflow.define("Copy")
-      .tag("shop", Schema.String, limits)
-      .state("Work", Schema.Void, ["Done"])
-      .exit("Done", Schema.Void)
-      .start("Work") {}
-    const logged: Array<string> = []
-    const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-    const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
-    expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
-    expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
-  })
+])(
+  "`Workflow.layer` warns that it ignores the concurrency and rate limits that a workflow declares with `.tag` (tag options: %j)",
+  ([limits, warnings]) =>
+    Effect.gen(function* () {
+      class Copy extends Workflow.define("Copy")
+        .tag("shop", Schema.String, limits)
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("Work") {}
+      const logged: Array<string> = []
+      const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
+      const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
+      expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
+      expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
+    })
 )

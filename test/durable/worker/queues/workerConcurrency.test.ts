@@ -129,32 +129,30 @@ describe("retries of steps with `.guard`", () => {
   })
 })
 
-it.live(
-  "a worker stays within its `concurrency` when parent runs of a recursive workflow execute another step after their child runs end",
-  () => {
-    class Tree extends Workflow.define("Tree")
-      .failure(CompensationFailed)
-      .state("Grow", Schema.Int, ["Prune"])
-      .state("Prune", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Grow") {}
-    const meter = makeMeter()
-    const tree = Tree.implement({
-      Grow: Tree.forEach(
-        "Grow",
-        ({ payload }) => (payload > 0 ? [payload - 1] : []),
-        Workflow.call(Tree, ({ item }) => item)
-      ).join(Join.all, ({ to }) => to.Prune()),
-      Prune: ({ to }) => Effect.as(meter.work(1000), to.Done())
-    })
-    return Effect.gen(function* () {
-      yield* Effect.forEach(ids, (id) => Durable.start(Tree, 2, { id }))
-      yield* Effect.forEach(ids, (id) => Durable.wait(Tree, id))
-      expect(meter.peak).toBe(1)
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(tree, { concurrency: 1 }), slowJournal())),
-      passing,
-      Random.withSeed(1)
-    )
-  }
-)
+// The workflow is recursive, so parents and children share one limit.
+it.live("a worker stays within its `concurrency` limit when parent runs continue after their children end", () => {
+  class Tree extends Workflow.define("Tree")
+    .failure(CompensationFailed)
+    .state("Grow", Schema.Int, ["Prune"])
+    .state("Prune", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Grow") {}
+  const meter = makeMeter()
+  const tree = Tree.implement({
+    Grow: Tree.forEach(
+      "Grow",
+      ({ payload }) => (payload > 0 ? [payload - 1] : []),
+      Workflow.call(Tree, ({ item }) => item)
+    ).join(Join.all, ({ to }) => to.Prune()),
+    Prune: ({ to }) => Effect.as(meter.work(1000), to.Done())
+  })
+  return Effect.gen(function* () {
+    yield* Effect.forEach(ids, (id) => Durable.start(Tree, 2, { id }))
+    yield* Effect.forEach(ids, (id) => Durable.wait(Tree, id))
+    expect(meter.peak).toBe(1)
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(tree, { concurrency: 1 }), slowJournal())),
+    passing,
+    Random.withSeed(1)
+  )
+})

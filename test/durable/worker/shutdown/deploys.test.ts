@@ -16,7 +16,7 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
 it.effect.each(["before", "after"])(
-  "a newly deployed timer fires for the waiting runs of a killed process (process started before or after the deploy: %s)",
+  "waiting runs get a timer that a deploy adds, even if the process with the old code is killed (old process started before or after the new one: %s)",
   (when) =>
     Effect.gen(function* () {
       const real = yield* Effect.flatten(memoryJournal)

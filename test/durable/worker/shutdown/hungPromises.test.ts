@@ -159,7 +159,7 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(kinds)("a step's hung Promise (workflow state: '%s')", (kind) => {
+describe.each(kinds)("steps with a never-settling Promise (kind of step: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
     "the run is reported as stalled until the Promise settles (final status: %s)",
     (status) =>
@@ -179,7 +179,7 @@ describe.each(kinds)("a step's hung Promise (workflow state: '%s')", (kind) => {
       })
   )
 
-  it.effect("cancelling with `compensate: false` ends the run without waiting for the Promise", () =>
+  it.effect("cancelling with `compensate: false` ends the run without waiting for the step's Promise to settle", () =>
     Effect.gen(function* () {
       const { boot, get, seen } = yield* started(kind)
       yield* (yield* boot).cancel(false)
@@ -190,7 +190,7 @@ describe.each(kinds)("a step's hung Promise (workflow state: '%s')", (kind) => {
 })
 
 describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
-  "shutting down during a hung call (workflow state: '%s')",
+  "shutting down during a hung call (kind of step: '%s')",
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
     it.effect.each(["close", "work"] as const)(
@@ -215,10 +215,10 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   }
 )
 
-describe.each(kinds)("hung steps abandoned by a shutdown (workflow state: '%s')", (kind) => {
+describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
   // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "`Durable.toUndo` lists the step after a cancellation or timeout (scenario: %s)",
+    "`Durable.toUndo` lists a hung step for an operator to check after the run is cancelled or times out (how the run ends: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -239,7 +239,7 @@ describe.each(kinds)("hung steps abandoned by a shutdown (workflow state: '%s')"
       })
   )
 
-  it.effect("cancelling the run compensates the step once a repeated call succeeds", () =>
+  it.effect("cancelling a run compensates a hung step once the next process has repeated the step successfully", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -252,7 +252,7 @@ describe.each(kinds)("hung steps abandoned by a shutdown (workflow state: '%s')"
 })
 
 // Nobody knows whether the abandoned step took effect, so an operator must check it.
-it.effect("a run fails if a signal skips a hung step that a shutdown abandoned", () =>
+it.effect("a run fails for an operator to check if a signal moves it past a step that hung during shutdown", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -269,15 +269,17 @@ it.effect.each([
   ["the run fails if that branch then loses a `Join.any`", "Race", "failed"],
   ["a successful retry with the same key completes the run", "Busy", "done"],
   ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
-] as const)("a run completes only if its abandoned step succeeds after the restart (case: %s)", ([, kind, status]) =>
-  Effect.gen(function* () {
-    const { answer, boot, get, seen } = yield* started(kind)
-    yield* Effect.andThen((yield* boot).close, pass(2))
-    answer()
-    yield* Effect.andThen(boot, pass(1))
-    expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
-    if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
-  })
+] as const)(
+  "a run cannot complete unless a step that hung during a shutdown succeeds after the restart (outcome: %s)",
+  ([, kind, status]) =>
+    Effect.gen(function* () {
+      const { answer, boot, get, seen } = yield* started(kind)
+      yield* Effect.andThen((yield* boot).close, pass(2))
+      answer()
+      yield* Effect.andThen(boot, pass(1))
+      expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
+      if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
+    })
 )
 
 it.effect("a run is no longer reported as stalled after another process takes over", () =>
@@ -319,13 +321,13 @@ it.effect(
 )
 
 // A process shuts down while the step's Promise is hung.
-describe("abandoned steps with an `unfinished` compensation", () => {
+describe("hung steps with compensation option `unfinished`", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "`Durable.toUndo` lists a cancelled run's abandoned step until an operator resolves it (workflow state: '%s')",
+    "`Durable.toUndo` lists a cancelled run's hung step until an operator calls `Durable.resolve` (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -342,7 +344,7 @@ describe("abandoned steps with an `unfinished` compensation", () => {
 
   // The run is cancelled while the next process is repeating the step.
   it.effect.each(covered)(
-    "`Durable.toUndo` lists nothing once the step is repeated successfully (workflow state: '%s')",
+    "`Durable.toUndo` lists nothing once the next process has repeated a hung step successfully (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -360,7 +362,7 @@ describe("abandoned steps with an `unfinished` compensation", () => {
 
   // When the next process repeats the step, the step loses a race or fails once.
   it.effect.each(["Race", "Busy"] as const)(
-    "`Durable.toUndo` still lists the abandoned step after the run completes (workflow state: '%s')",
+    "`Durable.toUndo` still lists a step that hung during a shutdown, even after the run completes (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -374,7 +376,7 @@ describe("abandoned steps with an `unfinished` compensation", () => {
       })
   )
 
-  it.effect("retrying a cancelled run gives the abandoned step a new idempotency key", () =>
+  it.effect("retrying a cancelled run gives a new idempotency key to a step that hung and was compensated", () =>
     Effect.gen(function* () {
       const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
       const { cancel, close } = yield* boot

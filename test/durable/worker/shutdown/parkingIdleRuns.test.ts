@@ -96,7 +96,7 @@ const play = (
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("unloading waiting runs in `Durable.work` (journal: %s)", (_, kind) => {
+] as const)("unloading idle runs from worker memory (journal: %s)", (_, kind) => {
   const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () =>
       Effect.flatMap(kind, (open) =>
@@ -122,7 +122,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("a cancelled run is unloaded between the attempts of a failing compensation", () =>
+    test("a cancelled run leaves memory between the attempts of a failing compensation", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -137,7 +137,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("a run wakes up and fails when `compensationTimeout` expires", () =>
+    test("an unloaded run wakes up and fails if `compensationTimeout` expires while a compensation is waiting for a retry", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -163,8 +163,8 @@ describe.each([
       }))
   })
 
-  describe("waking up to retry a compensation", () => {
-    test("the run does not repeat the failed attempt that it is compensating", () =>
+  describe("reloading for a compensation's retry", () => {
+    test("a reloaded run finishes compensating a step's failed attempt without executing that attempt again", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -182,7 +182,7 @@ describe.each([
       }))
 
     // This relies on the branch's result being saved in the journal.
-    test("a finished branch is compensated once each time its split times out", () =>
+    test("a finished branch is compensated once per timeout of its `split`, even if the run is reloaded during the compensation", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -197,7 +197,7 @@ describe.each([
       }))
 
     // The run wakes up to compensate the execution that lost.
-    test("the run does not repeat a step whose `.guard` raced two executions", () =>
+    test("a reloaded run does not repeat a step that a `.guard` has already executed twice in a race", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -216,7 +216,7 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("an unread signal does not restart a split that a timer ended", () =>
+    test("a reloaded run does not restart a `split` that a timer has ended, even if a signal is still unread", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -228,7 +228,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("a `Join.any` keeps the same winner", () =>
+    test("a `Join.any` race has the same winner after the run is reloaded as before", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -240,7 +240,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("the run does not restart a child workflow that lost a `Join.any`", () =>
+    test("a reloaded run does not restart a child workflow that lost a `Join.any` race", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -255,7 +255,7 @@ describe.each([
   })
 
   describe("waiting branches", () => {
-    test("retrying a branch applies the other branches' store changes exactly once", () =>
+    test("a finished branch changes the run's store exactly once, even if the run is reloaded to retry another branch", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -299,7 +299,7 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("a `forEach` item waits for its retry delay before restarting a failed child workflow", () =>
+    test("unloading a run does not shorten the delay before a `forEach` item retries a failed child workflow", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -352,7 +352,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("a signal completes a split, even if a finished branch's result was not saved", () =>
+    test("a signal wakes an unloaded run and completes its `split`, even if another branch does not save its result", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -364,7 +364,7 @@ describe.each([
       }))
   })
 
-  test("a parent is unloaded while waiting for its child, even inside a `.guard`", () =>
+  test("a parent leaves memory while waiting for a child workflow, even if a `.guard` wraps the call to the child", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -398,7 +398,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a run fails rather than repeating a guarded step forever across `Durable.work` calls (the guard: %s)",
+  "a step is not repeated forever when its `.guard` ends an attempt and a later `Durable.work` call retries the compensation (what the guard does: %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -446,7 +446,7 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
   )
 
   it.effect.each(["the same", "another"])(
-    "a run times out on schedule while waiting for a child workflow (child's journal: %s)",
+    "a parent's step still times out at its deadline while waiting for a child workflow (child's journal: %s)",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -477,7 +477,7 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
 })
 
 // Each new process also recovers the parent, which must not delay the child.
-it.effect("a child workflow repeats its step within a second of each crash", () => {
+it.effect("a child workflow repeats its interrupted step within a second each time a crashed worker restarts", () => {
   const { lines, note } = diary()
   const parcel = Parcel.implement({
     Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
@@ -494,7 +494,7 @@ it.effect("a child workflow repeats its step within a second of each crash", () 
   ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
 })
 
-it.effect("the journal's codec encodes the saved error of a failed branch", () =>
+it.effect("a failed branch's error is encoded before being saved if the journal has a custom codec", () =>
   Effect.gen(function* () {
     const stored = yield* yield* memoryJournal
     const reversed = (text: string) => [...text].reverse().join("")
@@ -516,7 +516,7 @@ it.effect("the journal's codec encodes the saved error of a failed branch", () =
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "slow, failing compensations do not stop `Durable.work` from undoing the other `forEach` items (cause: $why, retries: $times)",
+  "`Durable.work` compensates a `forEach` item even if the compensations of the other items are slow and keep failing (cause of the compensation: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

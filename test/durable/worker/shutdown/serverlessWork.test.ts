@@ -90,7 +90,7 @@ describe.each([
     }))
 
   // A child run is deleted only together with its parent.
-  test("a call deletes finished runs once their retention period ends", () =>
+  test("`Durable.work` deletes finished runs once their retention period ends", () =>
     Effect.gen(function* () {
       const child = Durable.layer(recordingTask([]), { keep: { done: "1 hour" } })
       const layer = Layer.provide(Durable.layer(parent, { keep: { done: "5 hours" } }), child)
@@ -103,7 +103,7 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("history is trimmed to `keep.visits` by the next call, not the current one", () =>
+  test("`Durable.work` trims a run's history to the `keep.visits` limit in the call after the one that wrote the history", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -124,7 +124,7 @@ describe.each([
       expect(yield* history).toHaveLength(3)
     }))
 
-  test("an endless step does not prevent the deletion of expired runs and old history", () =>
+  test("`Durable.work` keeps deleting expired runs and old history while it is executing a step that never ends", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -154,7 +154,7 @@ describe.each([
       yield* Fiber.interrupt(calling)
     }))
 
-  test("a call does not rewrite a run that stays blocked for the same reason", () =>
+  test("`Durable.work` does not save a blocked run again if the run is still blocked for the same reason", () =>
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
@@ -182,7 +182,7 @@ describe.each([
     }))
 
   // `maxRecoveries` is 0, so the run would be blocked if the interruption counted as a crash.
-  test("a call interrupts an unfinished step at 90% of the call's `timeout`", () =>
+  test("`Durable.work` interrupts an unfinished step once 90% of the time in the `timeout` option has passed", () =>
     Effect.gen(function* () {
       const begun = Latch.makeUnsafe()
       const endless = Task.implement({ Do: ({ to }) => Effect.as(Effect.andThen(begun.open, Effect.never), to.Done()) })
@@ -215,7 +215,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("a call does not wait for a retry due after half of the call's `timeout`", () =>
+  test("`Durable.work` leaves a step's retry for a later call if the delay is more than half of the `timeout` option", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -232,7 +232,7 @@ describe.each([
       expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
     }))
 
-  test("a call does not wait to retry a step that has a circuit breaker", () =>
+  test("`Durable.work` returns instead of waiting for a step's retry, even if a circuit breaker wraps the step", () =>
     Effect.gen(function* () {
       let attempts = 0
       const guarded = Task.implement({
@@ -271,7 +271,7 @@ describe.each([
       return calls
     })
 
-  test("a job starts at most one run per scheduled time, even with concurrent or late calls", () =>
+  test("a scheduled job starts at most one run per scheduled time, even if `Durable.work` is called concurrently or late", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const layer = scheduled(recordingTask(seen, minute), {})
@@ -288,7 +288,7 @@ describe.each([
     ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
   ] as const)
-    test(`a scheduled job applies its overlap policy to a run that an earlier \`Durable.work\` call started (policy: '${overlap}')`, () =>
+    test(`a scheduled job applies its overlap policy if its run from an earlier \`Durable.work\` call is still unfinished (policy: '${overlap}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         expect(yield* followWakeUps(scheduled(recordingTask(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
@@ -300,7 +300,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`a job applies its \`missed\` policy after a long gap between calls (policy: '${missed}')`, () =>
+    test(`a scheduled job applies its \`missed\` policy to the times that passed between two \`Durable.work\` calls (policy: '${missed}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -347,7 +347,7 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("a job skips its scheduled times while it is paused or stopped by failures", () =>
+  test("a scheduled job skips the times that pass while a failure has stopped it or an operator has paused it", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
@@ -368,7 +368,7 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("a resumed job starts on time, even while a long step is executing", () =>
+  test("a scheduled job starts on time after being resumed, even while `Durable.work` is busy with another run's long step", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -384,29 +384,31 @@ describe.each([
     }))
 })
 
-describe("misuse and the Promise API", () => {
+describe("calling `Durable.work` and its Promise version", () => {
   const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 
-  it.effect("an invalid call to `Durable.work` is a defect with an explanatory message", () =>
-    Effect.gen(function* () {
-      const layer = Durable.layer(recordingTask([]))
-      expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
-      expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
+  it.effect(
+    "`Durable.work` dies with an explanation if given an unsuitable Layer or `timeout`, or if called inside a run",
+    () =>
+      Effect.gen(function* () {
+        const layer = Durable.layer(recordingTask([]))
+        expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
+        expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
 
-      class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
-      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
-      expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
-      const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
-        Layer.provide(Jobs.layer()),
-        Layer.provide(layer)
-      )
-      expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
+        class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
+        const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
+        expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+        const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
+          Layer.provide(Jobs.layer()),
+          Layer.provide(layer)
+        )
+        expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
 
-      const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
-      const running = Effect.provide(Task.run(1), Durable.layer(nested))
-      expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
-    })
+        const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
+        const running = Effect.provide(Task.run(1), Durable.layer(nested))
+        expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
+      })
   )
 
   it("the Promise version of `work` executes due runs and returns the next wake-up `Date`", async () => {

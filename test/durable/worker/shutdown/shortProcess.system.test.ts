@@ -73,7 +73,8 @@ const ends = (id: string) =>
   Effect.map(Effect.timeout(Durable.wait(Job, id), "20 seconds"), ({ _tag }) => expect(_tag).toBe("Done"))
 
 // One deploy removes the timer, and is quickly reverted.
-it.live("a restored timer fires for a run that began waiting without the timer", () =>
+// The run begins waiting while the timer is missing.
+it.live("a timer fires for a waiting run after one deploy removes the timer and another puts it back", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     yield* Effect.provide(Job.run(undefined), processOf(timed, journal))
@@ -83,7 +84,7 @@ it.live("a restored timer fires for a run that began waiting without the timer",
 )
 
 // One of the runs begins waiting in the old process after the deploy.
-it.live("a newly deployed timer fires for an old process's runs once that process stops", () =>
+it.live("waiting runs get a timer that a deploy adds, once the process with the old code stops", () =>
   Effect.gen(function* () {
     const open = yield* postgresJournal(() => server().url)
     const scope = yield* Scope.fork(yield* Effect.scope)

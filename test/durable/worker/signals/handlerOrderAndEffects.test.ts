@@ -108,7 +108,7 @@ describe("`Durable.retry` from an earlier state", () => {
   )
 
   // The step and the handler have both changed the key.
-  it.effect("the retry is rejected if a signal handler shares a store key with a repeated step", () =>
+  it.effect("the retry is rejected if it would repeat a step that changed the same store key as a signal handler", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
@@ -131,26 +131,28 @@ describe("timers while a run is paused", () => {
     ["duration", "second time", 7],
     ["point in time", "wait", 6],
     ["point in time", "second time", 6]
-  ] as const)("a pause postpones a timer set to a duration, but not to a date (timer: %j)", ([limit, where, closes]) =>
-    Effect.gen(function* () {
-      const wait = Offer.wait("Open", { Accept: close })
-      const Open =
-        where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
-      const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Offer, undefined)
-          yield* Effect.delay(Durable.pause(Offer, id), "1 day")
-          yield* Effect.delay(Durable.resume(Offer, id), "5 days")
-          return yield* Durable.wait(Offer, id)
-        })
-      )
-      expect(closed?.payload).toBe(closes)
-    })
+  ] as const)(
+    "pausing a run postpones a timer that waits for a duration, but not one that waits until a date (timer: %j)",
+    ([limit, where, closes]) =>
+      Effect.gen(function* () {
+        const wait = Offer.wait("Open", { Accept: close })
+        const Open =
+          where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+        const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Offer, undefined)
+            yield* Effect.delay(Durable.pause(Offer, id), "1 day")
+            yield* Effect.delay(Durable.resume(Offer, id), "5 days")
+            return yield* Durable.wait(Offer, id)
+          })
+        )
+        expect(closed?.payload).toBe(closes)
+      })
   )
 })
 
-describe("the order and reuse of signals", () => {
+describe("signal delivery and ordering", () => {
   class Payment extends Workflow.define("Payment")
     .failure(CompensationFailed)
     .signal("Approve", Schema.String)
@@ -214,7 +216,7 @@ describe("the order and reuse of signals", () => {
   )
 
   it.effect.each([false, true])(
-    "a `forEach` receives its signals before a later signal is handled (items load slowly: %s)",
+    "a signal handler does not overtake earlier signals that the items of a `forEach` are waiting for (items load slowly: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -233,32 +235,34 @@ describe("the order and reuse of signals", () => {
       })
   )
 
-  it.effect("a retried `forEach` reuses the signals that its items received, even after a crash", () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      const payment = Payment.implement({
-        Decide: directors(false)
-          .compensate(({ item }) => Effect.sync(() => undone.push(item)))
-          .join(Join.all, payOnAttempt(3))
-          .retry({ ...daily, times: 1 })
-          .orDie()
-      })
-      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
-        Effect.gen(function* () {
-          const kill = yield* up
-          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
-          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
-          yield* Effect.delay(Effect.sync(kill), "1 hour")
-          yield* Effect.exit(Durable.wait(Payment, id))
-          yield* Durable.retry(Payment, id)
-          return yield* Durable.wait(Payment, id)
+  it.effect(
+    "a retried `forEach` gives its items the same signals again without anyone resending them, even after a crash",
+    () =>
+      Effect.gen(function* () {
+        const undone: Array<string> = []
+        const payment = Payment.implement({
+          Decide: directors(false)
+            .compensate(({ item }) => Effect.sync(() => undone.push(item)))
+            .join(Join.all, payOnAttempt(3))
+            .retry({ ...daily, times: 1 })
+            .orDie()
         })
-      )
-      expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
-    })
+        const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+          Effect.gen(function* () {
+            const kill = yield* up
+            const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+            for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
+            yield* Effect.delay(Effect.sync(kill), "1 hour")
+            yield* Effect.exit(Durable.wait(Payment, id))
+            yield* Durable.retry(Payment, id)
+            return yield* Durable.wait(Payment, id)
+          })
+        )
+        expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
+      })
   )
 
-  it.live("signals are handled in order, even if the worker misses a notification", () =>
+  it.live("signals are handled in the order they were sent, even if the worker is not notified of the first one", () =>
     Effect.gen(function* () {
       const open = yield* sqliteJournal
       const [here, there] = [yield* open, yield* open]
@@ -282,7 +286,7 @@ describe("the order and reuse of signals", () => {
   )
 })
 
-describe("one signal per `forEach` item", () => {
+describe("`forEach` items waiting for signals", () => {
   class Poll extends Workflow.define("Poll")
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
@@ -304,7 +308,7 @@ describe("one signal per `forEach` item", () => {
     })
 
   it.effect.each([false, true])(
-    "only signals sent before the deadline count, even after downtime (items load slowly: %s)",
+    "a `forEach` accepts signals sent before its deadline and ignores later ones, even if the worker was down (items load slowly: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -327,50 +331,55 @@ describe("one signal per `forEach` item", () => {
       })
   )
 
-  it.effect("a `forEach` ends at its deadline, even if its `Stream` never emits an item", () =>
-    Effect.gen(function* () {
-      const poll = Poll.implement({
-        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
-          Join.allSettled({ within: "1 second" }),
-          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
-        )
-      })
-      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Poll, 1)
-          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
-          return yield* Durable.wait(Poll, id)
+  it.effect(
+    "a `forEach` stops waiting for signals at its deadline, even if its `Stream` of items never emits one",
+    () =>
+      Effect.gen(function* () {
+        const poll = Poll.implement({
+          Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+            Join.allSettled({ within: "1 second" }),
+            ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
+          )
         })
-      )
-      expect(counted?.payload).toEqual([1001])
-    })
-  )
-
-  it.effect("matching takes one predicate call per signal if the signals arrive in order", () =>
-    Effect.gen(function* () {
-      let [asked, starts] = [0, 0]
-      const poll = pollWith(() => asked++)
-      const counting = Layer.effect(
-        Durable.Journal,
-        Effect.map(
-          Durable.Journal,
-          (journal): Durable.Journal => ({
-            ...journal,
-            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+        const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Poll, 1)
+            yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+            return yield* Durable.wait(Poll, id)
           })
         )
-      )
-      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Poll, 1000)
-          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
-          return yield* Durable.wait(Poll, id)
-        })
-      )
-      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
-      expect(starts).toBeLessThan(10)
-    })
+        expect(counted?.payload).toEqual([1001])
+      })
+  )
+
+  it.effect(
+    "finding the item for a signal takes one comparison if the signals arrive in the same order as the items",
+    () =>
+      Effect.gen(function* () {
+        let [asked, starts] = [0, 0]
+        const poll = pollWith(() => asked++)
+        const counting = Layer.effect(
+          Durable.Journal,
+          Effect.map(
+            Durable.Journal,
+            (journal): Durable.Journal => ({
+              ...journal,
+              take: (...args) =>
+                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+            })
+          )
+        )
+        const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Poll, 1000)
+            for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+            return yield* Durable.wait(Poll, id)
+          })
+        )
+        expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+        expect(starts).toBeLessThan(10)
+      })
   )
 })
 
@@ -442,8 +451,9 @@ describe("effects of signal and timer handlers", () => {
   }
   const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
 
+  // Those handlers returned `stay()`.
   it.effect(
-    "cancelling a waiting run does not compensate the payments made by earlier signal handlers that returned `stay()`",
+    "cancelling a waiting run does not compensate signal handlers that have already finished and kept the run in its state",
     () =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -468,7 +478,7 @@ describe("effects of signal and timer handlers", () => {
 
   // If the handler does not start the rollback, the test cancels the run.
   it.effect.each([true, false])(
-    "a finished task is compensated exactly once, despite a crash in a signal handler (handler starts the rollback: %s)",
+    "a completed step is compensated exactly once, even if the process crashes during a signal handler (the handler triggers the compensation: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -518,7 +528,7 @@ describe("effects of signal and timer handlers", () => {
   )
 
   // Each of those handlers made the run enter the same state again.
-  it.effect("`Durable.retry` keeps the store changes of earlier signal handlers", () =>
+  it.effect("`Durable.retry` keeps the store changes that signal handlers made before the run failed", () =>
     Effect.gen(function* () {
       let isDown = true
       const Open = Till.wait("Open", {
@@ -548,7 +558,7 @@ describe("effects of signal and timer handlers", () => {
   )
 
   // That includes the time between `Durable.retry` and a worker picking up the run.
-  it.effect("a timer does not count the time that a failed run spends stopped", () =>
+  it.effect("a timer does not count the time between a run's failure and its retry", () =>
     Effect.gen(function* () {
       let calls = 0
       const till = Till.implement({
@@ -574,7 +584,7 @@ describe("effects of signal and timer handlers", () => {
 })
 
 // The transition leads to the state that handles the signal.
-it.effect("a signal is discarded if it asks for a reply during a delayed transition", () =>
+it.effect("a signal is discarded if it expects a reply and arrives while the run is waiting out a `.after` delay", () =>
   Effect.gen(function* () {
     class Deal extends Workflow.define("Deal")
       .signal("Approve", Schema.Void, { reply: Schema.Boolean })

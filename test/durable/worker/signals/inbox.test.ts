@@ -99,8 +99,9 @@ it.effect(
   }
 )
 
+// The run skips that signal. The 200 unread signals must not hide it.
 it.effect(
-  "a waiting run skips a signal that it cannot decode and lists it in `setAside`, even if 200 unread signals were sent before it",
+  "a waiting run lists an undecodable signal in its `setAside` field, even if that signal is behind many unread ones",
   () => {
     class Changed extends Workflow.define("Tally")
       .signal("Go", Schema.Struct({ by: Schema.String }))

@@ -57,59 +57,67 @@ const retry = Durable.retry(Till, "t")
 
 // A process crashes in a signal handler. An operator then ends the run and retries it.
 describe.each(["cancel", "terminate"] as const)(
-  "retrying after a signal handler's crash (run ended by: %s)",
+  "retrying after a signal handler's crash (operator's command before the retry: %s)",
   (name) => {
     const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-    it.effect("a new signal gets a new idempotency key if the run ended while loading signals", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("Ann")
-        yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
-        office.paid.clear()
-        yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
-        yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
-        assert.deepStrictEqual([...office.paid], ["Bob"])
-        office.bank.check("Ann", "Bob")
-      })
+    it.effect(
+      "a new signal does not inherit the crashed handler's idempotency key if the run was cancelled while loading its signals",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          office.hanging.add("Ann")
+          yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
+          office.paid.clear()
+          yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
+          yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
+          assert.deepStrictEqual([...office.paid], ["Bob"])
+          office.bank.check("Ann", "Bob")
+        })
     )
 
-    it.effect("a new signal gets a new idempotency key, even after an interrupted migration", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("Ann")
-        yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
-        yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
-        yield* office.process(Durable.client(Till), end)
-        yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
-        assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
-        office.bank.check("Ann", "Bob")
-      })
+    it.effect(
+      "a new signal does not inherit the crashed handler's idempotency key, even if a migration of the run was interrupted",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          office.hanging.add("Ann")
+          yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
+          yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
+          yield* office.process(Durable.client(Till), end)
+          yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
+          assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
+          office.bank.check("Ann", "Bob")
+        })
     )
 
-    it.effect("the crashed handler keeps its idempotency key, even with many older signals unread", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("Ann")
-        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-        yield* office.process(Durable.client(Till), end)
-        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-        office.bank.check("Ann")
-      })
+    it.effect(
+      "a crashed handler is repeated with its original idempotency key, even if its signal is behind many unread ones",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          office.hanging.add("Ann")
+          yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+          yield* office.process(Durable.client(Till), end)
+          yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+          assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+          office.bank.check("Ann")
+        })
     )
   }
 )
 
 // The second process shuts down while it is loading the run's signals.
-it.effect("a crashed signal handler keeps its idempotency key, even if a shutdown interrupts the recovery", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    office.hanging.add("Ann")
-    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
-    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
-    assert.strictEqual(run.status, "done")
-    office.bank.check("Ann")
-  })
+it.effect(
+  "a signal handler reuses its idempotency key after a crash, even if a shutdown interrupts the first attempt to recover",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      office.hanging.add("Ann")
+      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+      const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+      assert.strictEqual(run.status, "done")
+      office.bank.check("Ann")
+    })
 )

@@ -70,7 +70,7 @@ it.live.each(["send", "messagesSince"] as const)(
 )
 
 it.live(
-  "`Durable.work` delivers a signal to a waiting run, even if another run was first sent 800 signals that it does not handle",
+  "`Durable.work` delivers a signal to a waiting run, even if another run has a large backlog of unhandled signals",
   () =>
     Effect.gen(function* () {
       const journal = Layer.succeed(
@@ -93,7 +93,7 @@ it.live(
 )
 
 it.live.each(["many others", "an unannounced one"])(
-  "a worker receives a signal that is committed after newer signals (newer signals: %s)",
+  "a worker receives a signal that was sent before other signals but committed after them (other signals: %s)",
   (by) =>
     Effect.gen(function* () {
       const schema = newSchema()

@@ -200,7 +200,7 @@ it.effect.each(["create", "take"] as const)(
 )
 
 it.effect.each([true, false])(
-  "a cancellation wins over a delayed exit that has just become due (`compensate`: %s)",
+  "a run is cancelled even if the timer that would complete it has just become due (`compensate`: %s)",
   (compensate) =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
