@@ -190,7 +190,7 @@ describe("deprecated APIs for durable runs", () => {
     }).pipe(Effect.provide(orders(log, Effect.never)))
   })
 
-  it.effect("`Durable.rewind` repeats a failed run from the given step", () => {
+  it.effect("`Durable.rewind` makes a failed run go back to a given step and execute that step again", () => {
     const log: Array<string> = []
     return Effect.gen(function* () {
       yield* startOrder

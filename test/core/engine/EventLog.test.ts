@@ -63,7 +63,7 @@ describe("the event buffer of a run handle", () => {
     })
   )
 
-  it.effect("a waiting subscriber receives a new event asynchronously, rather than during the call to `add`", () =>
+  it.effect("adding an event to the buffer wakes a waiting subscriber asynchronously rather than immediately", () =>
     Effect.gen(function* () {
       const log = new EventLog()
       const seen: Array<unknown> = []

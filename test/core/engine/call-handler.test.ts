@@ -117,7 +117,7 @@ describe("handlers for a child's exit states", () => {
     ])
   })
 
-  it("`implement` rejects a `split` branch that handles a child's exit states", () => {
+  it("`implement` rejects a child call with exit handlers when the call is a branch instead of a whole state", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' handles the exits of its child workflow, which only a state can do"

@@ -184,31 +184,33 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect("a defect anywhere in a child call makes the parent die", () =>
-    Effect.gen(function* () {
-      const bug = new Error("bug")
-      const broken = Workflow.layer(
-        Payment.implement({
-          Check,
-          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
-        })
-      )
-      expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
-      const cases = {
-        Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
-          if (result !== "") throw bug
-          return to.Shipped("")
-        },
-        Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
-      }
-      const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
-      expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
-      const input = (): number => {
-        throw bug
-      }
-      const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
-      expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
-    })
+  it.effect(
+    "a parent dies on a defect in its child, in computing the child's input or in handling the child's result",
+    () =>
+      Effect.gen(function* () {
+        const bug = new Error("bug")
+        const broken = Workflow.layer(
+          Payment.implement({
+            Check,
+            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
+          })
+        )
+        expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
+        const cases = {
+          Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
+            if (result !== "") throw bug
+            return to.Shipped("")
+          },
+          Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
+        }
+        const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
+        expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
+        const input = (): number => {
+          throw bug
+        }
+        const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
+        expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
+      })
   )
 
   it.effect("`workflow.step` can execute a state that calls a child, given the child's Layer", () =>
@@ -464,7 +466,7 @@ describe("a workflow that calls itself", () => {
   )
 })
 
-describe("calling a child from several runs", () => {
+describe("telling parent and child runs apart", () => {
   it.effect("concurrent parents each get their own child run, and the children run in parallel", () =>
     Effect.gen(function* () {
       const ids = ["a", "b", "c"]
@@ -479,7 +481,7 @@ describe("calling a child from several runs", () => {
     })
   )
 
-  it.effect("reusing a running parent's id does not disturb that parent's child", () =>
+  it.effect("a child keeps running when a second run is refused for reusing the id of the child's parent", () =>
     Effect.gen(function* () {
       class Consent extends Workflow.define("Consent")
         .signal("Yes", Schema.Void)
@@ -505,7 +507,7 @@ describe("calling a child from several runs", () => {
     })
   )
 
-  it.effect("`Workflow.failureContext` names the parent if handling the child's result fails", () =>
+  it.effect("a failure is attributed to the parent run if the parent's handler for a child's result fails", () =>
     Effect.gen(function* () {
       const failing = Order.implement({
         Pay: Workflow.call(Payment, () => 20, {

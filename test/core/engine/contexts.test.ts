@@ -182,7 +182,7 @@ describe("`workflow.step` without the run's input", () => {
     Two.implement({ Begin: ({ to }) => to.End(), End })
 
   // Reading a missing `input` throws, so the copy must not read it.
-  it.effect("copying the handler's context with `...rest` does not throw", () =>
+  it.effect("a handler can copy its context with `...rest`, even though reading the missing `input` would throw", () =>
     Effect.gen(function* () {
       const step = yield* two(({ payload, ...rest }) => rest.to.Done(rest.state)).step("End", undefined)
       expect(step).toEqual({ _tag: "Done", payload: "End" })

@@ -153,7 +153,8 @@ describe.each(["memory", "journal"] as const)("run and signal options (storage: 
   )
 })
 
-it.effect("a request that an in-memory run rejected with `NotWaiting` can be sent again with the same `id`", () =>
+// Only a signal that expects a reply is rejected when the run is not waiting for it.
+it.effect("a signal can be resent with the same `id` after an in-memory run rejects it with `NotWaiting`", () =>
   Effect.gen(function* () {
     class Talk extends Workflow.define("Talk")
       .signal("Ask", Schema.String, { reply: Schema.String })

@@ -54,7 +54,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("a failure context is the same when an earlier step is asynchronous", () =>
+  it.effect("a failure context names the failed state even if an earlier step was asynchronous", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -92,7 +92,7 @@ describe("`Workflow.failureContext`", () => {
   )
 
   it.effect(
-    "the result names the failed state when a join, a branch or a catch handler fails, or the state times out",
+    "a failure context names the failed state for failures in joins, branches, timeouts and catch handlers",
     () =>
       Effect.gen(function* () {
         const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
@@ -112,19 +112,21 @@ describe("`Workflow.failureContext`", () => {
       })
   )
 
-  it.effect("a failure context names the state after a missing transition or a defect in a finalizer", () =>
-    Effect.gen(function* () {
-      const nothing = paying(() => Effect.succeed(undefined as never))
-      expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
-      const finalizer = Order.implement({
-        Check: ({ payload, to }) => to.Pay(payload),
-        *Pay({ to }) {
-          yield* Effect.addFinalizer(() => Effect.die("dead"))
-          return to.Done()
-        }
+  it.effect(
+    "a failure context names the responsible state when a handler returns no transition or a finalizer dies",
+    () =>
+      Effect.gen(function* () {
+        const nothing = paying(() => Effect.succeed(undefined as never))
+        expect(yield* contextOf(nothing.run("book", { id: "run-1" }))).toEqual(expected)
+        const finalizer = Order.implement({
+          Check: ({ payload, to }) => to.Pay(payload),
+          *Pay({ to }) {
+            yield* Effect.addFinalizer(() => Effect.die("dead"))
+            return to.Done()
+          }
+        })
+        expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
       })
-      expect(yield* contextOf(finalizer.run("book", { id: "run-1" }))).toEqual(expected)
-    })
   )
 
   it.effect("a failure context lists only the last 32 states of a long run", () =>
@@ -166,7 +168,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("after a failure in `workflow.step`, the path contains only the executed state", () =>
+  it.effect("a failure context lists a single visited state when `workflow.step` executes one state and fails", () =>
     Effect.gen(function* () {
       const workflow = paying(() => Effect.fail("bad"))
       const options = { id: "run-1", input: "book" }
@@ -194,20 +196,22 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("a failure context describes the inner run when runs are nested", () =>
-    Effect.gen(function* () {
-      const inner = paying(() => failAfter(10, "bad"))
-      const outer = Loop.implement({
-        *Again({ payload, to }) {
-          yield* inner.run("book", { id: "run-1" })
-          return payload > 0 ? to.Again(0) : to.Done(0)
-        }
+  it.effect(
+    "a failure context describes the inner run when a handler executes another workflow and that workflow fails",
+    () =>
+      Effect.gen(function* () {
+        const inner = paying(() => failAfter(10, "bad"))
+        const outer = Loop.implement({
+          *Again({ payload, to }) {
+            yield* inner.run("book", { id: "run-1" })
+            return payload > 0 ? to.Again(0) : to.Done(0)
+          }
+        })
+        const cause = causeOf(yield* settle(outer.run(1, { id: "outer-1" })))
+        expect(Option.getOrUndefined(Workflow.failureContext(cause))).toEqual(expected)
+        const pretty = Cause.pretty(cause)
+        for (const part of ["Order.Pay", "run-1", "Loop.Again", "outer-1"]) expect(pretty).toContain(part)
       })
-      const cause = causeOf(yield* settle(outer.run(1, { id: "outer-1" })))
-      expect(Option.getOrUndefined(Workflow.failureContext(cause))).toEqual(expected)
-      const pretty = Cause.pretty(cause)
-      for (const part of ["Order.Pay", "run-1", "Loop.Again", "outer-1"]) expect(pretty).toContain(part)
-    })
   )
 
   it.effect("two runs that fail with the same error object each get their own context", () =>

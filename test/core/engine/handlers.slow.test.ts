@@ -13,7 +13,7 @@ class Steps extends Workflow.define("Steps")
   .exit("Refused", Schema.Void)
   .start("First") {}
 
-describe("the forms of a handler", () => {
+describe("writing and executing handlers", () => {
   const second = ({ payload, to }: Workflow.Context<typeof Steps, "Second">) => to.Done(`${payload.doubled}`)
 
   const forms = {
@@ -79,14 +79,16 @@ describe("the forms of a handler", () => {
       })
   )
 
-  it.effect("executing the Effect returned by `run` twice gives the same outcome, for every form of handler", () =>
-    Effect.gen(function* () {
-      for (const workflow of Object.values(forms)) {
-        const run = workflow.run(4)
-        expect(yield* valueOf(run)).toEqual({ _tag: "Done", payload: "8" })
-        expect(yield* valueOf(run)).toEqual({ _tag: "Done", payload: "8" })
-      }
-    })
+  it.effect(
+    "the Effect from `workflow.run` can be executed twice with the same outcome, however the handlers are written",
+    () =>
+      Effect.gen(function* () {
+        for (const workflow of Object.values(forms)) {
+          const run = workflow.run(4)
+          expect(yield* valueOf(run)).toEqual({ _tag: "Done", payload: "8" })
+          expect(yield* valueOf(run)).toEqual({ _tag: "Done", payload: "8" })
+        }
+      })
   )
 
   it.effect("an error thrown by a function or generator handler becomes a defect", () =>
@@ -180,7 +182,7 @@ describe("the forms of a handler", () => {
     })
   )
 
-  it.effect("a handler can use the services that are provided to the run", () =>
+  it.effect("a handler can use an Effect service that the caller provides to the run", () =>
     Effect.gen(function* () {
       class Factor extends Context.Service<Factor, { readonly by: number }>()("test/Factor") {}
       const workflow = Steps.implement({
@@ -266,7 +268,7 @@ describe("runs with very many transitions", () => {
   )
 })
 
-describe("runs in a busy loop", () => {
+describe("fairness during busy loops", () => {
   // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
   const many = 20_000_000
 
@@ -305,7 +307,7 @@ describe("runs in a busy loop", () => {
 
   // The loop must also be interruptible.
   it.effect.each(Object.entries(loops).map(([form, loop]) => ({ form, loop })))(
-    "a busy loop lets other fibers take turns (handler form: $form)",
+    "a run lets other fibers take turns while looping through states without waiting (handler form: $form)",
     ({ loop }) =>
       Effect.gen(function* () {
         let steps = 0

@@ -82,17 +82,19 @@ describe("`decodeInput`", () => {
     })
   )
 
-  it.effect("decoding fails with `InvalidInput` if the start state has no schema", () =>
-    Effect.gen(function* () {
-      class Upload extends Workflow.define("Upload")
-        .state("Send", Workflow.type<{ readonly bytes: number }>(), ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Send") {}
-      const loose = Upload as unknown as { decodeInput(input: unknown): Effect.Effect<unknown, InvalidInput> }
-      const error = yield* Effect.flip(loose.decodeInput({ bytes: 1 }))
-      expect(error).toBeInstanceOf(InvalidInput)
-      expect(error.message).toContain("No schema is declared")
-    })
+  it.effect(
+    "decoding a workflow's input fails with `InvalidInput` if the start state declares a TypeScript type instead of a schema",
+    () =>
+      Effect.gen(function* () {
+        class Upload extends Workflow.define("Upload")
+          .state("Send", Workflow.type<{ readonly bytes: number }>(), ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Send") {}
+        const loose = Upload as unknown as { decodeInput(input: unknown): Effect.Effect<unknown, InvalidInput> }
+        const error = yield* Effect.flip(loose.decodeInput({ bytes: 1 }))
+        expect(error).toBeInstanceOf(InvalidInput)
+        expect(error.message).toContain("No schema is declared")
+      })
   )
 })
 

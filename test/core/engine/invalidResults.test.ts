@@ -84,7 +84,7 @@ describe("branch results and child inputs", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
   it.effect.each(cases)(
-    "a run dies with `InvalidResult` on an invalid value (source: $giver, value: $what)",
+    "a run dies with `InvalidResult` if a branch result or child input is unevaluated, like a nested Promise (source: $giver, value: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))

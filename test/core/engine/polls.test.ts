@@ -236,7 +236,7 @@ describe("the end of a poll's schedule", () => {
     })
   )
 
-  it.effect("a poll gives up immediately after its last call", () =>
+  it.effect("a poll gives up right after its last scheduled check, without waiting for another interval", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const schedule = Schedule.spaced("1 second").pipe(Schedule.upTo({ times: 2 }))
@@ -331,13 +331,15 @@ describe("failures of a poll's function", () => {
     })
   )
 
-  it.effect("a poll with `failures: 3` continues on schedule after three consecutive failed calls", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
-      expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
-      expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
-    })
+  it.effect(
+    "a poll keeps to its schedule after three consecutive errors if its `failures` option tolerates three",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        const workflow = polling(["fail", "fail", "fail", "answer"], 3, time)
+        expect((yield* valueOf(workflow.run(7))).payload).toBe(7)
+        expect(time.entries).toEqual(["0 fail", "1000 fail", "2000 fail", "3000 answer"])
+      })
   )
 
   it.effect("once the `failures` limit is exceeded, the poll fails immediately with the last error", () =>
@@ -420,7 +422,7 @@ describe("failures of a poll's function", () => {
 })
 
 describe("policies around a poll", () => {
-  it.effect("`retry` restarts the poll's schedule and its count of calls", () =>
+  it.effect("retrying a poll restarts its schedule and resets the count of how often it has polled", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Track.implement({

@@ -107,7 +107,7 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   )
 
   it.effect.each(["state", "branch", "callee"])(
-    "compensating a timed-out step waits until the Promise has settled (Promise returned by: %s)",
+    "a run waits for a timed-out step's Promise to settle before compensating the step (Promise returned by: %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()
@@ -151,7 +151,7 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   }
 
   it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
-    "completed work is compensated no matter when the run is interrupted (%s)",
+    "a step is compensated if its Promise resolves, no matter when the run is interrupted (kind of step: %s)",
     async (place) => {
       let charges = 0
       for (let moment = 0; moment < 80; moment++) {
@@ -203,7 +203,7 @@ it.effect("`Join.any` waits for a losing async branch only if that branch has a 
   })
 )
 
-describe("`store` and `emit` outside Effect handlers", () => {
+describe("`store` and `emit` in non-Effect handlers", () => {
   it.effect("a store operation takes effect exactly once, with or without `await`", () =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", async ({ store, to }) => {
@@ -228,7 +228,7 @@ describe("`store` and `emit` outside Effect handlers", () => {
     })
   )
 
-  it.effect("a failing `store` or `emit` call fails the handler even without `await`", () =>
+  it.effect("an async handler fails if a `store` or `emit` call fails, even when the call is not awaited", () =>
     Effect.gen(function* () {
       const missing = Order.task("Pay", async ({ store, to }) => {
         store.update("note", (note) => `${note}!`)
@@ -247,7 +247,7 @@ describe("`store` and `emit` outside Effect handlers", () => {
     })
   )
 
-  it.effect("a handler loses access to the store after timing out", () =>
+  it.effect("an async handler can no longer read or write the store after timing out", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", async ({ attempt, store, to, ...rest }) => {

@@ -66,29 +66,31 @@ describe("signals that expect a reply", () => {
     })
   )
 
-  it.effect("the reply is sent once the handler has finished, without waiting for a delayed transition", () =>
-    Effect.gen(function* () {
-      const later = Onboarding.implement({
-        Send,
-        Confirm: Onboarding.wait("Confirm", {
-          Confirm: ({ to }) => to.Create.after("1 hour").reply("welcome"),
-          Resend: ({ payload, to }) => Effect.delay(Effect.succeed(to.Send(payload).reply()), 5),
-          Withdraw: ({ to }) => to.Expired()
-        }),
-        Create
+  it.effect(
+    "a reply is sent as soon as the signal handler finishes, even if that handler returns a delayed transition",
+    () =>
+      Effect.gen(function* () {
+        const later = Onboarding.implement({
+          Send,
+          Confirm: Onboarding.wait("Confirm", {
+            Confirm: ({ to }) => to.Create.after("1 hour").reply("welcome"),
+            Resend: ({ payload, to }) => Effect.delay(Effect.succeed(to.Send(payload).reply()), 5),
+            Withdraw: ({ to }) => to.Expired()
+          }),
+          Create
+        })
+        const handle = yield* later.fork({ token: "t" }, { id: "ada" })
+        yield* TestClock.adjust(10)
+        const resent = yield* Effect.forkChild(handle.signal("Resend"))
+        yield* TestClock.adjust(4)
+        expect(resent.pollUnsafe()).toBeUndefined()
+        yield* TestClock.adjust(11)
+        expect(ended(resent)).toEqual(Exit.void)
+        expect(yield* handle.signal("Confirm", { token: "" })).toBe("welcome")
+        expect(yield* Effect.flip(handle.signal("Confirm", { token: "" }))).toEqual(notWaiting("Confirm"))
+        yield* TestClock.adjust("1 hour")
+        expect(yield* handle.state).toBe("Create")
       })
-      const handle = yield* later.fork({ token: "t" }, { id: "ada" })
-      yield* TestClock.adjust(10)
-      const resent = yield* Effect.forkChild(handle.signal("Resend"))
-      yield* TestClock.adjust(4)
-      expect(resent.pollUnsafe()).toBeUndefined()
-      yield* TestClock.adjust(11)
-      expect(ended(resent)).toEqual(Exit.void)
-      expect(yield* handle.signal("Confirm", { token: "" })).toBe("welcome")
-      expect(yield* Effect.flip(handle.signal("Confirm", { token: "" }))).toEqual(notWaiting("Confirm"))
-      yield* TestClock.adjust("1 hour")
-      expect(yield* handle.state).toBe("Create")
-    })
   )
 
   it.effect("a request whose handler is retried gets a reply only if an attempt succeeds", () =>

@@ -330,7 +330,7 @@ describe("handlers that return an invalid transition", () => {
     }
   }
 
-  it.effect("a run dies if its handler returns a Promise wrapped in an Effect", () =>
+  it.effect("a run dies if a handler's Effect succeeds with a Promise instead of a transition", () =>
     Effect.gen(function* () {
       const { waiting } = returning(() => Promise.resolve({ _tag: "Done", payload: 1 }))
       const [defect] = defectsOf(yield* settle(waiting.run()))

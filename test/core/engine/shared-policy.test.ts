@@ -379,7 +379,7 @@ describe("a workflow-wide policy", () => {
   )
 })
 
-describe("fallback states", () => {
+describe("fallback states for workflow-wide error handling", () => {
   it.effect("a workflow-wide `catch` handler receives the full context of whichever state failed", () =>
     Effect.gen(function* () {
       class Recorded extends Workflow.define("Noted")
@@ -449,7 +449,7 @@ describe("fallback states", () => {
   )
 
   // A handler's own error takes the same route.
-  it.effect("a workflow-wide `catchTags` can send a timed-out run to a fallback state", () =>
+  it.effect("a workflow-wide `catchTags` can catch a state's timeout and send the run to a fallback state", () =>
     Effect.gen(function* () {
       const job = Job.implement(
         {
@@ -475,7 +475,7 @@ describe("fallback states", () => {
   )
 
   // A defect in the catch handler ends the run in the same way.
-  it.effect("a run ends with the error of a failed workflow-wide catch handler", () =>
+  it.effect("if a workflow-wide catch handler fails, the run ends with that handler's error", () =>
     Effect.gen(function* () {
       const failing = Job.implement(
         { First, Second },
@@ -560,30 +560,32 @@ describe("fallback states", () => {
     })
   )
 
-  it.effect("a step can be compensated after going directly to a fallback state", () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      class Trade extends Workflow.define("Trade")
-        .fallback(["Repair"])
-        .state("Deal", Schema.String, ["Done"])
-        .state("Repair", Schema.String, ["Done"])
-        .exit("Done", Schema.String, { rollback: true })
-        .start("Deal") {}
-      const trade = Trade.implement(
-        {
-          Deal: Trade.task("Deal", ({ payload, to }) =>
-            payload === "broken" ? to.Repair("by hand") : to.Done(payload)
-          ).compensate({ Repair: ({ payload }) => Effect.sync(() => void undone.push(payload)) }),
-          Repair: ({ payload, to }) => to.Done(payload)
-        },
-        { policy: (step) => step.catch(({ to }) => to.Repair("by policy")) }
-      )
-      expect(yield* trade.run("broken")).toEqual({ _tag: "Done", payload: "by hand" })
-      expect(undone).toEqual(["by hand"])
-    })
+  it.effect(
+    "a step can be compensated even if its own handler, rather than a workflow-wide `catch`, chose a fallback state",
+    () =>
+      Effect.gen(function* () {
+        const undone: Array<string> = []
+        class Trade extends Workflow.define("Trade")
+          .fallback(["Repair"])
+          .state("Deal", Schema.String, ["Done"])
+          .state("Repair", Schema.String, ["Done"])
+          .exit("Done", Schema.String, { rollback: true })
+          .start("Deal") {}
+        const trade = Trade.implement(
+          {
+            Deal: Trade.task("Deal", ({ payload, to }) =>
+              payload === "broken" ? to.Repair("by hand") : to.Done(payload)
+            ).compensate({ Repair: ({ payload }) => Effect.sync(() => void undone.push(payload)) }),
+            Repair: ({ payload, to }) => to.Done(payload)
+          },
+          { policy: (step) => step.catch(({ to }) => to.Repair("by policy")) }
+        )
+        expect(yield* trade.run("broken")).toEqual({ _tag: "Done", payload: "by hand" })
+        expect(undone).toEqual(["by hand"])
+      })
   )
 
-  it("`workflow.graph` lists fallback states and workflow-wide policies at the top level", () => {
+  it("`workflow.graph` lists fallback states and workflow-wide policies once for the whole workflow, rather than on each state", () => {
     const policy = Job.implement(
       { First, Second: Job.task("Second", Second).retry({ times: 3 }) },
       {
@@ -617,7 +619,7 @@ describe("fallback states", () => {
   })
 })
 
-describe("workflow-wide `catch`, compensations and children", () => {
+describe("workflow-wide `catch` in complex failures", () => {
   class Booking extends Workflow.define("Booking")
     .fallback(["Broken", "Kept"])
     .state("Hotel", Schema.String, ["Flight"])
@@ -668,36 +670,38 @@ describe("workflow-wide `catch`, compensations and children", () => {
     })
   )
 
-  it.effect("a failed `split` undoes its successful branches before the policy retries or catches the failure", () =>
-    Effect.gen(function* () {
-      const time = new Timeline()
-      class Fan extends Workflow.define("Fan")
-        .fallback(["Broken"])
-        .state("Work", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .exit("Broken", Schema.String)
-        .start("Work") {}
-      const split = (undo: Effect.Effect<void, Boom>) =>
-        Fan.implement(
-          {
-            Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
-              .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
-              .join(Join.all, ({ to }) => to.Done())
-          },
-          {
-            policy: (step) =>
-              step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
-          }
-        )
-      expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
-      expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
+  it.effect(
+    "a failed `split` compensates its successful branches before a workflow-wide policy retries or catches the failure",
+    () =>
+      Effect.gen(function* () {
+        const time = new Timeline()
+        class Fan extends Workflow.define("Fan")
+          .fallback(["Broken"])
+          .state("Work", Schema.Void, ["Done"])
+          .exit("Done", Schema.Void)
+          .exit("Broken", Schema.String)
+          .start("Work") {}
+        const split = (undo: Effect.Effect<void, Boom>) =>
+          Fan.implement(
+            {
+              Work: Fan.split("Work", { good: () => "good", bad: () => failAfter(10, "bad") })
+                .compensate({ good: ({ value }) => Effect.andThen(time.mark(`undo ${value}`), undo) })
+                .join(Join.all, ({ to }) => to.Done())
+            },
+            {
+              policy: (step) =>
+                step.retry({ times: 1 }).catch(({ error, to }) => Effect.as(time.mark("caught"), to.Broken(error._tag)))
+            }
+          )
+        expect((yield* valueOf(split(Effect.void).run()))._tag).toBe("Broken")
+        expect(time.entries).toEqual(["10 undo good", "20 undo good", "20 caught"])
 
-      // A failed compensation ends the run, and is neither retried nor caught.
-      const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
-      expect(error._tag).toBe("CompensationFailed")
-      expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
-      expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
-    })
+        // A failed compensation ends the run, and is neither retried nor caught.
+        const error: CompensationFailed = yield* failureOf(split(Effect.fail(new Boom({ id: "undo" }))).run())
+        expect(error._tag).toBe("CompensationFailed")
+        expect(errorOf(Exit.failCause(error.cause))).toEqual(new Boom({ id: "bad" }))
+        expect(time.entries.slice(3)).toEqual(["3600010 undo good"])
+      })
   )
 
   it.effect("a workflow-wide policy neither retries nor catches a child workflow's `CompensationFailed` error", () =>
@@ -757,7 +761,7 @@ describe("workflow-wide `catch`, compensations and children", () => {
   )
 
   // The parent must not go to its fallback state.
-  it.effect("a parent dies with the defects of both parallel children", () =>
+  it.effect("if two parallel children die, their parent dies with both defects despite a workflow-wide `catch`", () =>
     Effect.gen(function* () {
       class Called extends Workflow.define("Called")
         .state("Work", Schema.Number, ["Done"])

@@ -126,10 +126,10 @@ describe("branches that await signals", () => {
   )
 })
 
-describe("signal branches in durable runs", () => {
+describe("awaiting signals in durable branches", () => {
   // The run is reloaded after it is removed from memory while waiting, or after its process crashes.
   it.effect.each([undefined, [true], [false, true, true]])(
-    "a branch keeps a received signal when the run is reloaded (crash pattern: %j)",
+    "a branch remembers the signal it received when the run is reloaded from the journal (points that crash: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()

@@ -27,7 +27,7 @@ const collect = (filterCalls: Array<{ readonly item: number; readonly signal: nu
 
 // The filter either destructures its context (`byName`) or keeps the context object (`whole`).
 it.effect.each(["byName", "whole"] as const)(
-  "each `forEach` item receives its matching signal, even out of order (filter style: %s)",
+  "each `forEach` item receives the signal that its filter accepts, even if the signals arrive in reverse order (filter style: %s)",
   (kind) =>
     Effect.gen(function* () {
       const filterCalls: Parameters<typeof collect>[0] = []

@@ -137,23 +137,25 @@ describe("handling signals with `.on`", () => {
     })
   )
 
-  it.effect("a workflow-wide `catch` applies to signal handlers that fail during a transition's delay", () =>
-    Effect.gen(function* () {
-      const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
-      const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
-      const run = yield* Order.implement(
-        { Charge, Pack },
-        {
-          policy: (step) =>
-            step
-              .on({ Move: ({ signal }) => Effect.fail(new Boom({ id: signal })) })
-              .catch(({ attempt, state, to }) => to.Cancelled(`${state} ${attempt}`))
-        }
-      ).fork("book")
-      yield* TestClock.adjust("1 minute")
-      yield* run.signal("Move", "Rome")
-      assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "Pack 1" })
-    })
+  it.effect(
+    "a workflow-wide `catch` handles a signal handler's failure while the run is waiting to take a delayed transition",
+    () =>
+      Effect.gen(function* () {
+        const Charge = ({ payload, to }: Workflow.Context<typeof Order, "Charge">) => to.Pack.after("1 hour", payload)
+        const Pack = ({ payload, to }: Workflow.Context<typeof Order, "Pack">) => to.Sent(payload)
+        const run = yield* Order.implement(
+          { Charge, Pack },
+          {
+            policy: (step) =>
+              step
+                .on({ Move: ({ signal }) => Effect.fail(new Boom({ id: signal })) })
+                .catch(({ attempt, state, to }) => to.Cancelled(`${state} ${attempt}`))
+          }
+        ).fork("book")
+        yield* TestClock.adjust("1 minute")
+        yield* run.signal("Move", "Rome")
+        assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Cancelled", payload: "Pack 1" })
+      })
   )
 
   it.effect("signals are handled between retry attempts and while a delayed transition is pending", () =>
@@ -295,7 +297,7 @@ describe("`.after` timers on a state", () => {
   )
 })
 
-describe("timers on a wait", () => {
+describe("timers on a waiting state", () => {
   class Request extends Workflow.define("Request")
     .signal("Approval", Schema.Boolean)
     .state("Approve", Schema.Void, ["Done", "Expired"])
@@ -323,7 +325,7 @@ describe("timers on a wait", () => {
     })
   )
 
-  it.effect("a workflow-wide timer restarts when a signal moves the run to the next state", () =>
+  it.effect("a workflow-wide `.after` timer starts counting again when a signal moves the run to the next state", () =>
     Effect.gen(function* () {
       class Parcel extends Workflow.define("Parcel")
         .signal("Approval", Schema.Void)

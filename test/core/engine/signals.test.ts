@@ -331,7 +331,7 @@ describe("signal handlers", () => {
 })
 
 describe("failures and policies in waiting states", () => {
-  it.effect("only one attempt handles a signal when `.guard` starts two at once", () =>
+  it.effect("a signal is handled once even if a `.guard` wrapper executes the waiting state twice concurrently", () =>
     Effect.gen(function* () {
       const taken: Array<string> = []
       const twice = Request.wait("Review", {
@@ -362,7 +362,7 @@ describe("failures and policies in waiting states", () => {
     })
   )
 
-  it.effect("an attempt still receives signals after a concurrent attempt is interrupted", () =>
+  it.effect("a state still receives signals after its guard interrupts one of two concurrent attempts at waiting", () =>
     Effect.gen(function* () {
       const review = Review.guard((wait) =>
         Effect.gen(function* () {
@@ -443,7 +443,7 @@ describe("failures and policies in waiting states", () => {
   )
 
   // The signal arrives at or just after the timeout. Either that state or the next one must handle it.
-  it.effect("a signal is not lost when the waiting state times out", () =>
+  it.effect("a signal goes to the next waiting state if it arrives just after the current one times out", () =>
     Effect.gen(function* () {
       class Escalate extends Workflow.define("Escalate")
         .signal("Answer", Schema.String)
@@ -622,18 +622,20 @@ describe("signalling a missing run", () => {
     })
   )
 
-  it.effect("a signal cannot reach a run through another implementation of the same definition", () =>
-    Effect.gen(function* () {
-      const other = Request.implement({ Draft, Review })
-      yield* waiting("a")
-      expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
-      const elsewhere = Effect.provide(
-        Request.signal("a", "Withdrawal"),
-        Workflow.layer(Request.implement({ Draft, Review }))
-      )
-      expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
-      yield* request.signal("a", "Withdrawal")
-    })
+  it.effect(
+    "a signal cannot reach a run if sent through a different implementation from the one that started the run",
+    () =>
+      Effect.gen(function* () {
+        const other = Request.implement({ Draft, Review })
+        yield* waiting("a")
+        expect(yield* Effect.flip(other.signal("a", "Withdrawal"))).toEqual(notFound("a"))
+        const elsewhere = Effect.provide(
+          Request.signal("a", "Withdrawal"),
+          Workflow.layer(Request.implement({ Draft, Review }))
+        )
+        expect(yield* Effect.flip(elsewhere)).toEqual(notFound("a"))
+        yield* request.signal("a", "Withdrawal")
+      })
   )
 
   // Calling `run` only builds an Effect. The run starts when that Effect is executed.

@@ -89,7 +89,7 @@ describe("the `snapshot` of a run handle", () => {
     }
 
     it.effect.each(Object.entries(handlers))(
-      "the status is `waiting` until the next handler starts (reason: %s)",
+      "an idle run has the status `waiting` until its next handler starts (idle during: %s)",
       ([_, Move]) =>
         Effect.gen(function* () {
           const run = yield* Parcel.implement({ Move }).fork(undefined)

@@ -6,7 +6,7 @@ const isHidden = process.env.SLUICE_HIDE_SOURCES === "true"
 
 const compile = (source: string) => new Function(`return ${source}`)()
 
-it("a handler without available source is assumed to read every context property", () => {
+it("`analyzeContextUsage` assumes that a handler reads every context property if the handler's source code is unavailable", () => {
   const handler = compile("({ to }) => to.Done()")
   expect(analyzeContextUsage(handler).mayRead("run")).toBe(isHidden)
   expect(analyzeContextUsage(handler.bind(undefined)).mayRead("run")).toBe(true)

@@ -35,7 +35,7 @@ const payments = Payments.implement({
 
 const isRunning = (handle: Workflow.RunHandle<typeof Payments, unknown>) => handle.fiber.pollUnsafe() === undefined
 
-describe("a signal handler that returns `stay()`", () => {
+describe("returning `stay()` from a signal handler", () => {
   it.effect("the state keeps waiting until a later signal causes a transition", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([1, 1_000_000])
@@ -97,7 +97,7 @@ describe("a signal handler that returns `stay()`", () => {
     })
   )
 
-  it.effect("retrying a wait does not redeliver signals that were handled with `stay()`", () =>
+  it.effect("retrying a failed waiting state does not redeliver signals that were already handled with `stay()`", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const flaky = Payments.implement({
@@ -120,7 +120,7 @@ describe("a signal handler that returns `stay()`", () => {
     })
   )
 
-  it.effect("a wait still works after handling 2,000 signals with `stay()`", () =>
+  it.effect("a state can still move on after handling 2,000 signals with `stay()`", () =>
     Effect.gen(function* () {
       const handle = yield* payments.fork([7])
       for (let sum = 10; sum < 2_010; sum++) yield* handle.signal("Approval", { of: sum })
@@ -178,22 +178,25 @@ describe("deadlines across visits to a state", () => {
   )
 
   // With `since: "first"`, the deadline counts from the first visit. The signal arrived before that deadline.
-  it.effect("a state still handles a queued signal when revisited after its deadline", () =>
-    Effect.gen(function* () {
-      const slow = Payments.implement({
-        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-        )
+  it.effect(
+    "a run handles a signal that was queued before a state's deadline, even when returning to that state late",
+    () =>
+      Effect.gen(function* () {
+        const slow = Payments.implement({
+          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+          )
+        })
+        const handle = yield* slow.fork([1, 2, 3])
+        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+        yield* TestClock.adjust("2 days")
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
       })
-      const handle = yield* slow.fork([1, 2, 3])
-      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-      yield* TestClock.adjust("2 days")
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
-    })
   )
 
-  it("a timer's `since` option is validated and shown in the graph", () => {
+  // The graph shows `since` only when it is "first".
+  it("a timer can count from the first or last visit, and other values of its `since` option are rejected", () => {
     const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")
@@ -203,7 +206,7 @@ describe("deadlines across visits to a state", () => {
   })
 })
 
-describe("early signals", () => {
+describe("signals sent before a state waits", () => {
   const dropping = Payments.implement({
     Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" }).after(
       "1 day",
@@ -224,23 +227,25 @@ describe("early signals", () => {
     })
   )
 
-  it.effect('`early: "drop"` keeps a signal that arrives between retries of the waiting state', () =>
-    Effect.gen(function* () {
-      const again = Payments.implement({
-        Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
-          .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
-          .retry({ times: 1, schedule: Schedule.spaced(10) }),
-        Pay
+  it.effect(
+    "a signal does not count as early, and is not dropped, if it arrives between retries of the waiting state",
+    () =>
+      Effect.gen(function* () {
+        const again = Payments.implement({
+          Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
+            .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
+            .retry({ times: 1, schedule: Schedule.spaced(10) }),
+          Pay
+        })
+        const handle = yield* again.fork([7])
+        yield* TestClock.adjust(15)
+        yield* handle.signal("Approval", { of: 7 })
+        yield* TestClock.adjust("1 minute")
+        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
       })
-      const handle = yield* again.fork([7])
-      yield* TestClock.adjust(15)
-      yield* handle.signal("Approval", { of: 7 })
-      yield* TestClock.adjust("1 minute")
-      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
-    })
   )
 
-  it('`implement` rejects an `early` value other than "keep" or "drop"', () => {
+  it('`implement` rejects a waiting state whose `early` option is neither "keep" nor "drop"', () => {
     const wait = untyped<(state: string, cases: object, options: object) => never>(Payments.wait.bind(Payments))
     const Approve = wait("Approve", { Approval: () => Effect.never }, { early: "forget" })
     expect(() => Payments.implement({ Approve, Pay })).toThrow("`early` must be 'keep' or 'drop', not forget")

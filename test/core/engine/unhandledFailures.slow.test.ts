@@ -154,7 +154,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failure is logged if the caller has given up on `handle.await`", () =>
+  it.effect("a run's failure is logged if the caller timed out while awaiting the run", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
@@ -167,7 +167,7 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
-  it.effect("a failure is logged if the caller read `handle.fiber` but never awaited it", () =>
+  it.effect("a run's failure is logged if the caller obtained the run's fiber but never awaited that fiber", () =>
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {

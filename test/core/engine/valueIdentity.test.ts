@@ -24,7 +24,7 @@ it.each<readonly [string, unknown, number]>([
 )
 
 it.each([1, 9, 10, 11, 100, 101, 1234])(
-  "`identityOf` returns the same value for a byte array as for a plain object with the same contents (length: %d)",
+  "`identityOf` treats a byte array as equal to a plain object with the same indexes and values (length: %d)",
   (length) => {
     const bytes = Uint8Array.from({ length }, (_, at) => at * 31)
     assert.strictEqual(identityOf(bytes), identityOf({ ...bytes }))

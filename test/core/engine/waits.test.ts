@@ -23,7 +23,7 @@ const instant = (millis: number) => DateTime.makeUnsafe(millis)
 
 const isRunning = <A, E>(handle: { readonly fiber: Fiber.Fiber<A, E> }) => handle.fiber.pollUnsafe() === undefined
 
-describe("the deadline of a wait", () => {
+describe("the deadline of a waiting state", () => {
   const implement = <E, R>(handler: Handler<typeof Ask, "Wait", "Answered" | "Late", E, R>) =>
     Ask.implement({ Wait: handler })
 
@@ -273,18 +273,20 @@ describe("the deadline of a wait", () => {
     })
   )
 
-  it.effect("an expired wait does not handle a signal that arrives during the timer handler", () =>
-    Effect.gen(function* () {
-      const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
-      yield* TestClock.adjust(120)
-      expect(yield* handle.state).toBe("Wait")
-      yield* handle.signal("Answer", "too late")
-      yield* TestClock.adjust(30)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: "late" }))
-    })
+  it.effect(
+    "a state does not handle a signal that arrives after the deadline, while the `.after` handler is still executing",
+    () =>
+      Effect.gen(function* () {
+        const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
+        yield* TestClock.adjust(120)
+        expect(yield* handle.state).toBe("Wait")
+        yield* handle.signal("Answer", "too late")
+        yield* TestClock.adjust(30)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: "late" }))
+      })
   )
 
-  it.effect("the timer handler never runs if the wait is interrupted first", () =>
+  it.effect("a state's `.after` handler is never called if the run is interrupted before the deadline", () =>
     Effect.gen(function* () {
       let late = 0
       const workflow = implement(
@@ -391,7 +393,7 @@ describe("`pause` states", () => {
     })
   )
 
-  it.effect("a pause can be interrupted, timed out and retried", () =>
+  it.effect("a `pause` state obeys interruptions, timeouts and retry policies like other states", () =>
     Effect.gen(function* () {
       const pause = Rest.pause("Cool", "1 hour", ({ to }) => to.Read("rested"))
       const handle = yield* Rest.implement({ Cool: pause, Read }).fork(7)
@@ -407,7 +409,7 @@ describe("`pause` states", () => {
     })
   )
 
-  it("the graph represents a pause as a wait without signals", () => {
+  it("`workflow.graph` describes a `pause` state as a waiting state that accepts no signals", () => {
     const workflow = Rest.implement({ Cool: Rest.pause("Cool", "1 hour", ({ to }) => to.Read("")), Read })
     expect(workflow.graph.places.find((place) => place.name === "Cool")?.work).toEqual({
       kind: "wait",
@@ -860,37 +862,43 @@ describe("computer sleep and clock changes", () => {
     })
   )
 
-  it.effect.each(kinds)("setting the clock back does not lengthen a wait for a duration (kind of wait: %s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, "2 hours")
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(-24 * 60)
-      yield* TestClock.adjust("59 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "setting the clock back does not delay a deadline that is given as a duration (kind of wait: %s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, "2 hours")
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(-24 * 60)
+        yield* TestClock.adjust("59 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect.each(kinds)("setting the clock back lengthens a wait until a fixed time (kind of wait: %s)", (kind) =>
-    Effect.gen(function* () {
-      const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
-      yield* TestClock.adjust("1 hour")
-      yield* sleep(-60)
-      yield* TestClock.adjust("119 minutes")
-      expect(isRunning(handle)).toBe(true)
-      yield* TestClock.adjust("1 minute")
-      expect(isRunning(handle)).toBe(false)
-    })
+  it.effect.each(kinds)(
+    "setting the clock back delays a deadline that is given as a date and time (kind of wait: %s)",
+    (kind) =>
+      Effect.gen(function* () {
+        const { handle, sleep } = yield* started(kind, instant(2 * 3_600_000))
+        yield* TestClock.adjust("1 hour")
+        yield* sleep(-60)
+        yield* TestClock.adjust("119 minutes")
+        expect(isRunning(handle)).toBe(true)
+        yield* TestClock.adjust("1 minute")
+        expect(isRunning(handle)).toBe(false)
+      })
   )
 
-  it.effect("a waiting run handles a signal without waiting for the next clock check", () =>
-    Effect.gen(function* () {
-      const { handle } = yield* started("wait", instant(8 * 3_600_000))
-      yield* TestClock.adjust(90_500)
-      yield* handle.signal("Note", "now")
-      expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Done", payload: "a" })
-    })
+  it.effect(
+    "a waiting run handles a signal immediately, rather than at its next periodic check of the system clock",
+    () =>
+      Effect.gen(function* () {
+        const { handle } = yield* started("wait", instant(8 * 3_600_000))
+        yield* TestClock.adjust(90_500)
+        yield* handle.signal("Note", "now")
+        expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Done", payload: "a" })
+      })
   )
 
   it.effect("a waiting run checks the clock every minute, except under `TestClock`", () =>

@@ -39,7 +39,7 @@ const lights = Lights.implement({
   Green: ({ to }) => to.Red.after("10 seconds")
 })
 
-describe("running a workflow without exits", () => {
+describe("running workflows without terminal states", () => {
   it.effect("forked runs keep handling signals and timers until their scope closes", () =>
     Effect.gen(function* () {
       const scope = yield* Scope.make()
@@ -66,7 +66,7 @@ describe("running a workflow without exits", () => {
     })
   )
 
-  it.effect("a durable run can be ended with `Durable.cancel`", () =>
+  it.effect("`Durable.cancel` ends a durable run that would otherwise continue forever", () =>
     Effect.gen(function* () {
       const id = yield* Durable.start(Lamp, undefined, { id: "hall" })
       yield* Lamp.signal(id, "Toggle")
@@ -80,7 +80,7 @@ describe("running a workflow without exits", () => {
   )
 })
 
-describe("tooling for a workflow without exits", () => {
+describe("tooling for workflows without terminal states", () => {
   it("Mermaid and DOT diagrams can be generated for the workflow", () => {
     expect(Diagram.mermaid(lamp)).toMatchInlineSnapshot(`
       "---
@@ -120,7 +120,7 @@ describe("tooling for a workflow without exits", () => {
     })
   )
 
-  it("random test scenarios get stuck only when the run is waiting", () =>
+  it("randomly generated test runs either end or wait forever, and never get stuck in a loop", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))

@@ -81,7 +81,7 @@ describe("forbidding paths with `.never`", () => {
     ])
   })
 
-  it("a path through a fallback state can violate a rule", () => {
+  it("a `.never` rule also applies to paths that lead to a fallback state", () => {
     expect(problemsOf(draft.fallback(["Dropped"]), [{ reach: "Dropped", without: "Approve" }])).toEqual([
       "rule broken: 'Dropped' can be reached without 'Approve': Check → Dropped"
     ])
@@ -97,17 +97,17 @@ describe("forbidding paths with `.never`", () => {
     ])
   })
 
-  describe.each(["any exit", "A -> B"] as const)("ambiguous exit names (name: '%s')", (name) => {
+  describe.each(["any exit", "A -> B"] as const)("exit names resembling rule syntax (name: '%s')", (name) => {
     const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
 
     // In a rule, "any exit" and "A -> B" already have a meaning of their own.
-    it("a rule is rejected if it mentions the ambiguous name", () => {
+    it("a `.never` rule is rejected as ambiguous if it mentions an exit with such a name", () => {
       const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
       expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
       expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
     })
 
-    it("a rule is accepted if it avoids the ambiguous name", () => {
+    it("a `.never` rule is accepted if it does not mention an exit with such a name", () => {
       expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
     })
   })
@@ -120,7 +120,7 @@ it("the graph lists the `.never` rules, and omits `rules` if there are none", ()
   ])
 })
 
-it.effect("a workflow that declares `.never` rules runs normally", () =>
+it.effect("a run reaches its exit as usual when its workflow forbids other paths with `.never`", () =>
   Effect.gen(function* () {
     class Order extends Workflow.define("Order")
       .places({ Approve: { to: { Shipped: true } }, Shipped: {} })

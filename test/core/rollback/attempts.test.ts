@@ -43,7 +43,7 @@ const twice = (log: Array<string>) =>
     .compensate({ quick: ({ value }) => Effect.sync(() => void log.push(`undo ${value}`)) })
     .join(Join.all, ({ to }) => to.Next("joined"))
 
-describe("compensations inside a `.guard` wrapper", () => {
+describe("compensating steps wrapped in `.guard`", () => {
   it.effect("a timed-out `split` undoes its completed branches before the retry", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
@@ -86,31 +86,29 @@ describe("compensations inside a `.guard` wrapper", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect(
-    "if a wrapper executes a task twice and returns one result, the execution whose result it discards is compensated",
-    () =>
-      Effect.gen(function* () {
-        const kept = [
-          { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
-          { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
-          {
-            guard: starts((effect) =>
-              Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
-            ),
-            log: ["do 1", "do 2", "undo 1"],
-            gives: 2
-          },
-          { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
-        ]
-        for (const { guard, log, gives } of kept) {
-          const outcome = yield* valueOf(job(guard.task).run())
-          expect(guard.log).toEqual(log)
-          expect(outcome).toMatchObject({ payload: gives })
-        }
-      })
+  it.effect("if a guard executes a step twice and keeps one result, the other execution is compensated", () =>
+    Effect.gen(function* () {
+      const kept = [
+        { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
+        { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
+        {
+          guard: starts((effect) =>
+            Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
+          ),
+          log: ["do 1", "do 2", "undo 1"],
+          gives: 2
+        },
+        { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
+      ]
+      for (const { guard, log, gives } of kept) {
+        const outcome = yield* valueOf(job(guard.task).run())
+        expect(guard.log).toEqual(log)
+        expect(outcome).toMatchObject({ payload: gives })
+      }
+    })
   )
 
-  it.effect("a rollback undoes both executions of a repeated task", () =>
+  it.effect("a rollback compensates a step twice if a guard executed the step twice", () =>
     Effect.gen(function* () {
       const { log, task } = starts((effect) => Effect.andThen(effect, effect))
       const run = job(task, Effect.fail(later)).run()
@@ -134,7 +132,7 @@ describe("compensations inside a `.guard` wrapper", () => {
   )
 
   // The parent fails with `CompensationFailed`, whether the timeout comes from `.guard` or from `.timeout`.
-  it.effect("a parent cannot retry or catch the failed rollback of a timed-out child", () =>
+  it.effect("a parent fails despite its `retry` and `catch` if a child times out and then fails to roll back", () =>
     Effect.gen(function* () {
       const call = Job.task(
         "Work",
@@ -159,29 +157,31 @@ describe("compensations inside a `.guard` wrapper", () => {
 })
 
 describe("successful polls", () => {
-  it.effect("a successful poll is compensated if the run is interrupted during the handler's finalizers", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const Work = Job.poll(
-        "Work",
-        function* ({ to }) {
-          yield* Effect.addFinalizer(() => Effect.sleep("100 millis"))
-          log.push("do 1")
-          return to.Next(1)
-        },
-        { schedule: Schedule.spaced("1 second") }
-      ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
-      const fiber = yield* Effect.forkChild(job(Work).run())
-      yield* TestClock.adjust("50 millis")
-      const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
-      yield* TestClock.adjust("1 second")
-      ended(interrupting)
-      expect(Exit.isFailure(ended(fiber))).toBe(true)
-      expect(log).toEqual(["do 1", "undo 1"])
-    })
+  it.effect(
+    "a polling state is compensated if the run is interrupted while the successful check is still cleaning up",
+    () =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const Work = Job.poll(
+          "Work",
+          function* ({ to }) {
+            yield* Effect.addFinalizer(() => Effect.sleep("100 millis"))
+            log.push("do 1")
+            return to.Next(1)
+          },
+          { schedule: Schedule.spaced("1 second") }
+        ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
+        const fiber = yield* Effect.forkChild(job(Work).run())
+        yield* TestClock.adjust("50 millis")
+        const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
+        yield* TestClock.adjust("1 second")
+        ended(interrupting)
+        expect(Exit.isFailure(ended(fiber))).toBe(true)
+        expect(log).toEqual(["do 1", "undo 1"])
+      })
   )
 
-  it.effect("a poll ignores its schedule if the first call succeeds", () =>
+  it.effect("a polling state finishes without consulting its schedule if the first check succeeds", () =>
     Effect.gen(function* () {
       const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
       for (const step of steps) {

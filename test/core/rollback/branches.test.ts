@@ -40,7 +40,8 @@ describe("a timeout on a join", () => {
     })
   )
 
-  it.effect("successful branches are undone after a timeout with `rollback: Cause.hasFails`", () =>
+  // The `rollback: Cause.hasFails` option excludes interruptions, but a timeout counts as an error.
+  it.effect("a timeout compensates the successful branches when the workflow is set to roll back on errors alone", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Round.implement(
@@ -60,7 +61,7 @@ describe("a timeout on a join", () => {
   )
 })
 
-describe("interrupting a run during a split", () => {
+describe("interrupting a run during parallel work", () => {
   it.effect("an interrupted run undoes its successful branches first, and then the earlier states", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -90,7 +91,7 @@ describe("interrupting a run during a split", () => {
     })
   )
 
-  it.effect("an interruption during the join handler undoes every item of the `forEach`", () =>
+  it.effect("a run compensates every `forEach` item if it is interrupted while joining their results", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -152,7 +153,7 @@ describe("late results from uninterruptible branches", () => {
       .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
 
   // The branch succeeds after losing `Join.any`, and is undone right away. The rollback must not undo it again.
-  it.effect("a losing branch is undone only once when the run later fails", () =>
+  it.effect("a branch is not compensated twice if it succeeds after losing a race and the run later fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -161,7 +162,7 @@ describe("late results from uninterruptible branches", () => {
     })
   )
 
-  it.effect("a branch that succeeds after losing `Join.any` is undone even though the run succeeds", () =>
+  it.effect("a branch is compensated if it succeeds after losing a `Join.any` race, even though the run succeeds", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = tooLate(ledger).join(Join.any, ({ results, to }) => to.After(results.branch))
@@ -201,20 +202,22 @@ describe("late results from uninterruptible branches", () => {
     })
   )
 
-  // The loser succeeds after losing `Join.any`. The winner is undone because a later state fails.
-  it.effect("a losing `forEach` item is undone before the winning item", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const work = Round.forEach(
-        "Work",
-        () => [10, 50],
-        ({ item }) => succeedAfter(item, item)
-      )
-        .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
-        .join(Join.any, ({ to }) => to.After("joined"))
-      yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
-      expect(ledger.undone).toEqual(["50", "10", "before"])
-    })
+  // The loser succeeds after losing `Join.any`. The winner is compensated only when a later state fails.
+  it.effect(
+    "when a run fails after a race between `forEach` items, a late finisher is compensated before the winner",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const work = Round.forEach(
+          "Work",
+          () => [10, 50],
+          ({ item }) => succeedAfter(item, item)
+        )
+          .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
+          .join(Join.any, ({ to }) => to.After("joined"))
+        yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
+        expect(ledger.undone).toEqual(["50", "10", "before"])
+      })
   )
 })
 

@@ -61,16 +61,20 @@ describe("rolling back a completed child workflow", () => {
     })
   )
 
-  it.effect("a parent's exit state undoes the child's steps only if marked `rollback: true`", () =>
-    Effect.gen(function* () {
-      const off = new Ledger()
-      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
-      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-      const done = new Ledger()
-      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-      expect(done.undone).toEqual([])
-    })
+  it.effect(
+    "a child's steps are compensated if the parent reaches an exit marked `rollback: true`, but not a normal exit",
+    () =>
+      Effect.gen(function* () {
+        const off = new Ledger()
+        yield* valueOf(
+          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
+        )
+        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+        const done = new Ledger()
+        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+        expect(done.undone).toEqual([])
+      })
   )
 
   it.effect("the child's compensations use the child's services rather than the parent's", () =>
@@ -121,7 +125,7 @@ describe("rolling back a completed child workflow", () => {
   )
 })
 
-describe("rolling back a child workflow that fails", () => {
+describe("rolling back a failed child workflow", () => {
   it.effect("the child is rolled back before the parent's catch handler receives its error", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -132,7 +136,7 @@ describe("rolling back a child workflow that fails", () => {
     })
   )
 
-  it.effect("a failed child is rolled back before each retry of the call", () =>
+  it.effect("a failed child is rolled back before each of the parent's retries", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       let asked = 0

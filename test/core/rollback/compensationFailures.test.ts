@@ -225,12 +225,14 @@ describe("executing a compensation", () => {
     })
   )
 
-  it.effect("a compensation that interrupts itself is listed in `failures` with the interruption as its cause", () =>
-    Effect.gen(function* () {
-      const workflow = trip({ ...written(new Ledger()), hotel: () => Effect.interrupt }, failing)
-      const [hotel] = compensationFailure(yield* settle(workflow.run("4A"))).failures
-      expect(Cause.hasInterruptsOnly(hotel!.cause)).toBe(true)
-    })
+  it.effect(
+    "a `CompensationFailed` error lists a compensation as failed if that compensation returns `Effect.interrupt`",
+    () =>
+      Effect.gen(function* () {
+        const workflow = trip({ ...written(new Ledger()), hotel: () => Effect.interrupt }, failing)
+        const [hotel] = compensationFailure(yield* settle(workflow.run("4A"))).failures
+        expect(Cause.hasInterruptsOnly(hotel!.cause)).toBe(true)
+      })
   )
 
   it.effect("a synchronous compensation succeeds if it returns, and is reported as failed if it throws", () =>
@@ -347,7 +349,7 @@ describe("failing compensations in a `split`", () => {
       })
   )
 
-  it.effect("a timed-out `split` ends the run with `CompensationFailed`, skipping `retry` and `catch`", () =>
+  it.effect("a run skips `retry` and `catch` if a `split` times out and a branch's compensation then fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
@@ -378,7 +380,7 @@ describe("failing compensations in a `split`", () => {
     })
   )
 
-  it.effect("an interrupted run skips the compensation of an unfinished branch", () =>
+  it.effect("interrupting a run before a branch finishes never triggers that branch's failing compensation", () =>
     Effect.gen(function* () {
       const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
       yield* TestClock.adjust(5)

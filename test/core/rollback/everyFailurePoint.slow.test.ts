@@ -93,8 +93,8 @@ class Pair extends Workflow.define("Pair")
   .exit("Done", Schema.Void)
   .start("First") {}
 
-describe("rolling back synchronous handlers", () => {
-  it.effect("a step is undone even if its handler interrupts the run just before returning", () =>
+describe("rolling back synchronous steps", () => {
+  it.effect("a step is compensated even if it interrupts its own run just before returning", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []

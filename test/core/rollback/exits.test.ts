@@ -62,7 +62,7 @@ describe("exits with `rollback: true`", () => {
   )
 
   it.effect(
-    "reaching such an exit runs the compensations even if the workflow's `rollback` option is a predicate that always returns false",
+    "an exit marked `rollback: true` triggers compensations even if the workflow is set never to roll back on failure",
     () =>
       Effect.gen(function* () {
         const causes: Array<Cause.Cause<unknown>> = []
@@ -194,7 +194,7 @@ describe("exits with `rollback: true`", () => {
   )
 })
 
-describe("normal exits", () => {
+describe("rollback in workflows with normal exits", () => {
   it.effect("a run that reaches a normal exit undoes nothing", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -217,7 +217,7 @@ describe("normal exits", () => {
   )
 
   it.effect(
-    "if the last handler interrupts its own run just before returning, the run ends as interrupted and all its steps are undone",
+    "a run rolls back instead of finishing if its last handler interrupts the run just before returning a normal exit",
     () =>
       Effect.gen(function* () {
         const ledger = new Ledger()

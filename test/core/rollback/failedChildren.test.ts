@@ -31,7 +31,7 @@ const asking = (first: string) =>
     { concurrency: 1 }
   )
 
-it("a child's failed compensation fails the parent even under `Join.any`", async () => {
+it("a parent fails if a child's compensation fails, even when another branch could win the `Join.any` race", async () => {
   const refunds: Array<string> = []
   const race = (first: string) =>
     play(Effect.provide(Job.implement({ Work: asking(first).join(Join.any, done) }).run(0), hotel(refunds)))

@@ -32,7 +32,7 @@ describe("states marked `final`", () => {
       )
   )
 
-  it.effect("entering a `final` state makes the previous step permanent", () =>
+  it.effect("a step can no longer be compensated once the run enters a state marked `final`", () =>
     Effect.map(undoneAfter(["Settle"]), (undone) => assert.deepStrictEqual(undone, []))
   )
 
@@ -46,7 +46,7 @@ describe("states marked `final`", () => {
 })
 
 it.effect.each(["Kept", "Done"] as const)(
-  "a step that leads to a `final` state is still undone if the run is interrupted before entering that state (state: '%s')",
+  "a step is compensated if the run is interrupted just before a `final` state would make the step irreversible (state: '%s')",
   (target) =>
     Effect.gen(function* () {
       const Sale = Workflow.define("Sale")
@@ -76,7 +76,7 @@ it.effect.each(["Kept", "Done"] as const)(
 
 // An exit state can be marked `final` too.
 it.effect.each(basketCases)(
-  "a parent's rollback stops where the child entered a state marked `final` (case: %s)",
+  "a parent's rollback skips the steps that came before its child entered a state marked `final` (how the child ends: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

@@ -85,35 +85,41 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
   })
 
 describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
-  "racing two child runs (race around: %s)",
+  "racing a child against a duplicate (guard wraps: %s)",
   (around) => {
     describe.each(["memory", "journal"] as const)("parent storage: %s", (parent) => {
-      it.effect("the faster child run wins if neither uses an idempotency key", () =>
-        Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
-          expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
-        )
+      it.effect(
+        "the faster child run wins the race if neither has begun a side effect by reading an idempotency key",
+        () =>
+          Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
+            expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+          )
       )
 
       // Both child runs would charge a customer, but only the winner may do so.
-      it.effect("the second child run wins if it uses an idempotency key first", () =>
-        Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
-          expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
-        )
+      it.effect(
+        "the duplicate child run wins the race if it reads an idempotency key before the original run does",
+        () =>
+          Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+          )
       )
 
-      it.effect("the first child run wins if it uses an idempotency key first", () =>
-        Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
-          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
-        )
+      it.effect(
+        "the original child run wins the race if it reads an idempotency key before the duplicate run does",
+        () =>
+          Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+            expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+          )
       )
 
-      it.effect("only one child run gets an idempotency key if both ask at once", () =>
+      it.effect("just one child run obtains an idempotency key if both try to read their keys at the same moment", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("a durable child is started only once, with a warning", () =>
+      it.effect("a guard does not start a durable child a second time, and warns instead", () =>
         Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
@@ -132,7 +138,7 @@ describe("`.guard` around a child workflow call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("repeating a successful call gives each child run its own idempotency key", () =>
+  it.effect("each child run gets its own idempotency key when a guard repeats a successful call to the child", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -141,7 +147,7 @@ describe("`.guard` around a child workflow call", () => {
   )
 
   // The parent's handler for the second result must not get an idempotency key.
-  it.effect("the parent handles only the first result when two racing children both finish", () =>
+  it.effect("a parent handles just the first result when a guard races two child runs and both finish", () =>
     Effect.gen(function* () {
       const charged: Array<readonly [string, number]> = []
       let asked = 0
@@ -165,7 +171,7 @@ describe("`.guard` around a child workflow call", () => {
 
   // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "an abandoned attempt cannot obtain a new idempotency key (abandoned after: %s)",
+    "a child's handler cannot obtain a new idempotency key after a second attempt has replaced that handler (replaced through: %s)",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -195,7 +201,7 @@ describe("`.guard` around a child workflow call", () => {
       })
   )
 
-  it.effect("racing two attempts of a `split` works with a child call and a signal branch", () =>
+  it.effect("a run finishes when a guard races two attempts at a `split` that calls a child and awaits a signal", () =>
     Effect.gen(function* () {
       class Vote extends Workflow.define("Vote")
         .signal("Yes", Schema.Void)
