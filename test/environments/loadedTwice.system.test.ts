@@ -66,15 +66,17 @@ describe("registering a workflow twice", () => {
     })
   )
 
-  it.live("a second `Durable.layer` warns only if both layers use the same PostgreSQL schema", () =>
-    Effect.gen(function* () {
-      const inSchema = (schema: string) =>
-        Layer.provide(
-          Durable.layer(evaluate("new").mail),
-          Layer.effect(Durable.Journal, openIn(server().url, { schema }))
-        )
-      expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
-    })
+  it.live(
+    "a second `Durable.layer` warns about old handlers if it shares the first layer's PostgreSQL schema, but not otherwise",
+    () =>
+      Effect.gen(function* () {
+        const inSchema = (schema: string) =>
+          Layer.provide(
+            Durable.layer(evaluate("new").mail),
+            Layer.effect(Durable.Journal, openIn(server().url, { schema }))
+          )
+        expect(yield* warningsOf(inSchema("one"), inSchema("other"), inSchema("one"))).toEqual(oldHandlers)
+      })
   )
 
   // There is no conflict with the same handlers, another version or another journal.
@@ -86,16 +88,18 @@ describe("registering a workflow twice", () => {
     })
   )
 
-  it.live("a second `Durable.layer` takes over without a warning once the first is closed", () =>
-    Effect.gen(function* () {
-      const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
-      yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
-      yield* Scope.close(scope, Exit.void)
-      const { lines, logger } = logsOf("Warn")
-      const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
-      expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
-      expect(lines).toEqual([])
-    })
+  it.live(
+    "a second `Durable.layer` executes the workflow with its own handlers, and without a warning, once the first layer is closed",
+    () =>
+      Effect.gen(function* () {
+        const [filename, scope, { Mail, mail }] = [yield* newFile, yield* Scope.make(), evaluate("new")]
+        yield* Layer.buildWithScope(inFile(filename, evaluate("old")), scope)
+        yield* Scope.close(scope, Exit.void)
+        const { lines, logger } = logsOf("Warn")
+        const live = Durable.layer(mail).pipe(Layer.provide(SqliteJournal.layer({ filename })), Layer.provide(logger))
+        expect(yield* Effect.provide(Mail.run(), live)).toMatchObject({ payload: "new" })
+        expect(lines).toEqual([])
+      })
   )
 })
 

@@ -116,11 +116,14 @@ describe("parsing an OpenRTB bid request", () => {
     ["with a byte order mark", (text: string) => Buffer.from(`\uFEFF${text}`)],
     ["in UTF-16", (text: string) => Buffer.from(`\uFEFF${text}`, "utf16le")],
     ["with Windows line endings", (text: string) => Buffer.from(text.replaceAll("\n", "\r\n"))]
-  ])("the parser accepts files in other common text formats (saved: %s)", async (_, save) => {
-    const text = JSON.stringify(request, null, 2)
-    const saved = await Effect.runPromise(parseRequest(textOf(save(text))))
-    expect(saved).toEqual(await Effect.runPromise(parseRequest(text)))
-  })
+  ])(
+    "the parser gives the same result regardless of a file's encoding or line endings (file saved: %s)",
+    async (_, save) => {
+      const text = JSON.stringify(request, null, 2)
+      const saved = await Effect.runPromise(parseRequest(textOf(save(text))))
+      expect(saved).toEqual(await Effect.runPromise(parseRequest(text)))
+    }
+  )
 
   it("a request body that starts with a byte order mark is parsed normally", async () => {
     const text = JSON.stringify(request)

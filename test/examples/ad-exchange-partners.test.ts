@@ -336,7 +336,7 @@ describe("a bid request's time limit", () => {
       0,
       ["no partner answered", 200, 200]
     ]
-  ] as const)("%s", ([, more, partnerTakes, lookupTakes, expected]) =>
+  ] as const)("an auction keeps to the time limit (rule: %s)", ([, more, partnerTakes, lookupTakes, expected]) =>
     Effect.map(run(more, partnerTakes, lookupTakes), (ended) => expect(ended).toEqual(expected))
   )
 })

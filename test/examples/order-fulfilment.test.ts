@@ -213,13 +213,16 @@ describe("delivered orders", () => {
     })
   )
 
-  it.effect("payment authorisation is retried within one step until the gateway answers again", () =>
-    Effect.gen(function* () {
-      const authorise = inTurn(down, Effect.never, Effect.succeed("late"))
-      const { outcome, states } = yield* fulfil({ payments: { authorise: () => authorise } })
-      expect(outcome?._tag).toBe("Delivered")
-      expect(states.filter((state) => state === "Authorise")).toHaveLength(1)
-    })
+  // The retries all happen within one step.
+  it.effect(
+    "an order is delivered even if the payment gateway fails and then hangs before authorising the payment",
+    () =>
+      Effect.gen(function* () {
+        const authorise = inTurn(down, Effect.never, Effect.succeed("late"))
+        const { outcome, states } = yield* fulfil({ payments: { authorise: () => authorise } })
+        expect(outcome?._tag).toBe("Delivered")
+        expect(states.filter((state) => state === "Authorise")).toHaveLength(1)
+      })
   )
 
   it.effect.each([

@@ -179,7 +179,7 @@ describe("examples with signals and timers", () => {
 })
 
 describe("crash recovery in the examples", () => {
-  it.effect("a cluster manager gives the same replies despite a crash at any point", () =>
+  it.effect("the cluster manager example gives the same replies to signals with or without a crash at any point", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(cluster, 4, {
         signals: [
@@ -229,7 +229,7 @@ describe("crash recovery in the examples", () => {
     })
   )
 
-  it.effect("a cancelled edit is discarded despite a crash at any point", () =>
+  it.effect("the name editor example discards a cancelled edit despite a crash at any point", () =>
     Effect.gen(function* () {
       const report = yield* Testing.crashes(
         makeFriend(() => Effect.sleep("1 hour")),

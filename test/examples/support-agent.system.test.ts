@@ -163,8 +163,11 @@ it("an approved refund is paid and reported exactly once, no matter when the pro
 it.each([
   ["1 day", "declined"],
   ["4 days", "not decided in time"]
-] as const)("the customer is told why a refund was not paid (time until it is declined: %s)", async (at, result) => {
-  ledger.clear()
-  await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
-  expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
-})
+] as const)(
+  "the customer is told whether an unpaid refund was declined or timed out (delay before the `Decline` signal: %s)",
+  async (at, result) => {
+    ledger.clear()
+    await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
+    expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
+  }
+)

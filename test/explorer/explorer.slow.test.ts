@@ -2,8 +2,7 @@
 import { expect, it } from "vitest"
 import { search } from "./search.ts"
 
-// "Correctly" means that the run's side effects are consistent with its outcome.
-it("a random workflow behaves correctly in every explored order of events", () => {
+it("a random workflow has side effects that match its outcome in every explored order of events", () => {
   // With this seed, just 14 workflows cover every kind of work with every policy that can wrap it.
   expect([...search(4393, { shapes: 14, processes: 40, surprises: 3 })]).toEqual([])
 })

@@ -31,7 +31,7 @@ const shipment: Shipment = { number: "H-1", carrier: "Heron", daysLeft: 2 }
 
 describe("a circuit breaker around a poll", () => {
   // Each carrier has its own circuit.
-  it.effect("failed polls open only the circuit for their own key", () => {
+  it.effect("a breaker with one circuit per key opens just the circuit of the key whose polls fail", () => {
     const { asked, services } = openCarriers(down, down, down, down, delivered)
     const gullShipment = { ...shipment, carrier: "Gull" }
     return Effect.gen(function* () {
@@ -49,15 +49,18 @@ describe("a circuit breaker around a poll", () => {
   })
 
   // The `catchTag` comes before the breaker in the chain, so the breaker wraps it.
-  it.effect("a `PollExhausted` error does not open the circuit if caught inside the breaker", () => {
-    const { asked, services } = openCarriers(onItsWay)
-    return Effect.gen(function* () {
-      yield* Effect.forkChild(parcel.run(shipment))
-      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
-      yield* TestClock.adjust("2 hours")
-      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
-      yield* TestClock.adjust("1 minute")
-      expect(asked.at(-1)).toBe("H-3")
-    }).pipe(Effect.provide(services))
-  })
+  it.effect(
+    "a `PollExhausted` error does not open the circuit if the breaker wraps a `catchTag` that handles the error",
+    () => {
+      const { asked, services } = openCarriers(onItsWay)
+      return Effect.gen(function* () {
+        yield* Effect.forkChild(parcel.run(shipment))
+        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
+        yield* TestClock.adjust("2 hours")
+        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
+        yield* TestClock.adjust("1 minute")
+        expect(asked.at(-1)).toBe("H-3")
+      }).pipe(Effect.provide(services))
+    }
+  )
 })

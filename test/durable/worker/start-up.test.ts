@@ -24,7 +24,7 @@ const migrations = [Durable.migrate(Before, Order, {})]
 
 const on = (journal: Durable.Journal) => Layer.succeed(Durable.Journal, journal)
 
-it.live("a new worker does not read the journal messages that were sent before it started", () =>
+it.live("a new worker does not scan old signals that were sent to other workflows' runs before it started", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* journal.create(newRun("other", { workflow: "Other" }))
@@ -72,7 +72,7 @@ it.effect("a worker executes due runs while still searching for runs to migrate"
   })
 )
 
-it.effect("new workers stop searching for runs to migrate a day after the deploy", () =>
+it.effect("once a migration has been deployed for a day, new workers no longer search for runs to migrate", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     /** Runs a process for some hours, and returns how often it scanned the waiting runs. */

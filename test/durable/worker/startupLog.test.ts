@@ -28,7 +28,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 )
 
 it.effect.each(cases)(
-  "the start-up log does not count a run created during start-up (existing runs: $earlier, created by: $way, slow journal call: $slow)",
+  "a worker's start-up message leaves newly created runs out of its count of existing runs (existing runs: $earlier, created by: $way, slow journal call: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

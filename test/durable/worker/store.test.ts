@@ -103,25 +103,27 @@ const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [statu
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
   "store changes in failed attempts (run executed by: %s)",
   (executor) => {
-    // The changes are not undone by the failure, nor repeated when the run continues after a wait.
-    it.effect.each(cases)("a failed attempt's changes are applied exactly once (changed by: %s)", ([, Pay, expected]) =>
-      Effect.gen(function* () {
-        const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
-        yield* Durable.start(Payout, undefined, { id: "p" })
-        if (executor === "one process") yield* Layer.build(layer)
-        for (let round = 0; round < 3; round++) {
-          if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
-          if (executor === "processes that stop")
-            yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
-          yield* TestClock.adjust("40 minutes")
-        }
-        expect(yield* lines).toEqual(["done", expected])
-      }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
+    // The run waits after the failure, and must not repeat the change when it continues.
+    it.effect.each(cases)(
+      "a change to the run's store is neither lost nor duplicated when the attempt that made it fails (source of the change: %s)",
+      ([, Pay, expected]) =>
+        Effect.gen(function* () {
+          const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
+          yield* Durable.start(Payout, undefined, { id: "p" })
+          if (executor === "one process") yield* Layer.build(layer)
+          for (let round = 0; round < 3; round++) {
+            if (executor === "calls of work") yield* Effect.forkChild(Durable.work(layer))
+            if (executor === "processes that stop")
+              yield* Effect.forkChild(Effect.provide(Effect.sleep("1 minute"), Layer.fresh(layer)))
+            yield* TestClock.adjust("40 minutes")
+          }
+          expect(yield* lines).toEqual(["done", expected])
+        }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), Logger.layer([])]))
     )
   }
 )
 
-it.effect("a failed branch's store change is applied exactly once across a restart", () =>
+it.effect("a branch updates the run's store exactly once, even if the branch then fails and the process restarts", () =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })

@@ -95,18 +95,20 @@ describe("events in a run's stream", () => {
     })
   )
 
-  it.effect("interrupting a task discards the task's events but keeps those from its signal handlers", () =>
-    Effect.gen(function* () {
-      const Think = saying.on({
-        Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
+  it.effect(
+    "when a signal interrupts a state's main handler, the stream discards that handler's events but keeps the signal handlers' events",
+    () =>
+      Effect.gen(function* () {
+        const Think = saying.on({
+          Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
+        })
+        const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
+        expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
+          "Discarded ab",
+          "Kept hi",
+          "Kept stop"
+        ])
       })
-      const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
-      expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
-        "Discarded ab",
-        "Kept hi",
-        "Kept stop"
-      ])
-    })
   )
 
   it.effect("cancelling a run discards the events of its current step", () =>
@@ -116,38 +118,42 @@ describe("events in a run's stream", () => {
     })
   )
 
-  it.effect("a race between attempts or branches keeps only the winner's events", () =>
-    Effect.gen(function* () {
-      const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
-      expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
-      const Think = Chat.split("Think", {
-        slow: (context) => Effect.andThen(say(context, "s"), Effect.never),
-        fast: (context) => say(context, "f")
+  it.effect(
+    "the stream discards the loser's events when two branches, or two concurrent calls of one handler, race each other",
+    () =>
+      Effect.gen(function* () {
+        const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
+        expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
+        const Think = Chat.split("Think", {
+          slow: (context) => Effect.andThen(say(context, "s"), Effect.never),
+          fast: (context) => say(context, "f")
+        })
+          .join(Join.any, ({ to }) => to.Done(""))
+          .catch(Effect.die)
+        expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded s", "Kept f"])
       })
-        .join(Join.any, ({ to }) => to.Done(""))
-        .catch(Effect.die)
-      expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded s", "Kept f"])
-    })
   )
 
-  it.effect("cancelling a run keeps the events from its completed polls", () =>
-    Effect.gen(function* () {
-      let calls = 0
-      const Think = Chat.poll(
-        "Think",
-        ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
-        { schedule: "1 minute" }
-      ).catch(Effect.die)
-      const cancel = Effect.gen(function* () {
-        const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
-        expect(textsOf(first)).toEqual(["Kept 1"])
-        yield* later(90_000, Durable.cancel(Chat, "c"))
+  it.effect(
+    "cancelling a run in a polling state keeps the events that finished calls of the polling handler emitted",
+    () =>
+      Effect.gen(function* () {
+        let calls = 0
+        const Think = Chat.poll(
+          "Think",
+          ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
+          { schedule: "1 minute" }
+        ).catch(Effect.die)
+        const cancel = Effect.gen(function* () {
+          const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
+          expect(textsOf(first)).toEqual(["Kept 1"])
+          yield* later(90_000, Durable.cancel(Chat, "c"))
+        })
+        expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
       })
-      expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
-    })
   )
 
-  it.effect("a run without a journal can emit an event declared with `keep`", () =>
+  it.effect("a run without a journal can emit an event that is declared to be saved in the stream", () =>
     Effect.gen(function* () {
       const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
       expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
@@ -195,26 +201,29 @@ describe("a crash at any journal write", () => {
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
-  it.effect("a retried split keeps only the events from each branch's last execution", () => {
-    const Think = Chat.split("Think", {
-      stored: unique,
-      other: unique,
-      // The first attempt fails, even after a crash, unless the branch `stored` has restarted.
-      failing: ({ attempt }) =>
-        Effect.delay(
-          Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
-          "2 seconds"
-        )
-    })
-      .journal({ stored: Schema.String })
-      .join(Join.all, ({ results, to }) => {
-        calls = 0
-        return to.Done(`${results.stored} ${results.other}`)
+  it.effect(
+    "when parallel branches are retried, the run's stream keeps just the events from each branch's last execution",
+    () => {
+      const Think = Chat.split("Think", {
+        stored: unique,
+        other: unique,
+        // The first attempt fails, even after a crash, unless the branch `stored` has restarted.
+        failing: ({ attempt }) =>
+          Effect.delay(
+            Effect.suspend(() => (attempt === 1 && calls % 2 === 0 ? down : Effect.void)),
+            "2 seconds"
+          )
       })
-      .retry({ times: 1 })
-    calls = 0
-    return atEachWrite(Durable.layer(Chat.implement({ Think })))
-  })
+        .journal({ stored: Schema.String })
+        .join(Join.all, ({ results, to }) => {
+          calls = 0
+          return to.Done(`${results.stored} ${results.other}`)
+        })
+        .retry({ times: 1 })
+      calls = 0
+      return atEachWrite(Durable.layer(Chat.implement({ Think })))
+    }
+  )
 
   // The items' results are saved in the journal.
   it.effect("the stream keeps only the events from the successful execution of each `forEach` item", () => {
@@ -289,14 +298,16 @@ describe("failures to save an event", () => {
     })
   )
 
-  it.effect("a handler dies if it emits too many events without awaiting `emit`", () =>
-    Effect.gen(function* () {
-      const defect = yield* defectOf(async (emit) => {
-        await emit.Token("first")
-        for (let n = 0; n < 20_000; n++) emit.Token("word")
+  it.effect(
+    "a handler gets a defect if it calls `emit` without awaiting until the unsaved events exceed the size limit",
+    () =>
+      Effect.gen(function* () {
+        const defect = yield* defectOf(async (emit) => {
+          await emit.Token("first")
+          for (let n = 0; n < 20_000; n++) emit.Token("word")
+        })
+        expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
       })
-      expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
-    })
   )
 
   it.effect("a handler dies if too many events are waiting for an unresponsive journal", () =>
@@ -313,7 +324,7 @@ describe("failures to save an event", () => {
     })
   )
 
-  it.effect("an emitting handler dies if the journal does not support streams", () =>
+  it.effect("emitting an event causes a defect if the journal does not support streams", () =>
     Effect.gen(function* () {
       const real = make(new MemoryDatabase())
       expect(
@@ -333,7 +344,7 @@ describe("writing stream events in batches", () => {
       return { batches, ...(yield* play(worker, Effect.void, journal)) }
     })
 
-  it.effect("the first event is written immediately, and later events every 50 ms", () =>
+  it.effect("the first event is written to the journal immediately, and later events are written every 50 ms", () =>
     Effect.gen(function* () {
       const Think = Chat.task("Think", function* ({ emit, to }) {
         for (let count = 0; count < 12; count++) yield* Effect.andThen(emit.Token("a"), Effect.sleep(11))

@@ -142,7 +142,8 @@ describe("flowcharts that exceed Mermaid's limits", () => {
     ])
   })
 
-  it("Mermaid parses an oversized flowchart, including its warning comment, once `maxEdges` is raised", async () => {
+  // An oversized flowchart contains a comment that warns about its size. That comment must parse too.
+  it("Mermaid parses a flowchart that has too many edges once the `maxEdges` limit is raised", async () => {
     mermaid.initialize({ startOnLoad: false, maxEdges: 501 })
     await expect(mermaid.parse(edges(501))).resolves.toMatchObject({ diagramType: "flowchart-v2" })
     mermaid.initialize({ startOnLoad: false })

@@ -123,7 +123,7 @@ describe("a run's progress on a diagram", () => {
     ])
   })
 
-  it("the `now` option extends the durations of an unfinished run, but not of a finished one", () => {
+  it("durations are measured up to the time in the `now` option, unless the run has already finished", () => {
     const run = new Script("Everything", "r-1").start("Approve").wait("signal", { signals: ["Yes"] })
     const now = 2 * 3_600_000
     expect(Diagram.mermaid(everything, { run: run.events, now })).toContain("2 h waiting")
@@ -200,7 +200,7 @@ describe("a run's progress on a diagram", () => {
     expect(added("Choose")).toEqual(["took 10 ms", "interrupted"])
   })
 
-  it("an exit is marked as failed if its rollback fails", () => {
+  it("a workflow's exit node is marked as failed if a compensation fails after the run reaches that exit", () => {
     const run = new Script("Everything", "r-1").start("Approve").at(5).choose("Refused")
     const failed = run.events.concat(
       new Script("Everything", "r-1", 9)
@@ -212,7 +212,8 @@ describe("a run's progress on a diagram", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  it("a failure highlights the 'any state' edge if there is no direct edge", () => {
+  // The fallback edge starts at the node labelled "any state".
+  it("a failure highlights the workflow-wide fallback edge if the failed state has no edge to the state that follows", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
@@ -221,7 +222,7 @@ describe("a run's progress on a diagram", () => {
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("a failure highlights the state's own edge in preference to the 'any state' edge", () => {
+  it("a failure highlights the failed state's own edge, rather than the workflow-wide fallback edge, if both have the same target", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])

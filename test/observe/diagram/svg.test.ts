@@ -84,7 +84,7 @@ describe("SVG diagrams", () => {
     })
   )
 
-  it.effect("nested child workflows are drawn once for each state that calls them", () =>
+  it.effect("a child workflow is drawn separately, with its own children, for each state that calls it", () =>
     Effect.gen(function* () {
       const diagram = yield* draw(outer, { callees: [middle, Inner] })
       const called = (path: string) => ["Call", "Done", "Call/Work", "Call/Done", "Call/Failed"].map((id) => path + id)

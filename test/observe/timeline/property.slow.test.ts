@@ -30,7 +30,7 @@ describe.each([
     )
   })
 
-  it("the SVG has as many lanes as the text timeline, and nothing overlaps or leaves the image", () => {
+  it("a random timeline has as many rows in SVG as in text, and nothing overlaps or leaves the image", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
         const timeline = readTimeline(Timeline.svg(events))

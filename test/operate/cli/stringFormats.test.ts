@@ -86,7 +86,7 @@ it.each([
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
 ] as const)(
-  "the CLI does not enforce a string format that the schema treats leniently (schema feature: %s)",
+  "the CLI accepts a string that violates a declared format, such as URL, if the workflow's schema would accept it (schema feature: %s)",
   async (_, schema, value) => {
     expect((await describedInJournal(schema))(value)).toBeUndefined()
   }

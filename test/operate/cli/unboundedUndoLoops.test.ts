@@ -5,15 +5,15 @@ import { Workflow } from "sluice"
 import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
-it("`sluice check` reports a loop that accumulates steps to undo without limit, unless a state in the loop is marked `final`", () => {
+// A state marked `final` is a point of no return: the steps before it are never compensated.
+it("`sluice check` reports a loop that endlessly accumulates compensations, unless one of its states is a point of no return", () => {
   const loopsOf = (final: boolean) =>
     findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
   assert.deepStrictEqual(loopsOf(true), [])
 })
 
-// The check looks for loops that keep accumulating steps to undo.
-it("`sluice check` does not flag a loop for a compensation on the transition that leaves it", () => {
+it("`sluice check` does not report that a loop accumulates compensations if the one compensation belongs to the loop's outgoing transition", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(
@@ -27,7 +27,7 @@ it("`sluice check` does not flag a loop for a compensation on the transition tha
 })
 
 // The child's steps cannot be undone if all its exits are `final`.
-it("`sluice check` flags a loop that keeps calling a child workflow whose steps can be undone", () => {
+it("`sluice check` reports that a loop accumulates compensations if it keeps calling a child workflow that has compensations", () => {
   const Monthly = Workflow.define("Monthly").state("Renew", Schema.Void, ["Renew"]).start("Renew")
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {

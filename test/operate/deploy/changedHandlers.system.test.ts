@@ -43,7 +43,7 @@ const change = async (before: string, now: string, ...more: Array<string>) => {
   return check(changed.change(now), ...more)
 }
 
-describe("deploy checks of branches and timers", () => {
+describe("checking changed timers and parallel branches", () => {
   it.each([
     ["a handler without branches to branch 'bank', branch 'log'", task, split("bank", "log")],
     ["branch 'bank' to branch 'sepa'", split("bank", "log"), split("sepa", "log")],
@@ -82,7 +82,7 @@ describe("deploy checks of branches and timers", () => {
     expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
   })
 
-  it("the check passes if the changed handler gets a new state beside the old one", async () => {
+  it("the check passes if a deploy puts changed branches in a new state and keeps the old state", async () => {
     const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
     const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
     const changed = (await published(moduleOf(split("bank")))).change(now)
@@ -90,7 +90,8 @@ describe("deploy checks of branches and timers", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  it("the Markdown report flags an unsafe change to timers in the `policy` option", async () => {
+  // The delay of 3 days moves from the first timer to the second.
+  it("the Markdown report flags a deploy as unsafe if it shifts the timers set in the workflow's `policy` option", async () => {
     const sharing = (...days: Array<number>) =>
       moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
     const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
@@ -99,20 +100,19 @@ describe("deploy checks of branches and timers", () => {
     expect(code).toBe(1)
   })
 
-  it("increasing the workflow's version turns an unsafe branch change into a warning", async () => {
+  it("the check warns about a renamed parallel branch, instead of failing, if the workflow's version is increased", async () => {
     const { code, stdout } = await change(moduleOf(split("bank")), moduleOf(split("sepa"), { version: 2 }))
     expect(stdout).toContain("warning: at Pay: its work changes from branch 'bank' to branch 'sepa'")
     expect(code).toBe(0)
   })
 
-  it("a harmless timer change passes with a warning until `sluice publish` is run", async () => {
+  it("the check passes after a harmless timer change, but warns that the published definitions are out of date", async () => {
     const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
     expect(stderr).toContain("has other branches or timers than the code")
     expect(code).toBe(0)
   })
 
-  // Earlier releases of `sluice publish` did not record them.
-  it("the check passes if the published definitions do not record branches and timers", async () => {
+  it("the check passes if an earlier release of `sluice publish` saved the definitions without their branches and timers", async () => {
     const shop = await published(moduleOf(split("bank") + timers(3, 7)))
     const file = shop.file.replace(/ts$/, "published.ts")
     writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))

@@ -171,8 +171,7 @@ describe("`sluice check --against`", () => {
     `)
   })
 
-  // Zod schemas hint that the user is on the Promise API, which `open` belongs to.
-  it("the check suggests passing migrations to `open` if the workflow uses Zod schemas", async () => {
+  it("the check's advice on migrations mentions the Promise API's `open` function if Zod schemas suggest that API is used", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -183,8 +182,7 @@ describe("`sluice check --against`", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  // An async handler hints that the user is on the Promise API, which `open` belongs to.
-  it("the check suggests passing migrations to `open` if the workflow has an async handler", async () => {
+  it("the check's advice on migrations mentions the Promise API's `open` function if an async handler suggests that API is used", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })

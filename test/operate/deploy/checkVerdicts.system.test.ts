@@ -160,7 +160,7 @@ describe("deploy checks of changed workflows", () => {
     })
   })
 
-  it("the check suggests a uniquely named migration template for each changed workflow", async () => {
+  it("the check prints starter code for a migration of each changed workflow, with a different variable name for each", async () => {
     const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
     const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))
     const proposed = (await check(changed)).stdout.match(/^export const .*\{\n[\s\S]*?^\}\)|^export const .*\)$/gm)!
@@ -171,9 +171,9 @@ describe("deploy checks of changed workflows", () => {
   })
 })
 
-describe("the file of published definitions", () => {
+describe("the definitions file from `sluice publish`", () => {
   // The names collide as JavaScript identifiers, or are not valid identifiers.
-  it("`check --against` finds every workflow, even if the names are similar or contain symbols", async () => {
+  it("`check --against` finds every workflow in the file, even if their names are similar or contain symbols", async () => {
     const define = (name: string, version: number, n: number) =>
       `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
     const names = [
@@ -201,8 +201,7 @@ describe("the file of published definitions", () => {
     return shop
   }
 
-  // Earlier releases published the file without codecs.
-  it("`check --against` lists what it cannot verify when the file lacks the schemas' codecs", async () => {
+  it("`check --against` lists the states it cannot verify if an earlier release wrote the file without the schemas' codecs", async () => {
     const plain = await check((await earlier("it: Schema.Int")).change(moduleWithField("it: Schema.Int")))
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
@@ -225,8 +224,8 @@ describe("the file of published definitions", () => {
     shop.commit()
   }
 
-  // The older format omits branches. An unchanged workflow passes with a warning.
-  it("`check --against` cannot verify a changed workflow against a file in the older format", async () => {
+  // An unchanged workflow passes with a warning.
+  it("`check --against` reports an incomplete check if a workflow has changed and the file's older format omits parallel branches", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -252,7 +251,7 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("no published definitions") })
   })
 
-  it("`check --against` exits with code 3 (incomplete) if Git cannot read the file", async () => {
+  it("`check --against` exits with code 3, meaning an incomplete check, if Git cannot read the committed file", async () => {
     const shop = await published(orderModule(1))
     const cwd = dirname(shop.file)
     const blob = executeSync("git", ["rev-parse", "HEAD:order.published.ts"], { cwd }).trim()
@@ -260,7 +259,7 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("Git cannot show") })
   })
 
-  it("`sluice publish` fails without writing the file if the result could not be loaded as a module", async () => {
+  it("`sluice publish` fails and writes nothing if the generated file could not be loaded as a module", async () => {
     const shop = makeShop(orderModule(1))
     const { code, stderr } = await shop.sluice("publish", "order.ts", "--out", "order.json")
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining("was not written") })
@@ -292,7 +291,7 @@ export const tour = Tour.implement({
   Last: Tour.wait("Last", { Note: ({ signal, to }) => to.Done(signal) })
 })`
 
-describe("new code for a waiting run", () => {
+describe("deploying new code while runs wait", () => {
   /** Executes `use` with the shop module's workflows running on the SQLite file `filename`. */
   const serve = async <A>(
     { file }: Shop,
@@ -364,7 +363,7 @@ describe("new code for a waiting run", () => {
       "0 would stop"
     ]
   ])(
-    "`check --against` and `runs check` each give the expected verdict on a change (change: %s)",
+    "`check --against` and `runs check` each report whether waiting runs can continue after a code change (change: %s)",
     async (_, before, now, code, text, runsCode, runsText) => {
       const { filename, shop } = await waiting()
       const changed = shop.change(tour.replaceAll(before, now))
@@ -391,7 +390,7 @@ describe("new code for a waiting run", () => {
   })
 
   // Earlier releases did not record which signal each branch waits for.
-  it("`runs check` cannot verify a renamed branch in a journal from an earlier release", async () => {
+  it("`runs check` reports an incomplete check if a branch is renamed and an earlier library release wrote the journal", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -407,7 +406,7 @@ describe("new code for a waiting run", () => {
     })
   })
 
-  it("a `NoCompensation` error names the state whose unfinished work cannot be undone", () => {
+  it("a `NoCompensation` error names the state if a deploy removes the compensation for work that the state left unfinished", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"
@@ -418,7 +417,7 @@ describe("new code for a waiting run", () => {
     ["{ reply: Schema.String }", '.reply("ok")'],
     ['{ early: "drop" }', ""]
   ])(
-    "a pending signal is still delivered after its declaration gains options (options: %s)",
+    "a queued signal is still delivered after a deploy adds options to the signal's declaration (options: %s)",
     async (options, reply) => {
       const { filename, shop } = await waiting()
       const next = tour

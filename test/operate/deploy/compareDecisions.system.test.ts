@@ -74,7 +74,7 @@ const server = serverOfTests()
 describe.each([
   ["in SQLite", sqliteJournal],
   ["in PostgreSQL", postgresJournal(() => server().url)]
-])("comparing the transitions of past runs (journal: %s)", (_, journals) => {
+])("replaying past runs with new code (journal: %s)", (_, journals) => {
   /** Runs thirty orders to their end, then passes `use` a function that replays their decisions with changed code. */
   const comparing = <A>(
     use: (compare: (rules?: Rules) => ReturnType<typeof compareDecisions>) => Effect.Effect<A, unknown>
@@ -140,7 +140,7 @@ describe.each([
     )
   })
 
-  it("a nondeterministic state is reported and left out of the comparison", async () => {
+  it("a state is reported as nondeterministic, not as changed, if replaying it twice gives different results", async () => {
     let n = 0
     const { differences, nondeterministic: random } = await comparing((compare) => compare({ luck: () => n++ % 2 }))
     expect({ differences, random: [...random] }).toEqual({ differences: [], random: ["Check"] })

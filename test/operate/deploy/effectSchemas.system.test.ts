@@ -27,7 +27,7 @@ const published = async (all: ReadonlyArray<string>) => {
   return shop
 }
 
-it("a workflow that uses every schema Effect exports passes `sluice check --against` when only its version number increases", async () => {
+it("`sluice check --against` passes after a version increase for a workflow that uses all of Effect's built-in schemas", async () => {
   expect(schemas.length).toBeGreaterThan(350)
   const shop = await published(schemas)
   expect(await check(shop)).toMatchObject({ code: 0, stdout: expect.stringContaining("all its runs can continue") })
@@ -48,7 +48,7 @@ it("a workflow that uses every schema Effect exports passes `sluice check --agai
   expect(code, stdout).toBe(0)
 })
 
-it("a workflow that uses every schema Effect exports passes `sluice check --against` with a definitions file in the oldest format", async () => {
+it("`sluice check --against` accepts all of Effect's built-in schemas, even if `sluice publish` saved them in its oldest file format", async () => {
   const shop = makeShop(moduleWith(schemas))
   const { Order } = await import(shop.file)
   writeFileSync(fileOf(shop), writeDefinitions([{ ...toPublished(Order.graph), format: firstFormat }], true))

@@ -26,7 +26,7 @@ it.each([
   ["Effect Schema", Schema.Struct({ id }), Schema.Struct({ id, note: Schema.optionalKey(id) }), "note"],
   ["a list", z.object({ items: z.array(Item) }), z.object({ items: z.array(ItemWithNote) }), "items.note"]
 ])(
-  "the deploy check warns that the previous code would discard a new optional field (schema: %s)",
+  "the deploy check warns that workers still on the old code would discard a new optional field (schema: %s)",
   (_, before, now, path) => {
     const { problems, warnings } = compareDefinition(toPublished(define(before)), {
       graph: define(now),

@@ -65,7 +65,7 @@ ${states.map((state, n) => `${state}: ${(handlers[state] ?? "({ to }) => Effect.
 })
 `
 
-it("commands that replay past runs skip every handler that might have side effects, and list the skipped states", async () => {
+it("the CLI skips handlers that might have side effects when it replays past runs, and lists the skipped states", async () => {
   const calls = join(makeShop("").file, "../calls")
   // The run is recorded with Effects, so its journal does not show what the new code does.
   const old = makeShop(moduleOf(calls, { Last: '() => Effect.die("down")' }))
@@ -101,7 +101,7 @@ it("commands that replay past runs skip every handler that might have side effec
   expect(existsSync(calls)).toBe(false)
 })
 
-it("`runs compare` reports an incomplete check (exit code 3) if it could not replay any step of a past run with the new code", async () => {
+it("`runs compare` reports an incomplete check (exit code 3) if none of the recorded steps can be replayed", async () => {
   const asyncOnly = `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay") {}
@@ -128,7 +128,7 @@ export const order = Order.implement({ Pay: async ({ to }) => to.Paid() })`
   expect(await compare(shop.change(asyncOnly.replace("async ", "")))).toMatchObject({ code: 0, stderr: "" })
 })
 
-it("when run by plain Node rather than Vitest, `isHarmless` accepts pure handlers and rejects handlers with side effects", () => {
+it("the check for side effects tells pure handlers from impure ones in plain Node, outside Vitest", () => {
   const { file } = makeShop("")
   const all = Object.entries({ ...acting, ...deciding }).map(([name, source]) => `${name}: ${source}`)
   const harmless = new URL("../../../src/operate/deploy/purityCheck.ts", import.meta.url)
@@ -140,7 +140,7 @@ console.log(Object.entries({ ${all.join(",\n")} }).filter(([, f]) => isHarmless(
   expect(executeSync(process.execPath, [file]).trim()).toBe(Object.keys(deciding).join())
 })
 
-it("`isHarmless` can analyse recursive functions, and rejects one that calls `setTimeout`", () => {
+it("the check for side effects accepts a pure recursive function, but rejects a recursive function that calls `setTimeout`", () => {
   const isEven = (n: number): boolean => n === 0 || !isEven(n - 1)
   const retry = (n: number): unknown => (n === 0 ? setTimeout(isEven) : retry(n - 1))
   expect([isEven, retry].map(isHarmless)).toEqual([true, false])

@@ -43,7 +43,7 @@ const make = ({ mayCancel = true } = {}) =>
   )
 
 // Handlers that return an Effect are not replayed.
-it("`compareDecisions` finds changed transitions in the handlers of signals and timers", () =>
+it("replaying past runs finds signal and timer handlers that would take a different transition with the new code", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* Effect.gen(function* () {

@@ -9,7 +9,7 @@ const base = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit(
 const streaming = (token: Schema.Codec<unknown>) => base.event("Token", token, { keep: "all" }).start("Think").graph
 const published = toPublished(streaming(Schema.String))
 
-it("`sluice publish` writes an event's declaration with its `keep` option", () => {
+it("`sluice publish` includes an event's `keep` option in the file of definitions that it generates", () => {
   expect(writeDefinitions([published], true)).toContain('.event("Token", Schema.String, { keep: "all" })')
 })
 
@@ -18,7 +18,7 @@ it.each([
   ["an incompatible event schema", streaming(Schema.Int), ["Expected number"]],
   ["an event that is no longer stored", base.event("Token", Schema.String).start("Think").graph, ["no longer"]]
 ])(
-  "the deploy check warns about a changed event declaration only if readers of a run's stream would lose events (new declaration: %s)",
+  "the deploy check warns about a changed event declaration if saved events would become unreadable, but not otherwise (new declaration: %s)",
   (_, graph, texts) => {
     const {
       unchecked: leftOut,

@@ -43,7 +43,7 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("`retry` can finish a cancelled run with a chosen outcome", () =>
+  it.live("a client can complete a cancelled run by passing an exit and its payload to the `retry` endpoint", () =>
     Effect.gen(function* () {
       const orders = yield* client
       yield* orders.start({ payload: { id: "o/1", input } })

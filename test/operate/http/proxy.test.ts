@@ -54,7 +54,7 @@ it.effect(
     }).pipe(Effect.provide(patientClock))
 )
 
-it.effect("the event stream disables proxy buffering and is never silent for 30 seconds", () =>
+it.effect("the event stream disables proxy buffering and sends a heartbeat at least every 30 seconds", () =>
   Effect.gen(function* () {
     const send = yield* shop
     yield* send("/orders", order)

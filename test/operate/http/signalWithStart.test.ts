@@ -33,7 +33,7 @@ it.each([
   [["startBySignal", "signalKnock"], 404],
   [["startBySignal", "signalSay"], 202]
 ] as const)(
-  "with the endpoints %j enabled, a signal request with `?start=` gets status %i",
+  "a signal request can start a run only if `startBySignal` and that signal's endpoint are both enabled (enabled endpoints: %j, expected HTTP status: %i)",
   async (endpoints, status) => {
     await using talks = await open(talk, { journal: MemoryJournal.layer })
     const handler = talks.handler({ api: "/talks", endpoints })

@@ -157,7 +157,7 @@ it("the HTTP API's run list, run details and history omit the outcomes of indivi
   }
 })
 
-it("the dashboard and CLI can show a run that an earlier release stored without the outcomes of individual branches", async () => {
+it("the dashboard and CLI still show a run if the earlier release that saved it did not record branch outcomes", async () => {
   await startBlocked("t-5")
   using database = new DatabaseSync(filename, { timeout: 60_000 })
   database.exec("delete from sluice_cell where run = (select n from sluice_run where id = 't-5')")

@@ -15,18 +15,17 @@ const site = Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [wo
 
 const textOf = (path: string) => Effect.flatMap(HttpClient.get(path), ({ text }) => text)
 
-it.live(
-  "if a run is cancelled after reaching a state marked `final`, the dashboard does not show the earlier steps as undone",
-  () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Billing, 1, { id: "b" })
-      yield* Billing.signal("b", "Settle")
-      yield* until(Durable.get(Billing, "b"), ({ seq, status }) => seq === 2 && status === "waiting")
-      yield* Durable.cancel(Billing, "b")
-      yield* until(Durable.get(Billing, "b"), ({ status }) => status === "cancelled")
-      assert.include(yield* textOf("/runs/Billing"), 'Active</a> <span class="soft">final</span>')
-      const page = yield* textOf("/runs/Billing/b")
-      assert.include(page, ">final<")
-      assert.notMatch(page, /↺ (Charge|Pending)/)
-    }).pipe(Effect.provide(site))
+// A state marked `final` is a point of no return.
+it.live("the dashboard does not show steps as compensated if a run is cancelled after a point of no return", () =>
+  Effect.gen(function* () {
+    yield* Durable.start(Billing, 1, { id: "b" })
+    yield* Billing.signal("b", "Settle")
+    yield* until(Durable.get(Billing, "b"), ({ seq, status }) => seq === 2 && status === "waiting")
+    yield* Durable.cancel(Billing, "b")
+    yield* until(Durable.get(Billing, "b"), ({ status }) => status === "cancelled")
+    assert.include(yield* textOf("/runs/Billing"), 'Active</a> <span class="soft">final</span>')
+    const page = yield* textOf("/runs/Billing/b")
+    assert.include(page, ">final<")
+    assert.notMatch(page, /↺ (Charge|Pending)/)
+  }).pipe(Effect.provide(site))
 )

@@ -137,6 +137,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
         })
     )
 
+    // The new code cannot tell which of its timers has fired. Restoring the old code unblocks the run.
     it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
       [
         ["fee 10", "drop 300"],
@@ -146,7 +147,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
     ])(
-      "the run is blocked if a deploy makes it unclear which timer has fired (original timers: %j)",
+      "a run is blocked if a deploy moves or replaces a timer that has already fired (original timers: %j)",
       ([before, after]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -160,7 +161,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
 )
 
 // The delays change from 20 and 100 seconds to 10 and 20. The timers are matched by position, so only the second fires.
-it.effect("a fired timer stays fired when a deploy gives its old delay to another timer", () =>
+it.effect("a timer does not fire twice when a deploy shortens its delay and gives the old delay to another timer", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
@@ -211,7 +212,7 @@ describe.each(["first", "second"])(
 
     for (const [status, what, before] of cases)
       it.effect(
-        `the run is blocked if the old timer fired repeatedly or may have had effects (status: '${status}', handler: ${what})`,
+        `a deploy blocks the run if the replaced timer fired repeatedly or may have had side effects (expected run status: '${status}', old timer's handler: ${what})`,
         () =>
           Effect.gen(function* () {
             const office = new Office()
@@ -249,7 +250,7 @@ describe("failing handlers in a waiting state", () => {
     })
   )
 
-  it.effect("a failed signal handler is retried first, even if a timer has become due", () =>
+  it.effect("a run retries a failed signal handler before firing a timer that became due in the meantime", () =>
     Effect.gen(function* () {
       const Open = Order.wait("Open", {
         Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
@@ -263,8 +264,7 @@ describe("failing handlers in a waiting state", () => {
   )
 })
 
-// A deploy changes the delay of the timer, which belongs to the failed step's state.
-it.effect("a changed timer still fires while a step waits for a retry", () =>
+it.effect("a timer still fires if a deploy changes its delay while the run is waiting to retry a step", () =>
   Effect.gen(function* () {
     const office = new Office()
     const layer = (limit: "100 seconds" | "110 seconds") => {

@@ -30,7 +30,7 @@ describe.each(["wait", "task"] as const)("signals during a transition (new state
     [{ signal: "Skip" }, undefined, "Sent"],
     [{ signal: "Return" }, "NotWaiting", "Review"]
   ] as const)(
-    "the new state decides whether to accept a signal sent during the transition's write (case: %j)",
+    "a signal sent while a transition is being saved is accepted or rejected as if the transition had finished (signal and expected result: %j)",
     ([sent, answer, last]) => {
       const order = Order.implement({
         Check: ({ to }) => to.Review(),

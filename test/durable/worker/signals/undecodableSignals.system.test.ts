@@ -72,7 +72,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live("a skipped signal is kept when the run's older history is deleted", () =>
+  it.live("an undecodable signal stays in the journal when the run's older history is deleted", () =>
     Effect.gen(function* () {
       const { beside, journal } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
@@ -99,20 +99,22 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
   )
 
   // This applies to signals that expect a reply or are declared with `early: "drop"`.
-  it.live("a later step does not receive a skipped signal that was meant for an earlier step", () =>
-    Effect.gen(function* () {
-      const { beside } = yield* setUp(kind)
-      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
-      const sending = Effect.gen(function* () {
-        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
-        expect(error._tag).toBe("NotWaiting")
-        yield* Effect.andThen(tip(20), hasAside(1))
-        yield* Effect.andThen(pay(1), hasPaid(1))
-        yield* Effect.andThen(tip(30), hasAside(2))
+  it.live(
+    "a signal that becomes decodable is not delivered if the run has left the step during which it was sent",
+    () =>
+      Effect.gen(function* () {
+        const { beside } = yield* setUp(kind)
+        const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+        const sending = Effect.gen(function* () {
+          const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+          expect(error._tag).toBe("NotWaiting")
+          yield* Effect.andThen(tip(20), hasAside(1))
+          yield* Effect.andThen(pay(1), hasPaid(1))
+          yield* Effect.andThen(tip(30), hasAside(2))
+        })
+        yield* beside(strict, sending)
+        expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
       })
-      yield* beside(strict, sending)
-      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
-    })
   )
 
   it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>
@@ -160,7 +162,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
       })
   )
 
-  it.live("a run sets aside an encoded signal until a worker has the right key", () =>
+  it.live("a run sets aside an encrypted signal until a worker has the right decryption key", () =>
     Effect.gen(function* () {
       const { beside, journal, outside } = yield* setUp(kind)
       const codecOf = (key: string) => ({
@@ -187,7 +189,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
   // Skipped for `TextStorage`, which rewrites all of its runs on every change.
   if (name !== "a storage")
     // The run has skipped as many signals as its inbox can hold.
-    it.live("a worker does not reload the skipped signals whenever a new signal arrives", () =>
+    it.live("new signals do not make a worker reload the undecodable signals that a run has set aside", () =>
       Effect.gen(function* () {
         const { beside, journal } = yield* setUp(kind)
         for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")

@@ -37,7 +37,7 @@ it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "a worker saves one journal query when a signal wakes a waiting run (signal: $signal, queries: $searches)",
+  "a worker skips the query for the next deadline if a signal wakes a run that was waiting for it (signal: $signal, expected queries: $searches)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
