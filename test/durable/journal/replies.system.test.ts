@@ -107,7 +107,7 @@ const account = Account.implement({
 })
 
 // A reply is kept only for a signal with an id, so that a repeat of the signal gets the same reply.
-it.live("browser storage does not accumulate replies to signals that were sent without an id", () => {
+it.live("browser storage does not keep growing as a run replies to signals that have no id for deduplication", () => {
   let text: string | null = null
   const storage = {
     getItem: () => text,

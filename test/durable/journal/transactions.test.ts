@@ -174,19 +174,18 @@ it.live("within one transaction, reusing a run id fails only if the input differ
 class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { input: "lamp" }) }) {}
 
 long.describe("scheduled jobs and SQLite transactions", () => {
-  it.live(
-    "triggering, pausing or cancelling a job is rejected inside a transaction, but works from a detached fiber",
-    () =>
-      Effect.gen(function* () {
-        const sql = yield* SqlClient.SqlClient
-        const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
-        const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
-        for (const exit of exits) assert.include(String(exit), "after the commit")
-        assert.deepStrictEqual(yield* Durable.list(Order), [])
-        yield* Fiber.join(
-          yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
-        )
-        assert.lengthOf(yield* Durable.list(Order), 1)
-      }).pipe(Effect.provide(Jobs.layer()), overFile)
+  // Triggering does work from a fiber that `Effect.forkDetach` has forked out of the transaction.
+  it.live("a job cannot be triggered, paused or cancelled inside a transaction", () =>
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
+      const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
+      for (const exit of exits) assert.include(String(exit), "after the commit")
+      assert.deepStrictEqual(yield* Durable.list(Order), [])
+      yield* Fiber.join(
+        yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
+      )
+      assert.lengthOf(yield* Durable.list(Order), 1)
+    }).pipe(Effect.provide(Jobs.layer()), overFile)
   )
 })

@@ -139,7 +139,7 @@ it.effect.each(
     })
 )
 
-it.effect("an old-version worker preserves a store key that the new version added", () =>
+it.effect("a worker with an older workflow version preserves data that a newer version saved under a new key", () =>
   Effect.gen(function* () {
     const { old, present, seen } = yield* deploy(Item, {})
     yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
@@ -170,7 +170,9 @@ it.effect("a migration converts an old signal even if the new schema would accep
   })
 )
 
-it.effect("a rollback cannot undo an old step until the deleted migration for its payload is restored", () =>
+// The step completed in version 1, and a later deploy deleted the migration. Restoring the migration makes `undoAgain`
+// work.
+it.effect("a step cannot be compensated while the migration that converts its payload is missing from the worker", () =>
   Effect.gen(function* () {
     const { check, present, seen, withoutMigration } = yield* deploy(Item, toCents)
     yield* present(go)
@@ -184,13 +186,15 @@ it.effect("a rollback cannot undo an old step until the deleted migration for it
   })
 )
 
-it.effect("deleting a migration that changed no payload does not prevent a rollback", () =>
-  Effect.gen(function* () {
-    const { present, seen, withoutMigration } = yield* deploy(Item, {})
-    yield* present(go)
-    yield* withoutMigration(cancel)
-    expect(seen.refunded).toBe(12)
-  })
+it.effect(
+  "a step from an older version can be compensated without its migration, if that migration changed no payloads",
+  () =>
+    Effect.gen(function* () {
+      const { present, seen, withoutMigration } = yield* deploy(Item, {})
+      yield* present(go)
+      yield* withoutMigration(cancel)
+      expect(seen.refunded).toBe(12)
+    })
 )
 
 // The migration has no conversion function, and has only the stored form of the old schema.
@@ -203,7 +207,7 @@ it.each<[string, unknown, unknown]>([
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
 ])(
-  "a migration preserves a value even if the old schema's transformations are unavailable (schema with %s)",
+  "a migration preserves a value even if it knows the old schema's stored format but not its decoder (schema with %s)",
   (_, given, value) => {
     const schema = untyped<Schema.Top>(toEffectSchema(given))
     const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
@@ -223,26 +227,32 @@ it.each<[string, Schema.Top]>([
     "a custom refinement on another field",
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
-])("a migrated number keeps its value if the new schema adds a unit conversion (old schema had %s)", (_, old) => {
-  const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
-  expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
-    sum: 1200,
-    tax: 1
-  })
-})
+])(
+  "a migration preserves a number's decoded value if the new schema stores it in another unit (old schema's validation: %s)",
+  (_, old) => {
+    const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
+    expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
+      sum: 1200,
+      tax: 1
+    })
+  }
+)
 
 // The new schema's codec scales the number, and the migration cannot tell whether the stored number is already scaled.
 it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])("a migration throws if the unit of a stored number is ambiguous (schema: %s)", (_, given) => {
-  const schema = untyped<Schema.Top>(toEffectSchema(given))
-  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-  const text = codec.encode({ sum: 1200, at })
-  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-})
+])(
+  "a migration throws if it cannot tell which unit, such as euros or cents, a number was stored in (schema: %s)",
+  (_, given) => {
+    const schema = untyped<Schema.Top>(toEffectSchema(given))
+    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+    const text = codec.encode({ sum: 1200, at })
+    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+  }
+)

@@ -253,7 +253,7 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("a new version without a migration leaves all runs waiting for an old worker", () =>
+    it.effect("a new version leaves existing runs to workers of the old version if it has no migration", () =>
       Effect.gen(function* () {
         const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
         expect(problems).toEqual(
@@ -283,13 +283,15 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("a new version with a migration rolls back runs that were cancelled before the deploy", () =>
-      Effect.gen(function* () {
-        const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
-        expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
-        // The run that was still in its first step has nothing to compensate.
-        expect(undone).toEqual([1, 1, 1])
-      })
+    it.effect(
+      "a new version finishes compensating runs that were cancelled before the deploy, if it has a migration",
+      () =>
+        Effect.gen(function* () {
+          const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
+          expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
+          // The run that was still in its first step has nothing to compensate.
+          expect(undone).toEqual([1, 1, 1])
+        })
     )
   }
 )

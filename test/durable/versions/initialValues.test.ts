@@ -37,7 +37,7 @@ it.effect.each([
     { status: "blocked" }
   ]
 ] as const)(
-  "a migration checks a store key's initial value against the new schema (case: %s)",
+  "a migration handles a stored value that started as the old version's default (expected: %s)",
   ([, least, input, expected]) =>
     Effect.gen(function* () {
       const Next = Workflow.define("Job", { version: 2 })

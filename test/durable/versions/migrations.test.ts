@@ -174,7 +174,7 @@ describe("migrating a step that was completed in an older version", () => {
   )
 })
 
-describe("migrating branches of a removed state", () => {
+describe("compensating branches after migrations", () => {
   const cents = Schema.Struct({ cents: Schema.Number })
   const euros = Schema.Struct({ euros: Schema.Number })
   class TripV1 extends Workflow.define("Trip")
@@ -207,7 +207,7 @@ describe("migrating branches of a removed state", () => {
 
   // The branch completed in version 1, and version 3 removed its state. The payload is converted for version 2.
   it.each(["Book", "Rent"])(
-    "the compensation receives the payload in the last version that had the state (state: %s)",
+    "a branch's compensation receives a removed state's payload in the format of the last version with that state (state: %s)",
     (state) => {
       const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
       const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }

@@ -158,8 +158,9 @@ it.effect(
 )
 
 // The operator skips the step by calling `retry` with `from`.
+// Such a result cannot be migrated, so it blocks the run.
 it.effect.each([true, false])(
-  "an operator can skip a step whose `Durable.once` result has no recorded version (step has a compensation: %s)",
+  "an operator can skip a step whose saved `Durable.once` result comes from an unknown workflow version (step has a compensation: %s)",
   (hasRefund) =>
     Effect.gen(function* () {
       const { booked, process } = shop(hasRefund)
@@ -169,12 +170,15 @@ it.effect.each([true, false])(
     }).pipe(database)
 )
 
-it.effect("a compensation receives the migrated `Durable.once` result after a broken migration is fixed", () =>
-  Effect.gen(function* () {
-    const { booked, process } = shop(true)
-    yield* process(V1, { end: "crashes" }, "start", "go")
-    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-    const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
-    expect([booked, toUndo]).toEqual([[-1200], []])
-  }).pipe(database)
+// The first migration throws and blocks the run. The run is retried with a working migration, and then fails.
+it.effect(
+  "a compensation receives a result that `Durable.once` saved in an older version, converted to the new version",
+  () =>
+    Effect.gen(function* () {
+      const { booked, process } = shop(true)
+      yield* process(V1, { end: "crashes" }, "start", "go")
+      assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+      expect([booked, toUndo]).toEqual([[-1200], []])
+    }).pipe(database)
 )

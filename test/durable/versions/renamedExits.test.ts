@@ -18,7 +18,7 @@ it.effect.each(
     { version, payload: 0, state: "Refused", status: "undone" }
   ])
 )(
-  "`wait` fails with the old exit name if a finished run's exit has been renamed (version: $version, exit: $state)",
+  "waiting for a run fails with an explanation if the run ended at an exit that was later renamed (version: $version, exit: $state)",
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()

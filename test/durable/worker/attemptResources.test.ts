@@ -146,7 +146,7 @@ describe.each([
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
 ] as const)("the lifetime of a step's resources (running %s)", (_, run) => {
-  it.live.each(programs)("%s", ([, expected, make]) =>
+  it.live.each(programs)("a resource lives as long as its scope: %s", ([, expected, make]) =>
     Effect.gen(function* () {
       const log: Log = []
       yield* passing<unknown, unknown, never>(run(make(log)))

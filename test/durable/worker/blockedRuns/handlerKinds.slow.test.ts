@@ -123,7 +123,7 @@ describe.each<[string, Work, string?]>([
     Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
   )
 
-  it.live("cancelling the run refunds the payment", () =>
+  it.live("cancelling a run compensates the failed step that blocked it", () =>
     Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
   )
 })
@@ -169,7 +169,7 @@ it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string
     ["good"]
   ]
 ])(
-  "after a failure in handling a signal blocks a run, `retry` with `skipSignal` lets the run continue (signal received by %s)",
+  "an operator can unblock a run by retrying with `skipSignal` if handling a signal failed (signal received by %s)",
   ([, Work, before, expected]) =>
     Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
 )

@@ -38,7 +38,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
-  it("reading a run's stream with `unlessBlocked` throws while a failed step blocks the run, and works again once the run is retried successfully", async () => {
+  it("reading a run's stream with the `unlessBlocked` option throws while a failed step blocks the run", async () => {
     const { carrier, orders } = await blocked()
     const tags: Array<string> = []
     const read = async (after?: number) => {
@@ -57,7 +57,8 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
   })
 
   // Only blocked runs with the same tag value count. Here 'a' is queued, and 'b' proceeds.
-  it("a retried run waits for its rate limit again, unless it is the last blocked run", async () => {
+  // The last of these runs to be retried does not wait for the limit.
+  it("a retried run obeys its rate limit again while other runs under the same limit are still blocked", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -122,7 +123,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls.slice(3)).toEqual(["tip 2", "tip 2", "tip signal"])
   })
 
-  it("calling `work` does not execute a blocked run until a client retries or cancels the run", async () => {
+  it("a worker does not execute a run that a failure has blocked until a client retries or cancels the run", async () => {
     const { calls, order } = makeShop()
     const journal = newJournal()
     await using orders = await open.client(Order, { journal })

@@ -67,7 +67,7 @@ describe("retrying a blocked run with `from`", () => {
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "skipping a failed step warns if its work may stay in effect unnoticed (target: $to, simulated bank fault: $trouble, warns: $warns)",
+    "skipping a failed step logs a warning if its side effects might never be compensated (skipped to: $to, service fault: $trouble, warns: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -87,8 +87,9 @@ describe("retrying a blocked run with `from`", () => {
       })
   )
 
+  // `from` names the state to continue in: the next state skips the step, and the step's own state is rejected.
   it.live.each([1, 2])(
-    "an operator can skip a failed step in a loop, but cannot restart the step (failing iteration: %i)",
+    "an operator can skip a failed step inside a loop, but cannot start it over from scratch (failing iteration: %i)",
     (month) =>
       Effect.gen(function* () {
         class Plan extends Workflow.define("Plan")

@@ -86,7 +86,7 @@ it.effect("the SQL of a `Durable.once` step is committed only once after the run
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a blocked run keeps its idempotency key across a migration (operator's next action: `%s`)",
+  "a failed step keeps its idempotency key when its blocked run is migrated (run unblocked by: `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -128,41 +128,44 @@ it.effect("a scheduled job keeps starting new runs while an earlier run is block
   )
 })
 
-it.effect("`wait` with `unlessBlocked` fails if a grandchild workflow becomes blocked", () => {
-  class Middle extends Workflow.define("Middle")
-    .failure(Schema.Unknown)
-    .state("Call", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Call") {}
-  class Top extends Workflow.define("Top")
-    .failure(Schema.Unknown)
-    .state("Call", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Call") {}
-  const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
-  const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
-  const late = Bill.implement(
-    { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
-    block
-  )
-  const waited = Effect.gen(function* () {
-    const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
-      startImmediately: true
+it.effect(
+  "waiting for a run with the `unlessBlocked` option fails if that run's grandchild workflow becomes blocked",
+  () => {
+    class Middle extends Workflow.define("Middle")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    class Top extends Workflow.define("Top")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+    const late = Bill.implement(
+      { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
+      block
+    )
+    const waited = Effect.gen(function* () {
+      const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
+        startImmediately: true
+      })
+      return String(yield* Effect.andThen(minute, Fiber.join(waiting)))
     })
-    return String(yield* Effect.andThen(minute, Fiber.join(waiting)))
-  })
-  const playing = Effect.gen(function* () {
-    yield* Durable.start(Top, undefined, { id: "t" })
-    expect(yield* waited).toContain("of workflow 'Bill' is blocked: state 'Pay' has failed")
-    yield* Durable.cancel(Top, "t")
-    expect(yield* waited).toContain("Interrupt")
-    expect(yield* Durable.counts(Bill)).toEqual({ cancelled: 1 })
-  })
-  return new Office().process(
-    Durable.layer(top).pipe(Layer.provide(Durable.layer(middle)), Layer.provideMerge(Durable.layer(late))),
-    playing
-  )
-})
+    const playing = Effect.gen(function* () {
+      yield* Durable.start(Top, undefined, { id: "t" })
+      expect(yield* waited).toContain("of workflow 'Bill' is blocked: state 'Pay' has failed")
+      yield* Durable.cancel(Top, "t")
+      expect(yield* waited).toContain("Interrupt")
+      expect(yield* Durable.counts(Bill)).toEqual({ cancelled: 1 })
+    })
+    return new Office().process(
+      Durable.layer(top).pipe(Layer.provide(Durable.layer(middle)), Layer.provideMerge(Durable.layer(late))),
+      playing
+    )
+  }
+)
 
 it.effect(
   "`retry` with `skipSignal` is rejected if the run is blocked because the state's main handler failed, rather than a signal handler",
@@ -181,35 +184,38 @@ it.effect(
   }
 )
 
-it.effect("retrying a blocked parent repeats its child's failed compensation", () => {
-  class Top extends Workflow.define("Top")
-    .failure(Schema.Unknown)
-    .state("Call", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Call") {}
-  const ledger: Array<string> = []
-  let isDown = true
-  const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
-  const Pay = Bill.task("Pay", ({ to }) =>
-    Effect.as(
-      Effect.sync(() => ledger.push("pay")),
-      to.Paid()
-    )
-  ).compensate({ Paid: () => refund })
-  const Call = Top.split("Call", {
-    bill: Workflow.call(Bill, () => 1),
-    stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
-  })
-    .join(Join.all, ({ to }) => to.Done())
-    .catch(({ to }) => to.Done())
-  const playing = Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
-    assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
-    isDown = false
-    yield* Effect.andThen(Durable.retry(Top, "t"), minute)
-    expect((yield* Durable.get(Top, "t")).status).toBe("done")
-    expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
-  })
-  const bills = Durable.layer(Bill.implement({ Pay }, block))
-  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
-})
+it.effect(
+  "retrying a parent executes its child's compensation again if that compensation failed and blocked the parent",
+  () => {
+    class Top extends Workflow.define("Top")
+      .failure(Schema.Unknown)
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call") {}
+    const ledger: Array<string> = []
+    let isDown = true
+    const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
+    const Pay = Bill.task("Pay", ({ to }) =>
+      Effect.as(
+        Effect.sync(() => ledger.push("pay")),
+        to.Paid()
+      )
+    ).compensate({ Paid: () => refund })
+    const Call = Top.split("Call", {
+      bill: Workflow.call(Bill, () => 1),
+      stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
+    })
+      .join(Join.all, ({ to }) => to.Done())
+      .catch(({ to }) => to.Done())
+    const playing = Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
+      assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
+      isDown = false
+      yield* Effect.andThen(Durable.retry(Top, "t"), minute)
+      expect((yield* Durable.get(Top, "t")).status).toBe("done")
+      expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
+    })
+    const bills = Durable.layer(Bill.implement({ Pay }, block))
+    return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
+  }
+)

@@ -93,19 +93,21 @@ it.effect("a parent that fails after a `forEach` undoes its completed children i
   })
 )
 
-it.effect("`Join.any` cancels and undoes the child that is still running, and keeps the winner", () =>
-  Effect.gen(function* () {
-    const { live, log } = processes(first)
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Backup, ["a", "bbb"], { id: "b" })
-    }).pipe(Effect.provide(live))
-    yield* Effect.gen(function* () {
-      yield* TestClock.adjust("1 hour")
-      assert.deepStrictEqual((yield* Durable.wait(Backup, "b")).payload, [1])
-      assert.deepStrictEqual([yield* status("b/0/1.a"), yield* status("b/0/1.bbb")], ["done", "cancelled"])
-    }).pipe(Effect.provide(live))
-    assert.deepStrictEqual(log, ["write a", "write bbb", "delete bbb"])
-  })
+it.effect(
+  "when children race under `Join.any`, the loser is cancelled and compensated, and the winner's work stays in effect",
+  () =>
+    Effect.gen(function* () {
+      const { live, log } = processes(first)
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Backup, ["a", "bbb"], { id: "b" })
+      }).pipe(Effect.provide(live))
+      yield* Effect.gen(function* () {
+        yield* TestClock.adjust("1 hour")
+        assert.deepStrictEqual((yield* Durable.wait(Backup, "b")).payload, [1])
+        assert.deepStrictEqual([yield* status("b/0/1.a"), yield* status("b/0/1.bbb")], ["done", "cancelled"])
+      }).pipe(Effect.provide(live))
+      assert.deepStrictEqual(log, ["write a", "write bbb", "delete bbb"])
+    })
 )
 
 it.effect("cancelling a parent after a restart undoes both its completed and its waiting children", () =>

@@ -124,7 +124,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
 ]
 
 describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)", (host) => {
-  it.effect.each(cases)("%s", ([, pay, result, kept]) =>
+  it.effect.each(cases)("the parent sees one failed call: %s", ([, pay, result, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       assert.deepStrictEqual(yield* cancelling(host, bank, pay), result)
@@ -133,7 +133,7 @@ describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)"
   )
 
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "a child's siblings are not undone if its own compensation is skipped or fails (case: %o)",
+    "cancelling a child without successfully compensating it leaves its siblings' work in effect (compensation skipped or refused: %o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -194,7 +194,7 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
 ]
 
 describe.each(durableHosts)("retries after cancelling a child workflow (workflows run in: %s)", (host) => {
-  it.effect.each(stories)("%s", ([, story, status, kept]) =>
+  it.effect.each(stories)("the outcome depends on what failed: %s", ([, story, status, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [run] = (yield* play(host, bank, story))!
@@ -203,7 +203,8 @@ describe.each(durableHosts)("retries after cancelling a child workflow (workflow
     })
   )
 
-  it.effect("the parent is blocked if a retried grandparent passes it a different input", () =>
+  // An operator retries the grandparent, which then passes the parent a different input than the first time.
+  it.effect("a parent is blocked from calling its cancelled child again if a retry changed the parent's input", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

@@ -60,24 +60,31 @@ const terminatedAfter = (
   }).pipe(passing)
 
 // An operator cancels the child, and then terminates the parent before the child has been rolled back.
-describe("terminating a cancelled child's parent", () => {
-  it.effect("retrying the parent runs the child's pending compensation", () =>
+describe("cancelled children of terminated parents", () => {
+  it.effect("retrying a terminated parent executes the child's compensation that the termination prevented", () =>
     terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  it.effect("`undoAgain` on the parent completes a child's compensation that failed during a retry", () =>
-    terminatedAfter(2, (id, _, partner) =>
-      Effect.gen(function* () {
-        partner.isRefusing = true
-        yield* Durable.retry(Batch, id)
-        yield* minute
-        partner.isRefusing = false
-        yield* Durable.undoAgain(Batch, id)
-      })
-    )
+  // The earlier attempt is made when an operator retries the parent.
+  it.effect(
+    "calling `undoAgain` on a terminated parent finishes compensating its child if an earlier attempt failed",
+    () =>
+      terminatedAfter(2, (id, _, partner) =>
+        Effect.gen(function* () {
+          partner.isRefusing = true
+          yield* Durable.retry(Batch, id)
+          yield* minute
+          partner.isRefusing = false
+          yield* Durable.undoAgain(Batch, id)
+        })
+      )
   )
 
-  it.effect("the retried parent fails with `RunCancelled` if the child has already been rolled back", () =>
-    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
+  it.effect(
+    "retrying a terminated parent ends in `RunCancelled` if an operator has already compensated its cancelled child",
+    () =>
+      terminatedAfter(12, (id, child) =>
+        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
+      )
   )
 })

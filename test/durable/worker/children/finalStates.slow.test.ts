@@ -128,32 +128,37 @@ describe.each([
   ["join", "succeeds", 1, rejection],
   ["join", "exits", 1, /down/],
   ["branch", "fails", 1, rejection]
-] as const)("retrying a child with permanent work (parent's step: %s, child: %s)", (place, way, charges, end) => {
-  it.effect("a non-durable parent does not repeat the child's work under a new idempotency key", () =>
-    Effect.gen(function* () {
-      const { inMemory, keys } = setUp()
-      const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
-      assert.match(textOf(exit)!, end)
-      assert.strictEqual(keys.size, charges)
-    })
-  )
-
-  it.effect.each([false, true])(
-    "a durable parent does not repeat the child's work under a new idempotency key (with crashes: %s)",
-    (hasCrashes) =>
+] as const)(
+  "retrying a child's irreversible work (parent's step: %s, child's behavior: %s)",
+  (place, way, charges, end) => {
+    // The child's work must not be repeated under a new idempotency key.
+    it.effect("a non-durable parent never causes a child's side effect to happen twice", () =>
       Effect.gen(function* () {
-        const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-        const exit = yield* Effect.gen(function* () {
-          yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
-          yield* Durable.start(Order, [place, way], { id: "o" })
-          yield* Effect.sleep("10 days")
-          return yield* Effect.exit(Durable.wait(Order, "o"))
-        }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+        const { inMemory, keys } = setUp()
+        const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
         assert.match(textOf(exit)!, end)
         assert.strictEqual(keys.size, charges)
       })
-  )
-})
+    )
+
+    // The child's work must not be repeated under a new idempotency key.
+    it.effect.each([false, true])(
+      "a durable parent never causes a child's side effect to happen twice (with crashes: %s)",
+      (hasCrashes) =>
+        Effect.gen(function* () {
+          const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+          const exit = yield* Effect.gen(function* () {
+            yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
+            yield* Durable.start(Order, [place, way], { id: "o" })
+            yield* Effect.sleep("10 days")
+            return yield* Effect.exit(Durable.wait(Order, "o"))
+          }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+          assert.match(textOf(exit)!, end)
+          assert.strictEqual(keys.size, charges)
+        })
+    )
+  }
+)
 
 it.effect.each([
   ["ship", "exits", false],
@@ -180,22 +185,25 @@ it.effect.each([
     })
 )
 
+// The child has ended at an exit marked `final`, so its work cannot be compensated.
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("only `retry` with `visit` can rerun a child that has passed a `final` state (journal: %s)", ([, kind]) =>
-  Effect.gen(function* () {
-    const { durable, keys } = setUp()
-    const journal = yield* yield* kind
-    const ended = Effect.exit(Durable.wait(Order, "o"))
-    yield* Effect.gen(function* () {
-      yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
-      assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
-      yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
-      yield* Effect.andThen(Durable.retry(Order, "o"), ended)
-      assert.strictEqual(keys.size, 1)
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
-      assert.strictEqual(keys.size, 2)
-    }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
-  })
+] as const)(
+  "a retry does not repeat a child's irreversible work, unless the `visit` option rewinds the parent (journal: %s)",
+  ([, kind]) =>
+    Effect.gen(function* () {
+      const { durable, keys } = setUp()
+      const journal = yield* yield* kind
+      const ended = Effect.exit(Durable.wait(Order, "o"))
+      yield* Effect.gen(function* () {
+        yield* Effect.exit(Order.run(["ship", "exits"], { id: "o" }))
+        assert.strictEqual((yield* Effect.flip(Durable.retry(Order, "o")))._tag, "RunNotReady")
+        yield* Effect.andThen(Durable.retry(Order, "o", { from: { Ship: undefined } }), ended)
+        yield* Effect.andThen(Durable.retry(Order, "o"), ended)
+        assert.strictEqual(keys.size, 1)
+        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), ended)
+        assert.strictEqual(keys.size, 2)
+      }).pipe(Effect.provide(Layer.provide(durable, over(journal))))
+    })
 )

@@ -123,17 +123,21 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("a rollback undoes the child's earlier work even if the child restarts as a durable workflow", () =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
-        status: "failed",
-        left: 0
+  it.effect(
+    "a rollback compensates a child's work from before a restart, even if a deploy has made the child durable",
+    () =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+        expect(
+          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
+        ).toMatchObject({
+          status: "failed",
+          left: 0
+        })
+        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
       })
-      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
-    })
   )
 
   // After the restart, the parent either completes or is terminated.
@@ -155,7 +159,8 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("cancelling after a crash undoes nothing if the child has reached a `final` state", () =>
+  // A state marked `final` is a point of no return.
+  it.effect("cancelling a parent after a crash compensates nothing if its child had passed a point of no return", () =>
     Effect.gen(function* () {
       const bank = partner()
       const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
@@ -164,7 +169,8 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("a `forEach` item is undone if a restarted grandchild no longer lists it", () =>
+  // The `forEach` belongs to a non-durable grandchild, which starts from the beginning after the restart.
+  it.effect("a `forEach` item is compensated if it is missing from the list that is computed after a restart", () =>
     Effect.gen(function* () {
       const { charge, charges, refund } = partner()
       const lists = [
@@ -215,19 +221,21 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("a rollback asks an operator to undo a branch whose result could not be stored", () =>
-    Effect.gen(function* () {
-      const { charge, charges } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-          .compensate({ card: ({ value }) => value.cancel() })
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+  it.effect(
+    "a rollback fails and asks for manual compensation if a child's branch returned a result that could not be stored",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges } = partner()
+        const payment = Payment.implement({
+          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+            .compensate({ card: ({ value }) => value.cancel() })
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+        expect(ended).toMatchObject({ status: "failed", left: 1 })
+        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
       })
-      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-      expect(ended).toMatchObject({ status: "failed", left: 1 })
-      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
-    })
   )
 
   it.effect("compensations never reuse an idempotency key from before the crash", () =>
@@ -248,30 +256,33 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("the parent is blocked after too many crashes, even if the child keeps making progress", () => {
-    const { charge, refund } = partner()
-    const payment = Payment.implement({
-      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
-        { Confirm: refund },
-        { unfinished: refund }
-      ),
-      ...slowly
-    })
-    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
-    return beside(Durable.client(Order), layer, (up) =>
-      Effect.gen(function* () {
-        const id = yield* Durable.start(Order, undefined)
-        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
-        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+  it.effect(
+    "a parent is blocked if its worker crashes too often, even if its child completes steps between the crashes",
+    () => {
+      const { charge, refund } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+          { Confirm: refund },
+          { unfinished: refund }
+        ),
+        ...slowly
       })
-    )
-  })
+      const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+      return beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+          expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+        })
+      )
+    }
+  )
 })
 
 describe.each([
   ["an in-memory", Workflow.layer as unknown as typeof Durable.layer],
   ["a durable", Durable.layer]
-])("a failed compensation (in %s child)", (_, provide) => {
+])("a child's failed compensation (kind of child: %s workflow)", (_, provide) => {
   const call = Order.task(
     "Pay",
     Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
@@ -285,7 +296,7 @@ describe.each([
       Effect.never
     ]
   ] as const)(
-    "`undoAgain` on the parent retries the child's compensation (parent failed after: %s)",
+    "calling `undoAgain` on a failed parent retries its child's compensation (parent's rollback followed: %s)",
     ([, Pay, confirm]) =>
       Effect.gen(function* () {
         const { charge, charges, refund } = partner()

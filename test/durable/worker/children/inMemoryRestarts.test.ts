@@ -71,7 +71,7 @@ const restarted = (
 // The parent is durable, so a new process reruns the child from the start.
 describe.each(["state", "item"] as const)("restarting a non-durable child workflow (called from: %s)", (callSite) => {
   it.effect.each(ends)(
-    "`forEach` items are undone with a warning if the child no longer lists them (restart after: %s)",
+    "a completed `forEach` item is compensated, with a warning, if the restarted child's list omits it (previous process ended by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -82,7 +82,7 @@ describe.each(["state", "item"] as const)("restarting a non-durable child workfl
   )
 
   it.effect.each(ends)(
-    "no work is repeated or undone if the child's `forEach` list is unchanged (restart after: %s)",
+    "a restart neither duplicates nor compensates work if the child passes the same items to `forEach` again (previous process ended by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -92,7 +92,8 @@ describe.each(["state", "item"] as const)("restarting a non-durable child workfl
   )
 })
 
-it.effect("a durable workflow is undone if its non-durable caller no longer calls it after a restart", () =>
+// A durable grandparent starts the parent again after a crash.
+it.effect("a durable child is compensated if its non-durable parent starts over and does not call it again", () =>
   Effect.gen(function* () {
     const office = new Office()
     const payroll = Payroll.implement({

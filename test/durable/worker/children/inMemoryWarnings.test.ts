@@ -79,21 +79,23 @@ class Bill extends Workflow.define("Bill")
   .start("Charge") {}
 
 // The parent's transition leads to a state marked `final`.
-it.live("a delayed transition does not trigger the compensation of a completed non-durable child", () =>
-  Effect.gen(function* () {
-    let refunds = 0
-    const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
-    const plan = Plan.implement({
-      Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
-      Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+it.live(
+  "a completed non-durable child is not compensated when its parent pauses for a delay before the next state",
+  () =>
+    Effect.gen(function* () {
+      let refunds = 0
+      const Charge = Bill.task("Charge", ({ to }) => to.Paid()).compensate({ Paid: () => void refunds++ })
+      const plan = Plan.implement({
+        Charge: Workflow.call(Bill, () => undefined, { Paid: ({ to }) => to.Renew.after("20 millis") }),
+        Renew: Plan.task("Renew", ({ to }) => to.Done()).on({ Note: ({ stay }) => stay() })
+      })
+      const layer = Durable.layer(plan).pipe(
+        Layer.provide([
+          Workflow.layer(Bill.implement({ Charge })),
+          Layer.succeed(Durable.Journal, make()),
+          Logger.layer([])
+        ])
+      )
+      assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
     })
-    const layer = Durable.layer(plan).pipe(
-      Layer.provide([
-        Workflow.layer(Bill.implement({ Charge })),
-        Layer.succeed(Durable.Journal, make()),
-        Logger.layer([])
-      ])
-    )
-    assert.deepStrictEqual([(yield* Effect.provide(Plan.run(), layer))._tag, refunds], ["Done", 0])
-  })
 )

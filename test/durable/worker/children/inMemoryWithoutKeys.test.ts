@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a non-durable child may restart with a different payload if it has used no idempotency key (step: %s)",
+  "a non-durable child may get a different payload after a process restart if it never read an idempotency key (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0

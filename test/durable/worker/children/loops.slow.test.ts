@@ -27,7 +27,7 @@ class Plan extends Workflow.define("Plan")
 
 // The parent calls the child from a loop, and an operator retries the parent.
 it.live.each([0, 1, 2])(
-  "a child is blocked if a retry would repeat its work with a different payload (iteration that does the work: %i)",
+  "a child is blocked if retrying its parent would repeat the child's side effect with different input (loop iteration with the side effect: %i)",
   (paidMonth) => {
     const keys: Array<string> = []
     let holds = 0

@@ -50,7 +50,7 @@ it.live.each([
     outcome: "done: kept wins, shipped wins"
   }
 ])(
-  "children start no new step before they are undone, even if the process crashes (trigger: $when)",
+  "a child starts no new step once its parent abandons it, even if the process crashes (abandoned when: $when)",
   ({ All, last, outcome }) =>
     Effect.gen(function* () {
       const shop = makeShop()
@@ -63,7 +63,7 @@ it.live.each([
     }).pipe(quietly)
 )
 
-it.live("despite crashes, no grandchild starts a new step after the top-level run times out", () =>
+it.live("a grandchild starts no new step once the top-level run times out, even if the process crashes", () =>
   Effect.gen(function* () {
     const shop = makeShop()
     const All = Region.forEach(

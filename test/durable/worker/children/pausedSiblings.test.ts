@@ -55,7 +55,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("a parent with several running children (executed by: %s)", (_, host) => {
+describe.each(Object.entries(hosts))("a parent with several running children (worker: %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -66,7 +66,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ex
     { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
   ])(
-    "the children are undone without starting another step (trigger: $when)",
+    "a child is compensated and starts no new step once its parent abandons it (abandoned when: $when)",
     ({ All, cancels, end, extra, timeout }) =>
       play(function* () {
         const shop = new Shop()
@@ -114,7 +114,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ex
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
   ])(
-    "cancelling the parent undoes its grandchildren one at a time, in reverse order (the grandchildren $when)",
+    "cancelling a parent compensates its grandchildren one at a time, in reverse order (situation: the grandchildren $when)",
     ({ seconds, shipped }) =>
       play(function* () {
         const shop = new Shop()
@@ -139,33 +139,37 @@ describe.each(Object.entries(hosts))("a parent with several running children (ex
     })
   )
 
-  it.live("`undoAgain` on the parent finishes a rollback that exceeded `compensationTimeout`", () =>
-    play(function* () {
-      const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-      yield* cancelAfter(2)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-      yield* Durable.undoAgain(Batch, "batch")
-      yield* endOfBatch
-      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-    })
+  it.live(
+    "calling `undoAgain` on a parent compensates the children that were left over when its rollback timed out",
+    () =>
+      play(function* () {
+        const shop = new Shop()
+        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+        yield* cancelAfter(2)
+        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+        yield* Durable.undoAgain(Batch, "batch")
+        yield* endOfBatch
+        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+      })
   )
 
   // The parent pauses its children before it undoes them.
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])("no child stays paused after a sibling's compensation fails (parent's status: $end)", ({ batch, end }) =>
-    play(function* () {
-      const shop = new Shop()
-      shop.unrefundable.add("d")
-      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-      yield* host(shop.layerOf(batch))
-      expect(yield* endOfBatch).toBe(end)
-      expect(yield* statusesOfOrders).not.toContain("paused")
-      expect([...shop.shipped]).toEqual(["wins"])
-    })
+  ])(
+    "a parent does not leave children paused for compensation if compensating one of them fails (parent's status: $end)",
+    ({ batch, end }) =>
+      play(function* () {
+        const shop = new Shop()
+        shop.unrefundable.add("d")
+        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+        yield* host(shop.layerOf(batch))
+        expect(yield* endOfBatch).toBe(end)
+        expect(yield* statusesOfOrders).not.toContain("paused")
+        expect([...shop.shipped]).toEqual(["wins"])
+      })
   )
 
   it.live("a failed child's siblings continue if the parent's `rollback` option returns false", () =>
@@ -219,7 +223,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ex
     ["its compensation", true],
     ["its current step", false]
   ] as const)(
-    "cancelling the parent undoes every child even if the children share a lock (a sibling needs the lock for: %s)",
+    "cancelling a parent compensates every child even if the children share a lock (a child needs the lock for: %s)",
     ([, refundNeedsLock]) =>
       play(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)
@@ -232,7 +236,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (ex
   )
 })
 
-describe("cancelling a parent whose children share a limited resource", () => {
+describe("children that share a limited resource", () => {
   class Job extends Workflow.define("Job")
     .failure(CompensationFailed)
     .tag("shop", Schema.String, { concurrency: 1 })
@@ -253,35 +257,37 @@ describe("cancelling a parent whose children share a limited resource", () => {
       what: "a bulkhead",
       guard: <A, E>(work: Effect.Effect<A, E>) => Effect.provideService(Guard.bulkhead(Bank)(work), Bank, semaphore)
     }
-  ])("the rollback finishes promptly when the children share $what", ({ concurrency, guard, sharesTag }) =>
-    play(function* () {
-      const [kept, shipped] = [new Set<string>(), new Set<string>()]
-      const useBank = (change: () => unknown) => guard(Effect.andThen(Effect.sleep(1000), Effect.sync(change)))
-      const job = Job.implement({
-        Charge: Job.task("Charge", ({ payload, to }) =>
-          Effect.as(
-            useBank(() => kept.add(payload)),
-            to.Ship()
-          )
-        ).compensate({
-          Ship: ({ input }) => useBank(() => kept.delete(input))
-        }),
-        Ship: ({ input, to }) =>
-          Effect.as(
-            useBank(() => shipped.add(input)),
-            to.Done()
-          )
+  ])(
+    "cancelling a parent does not hang while its children compete for a resource (resource: $what)",
+    ({ concurrency, guard, sharesTag }) =>
+      play(function* () {
+        const [kept, shipped] = [new Set<string>(), new Set<string>()]
+        const useBank = (change: () => unknown) => guard(Effect.andThen(Effect.sleep(1000), Effect.sync(change)))
+        const job = Job.implement({
+          Charge: Job.task("Charge", ({ payload, to }) =>
+            Effect.as(
+              useBank(() => kept.add(payload)),
+              to.Ship()
+            )
+          ).compensate({
+            Ship: ({ input }) => useBank(() => kept.delete(input))
+          }),
+          Ship: ({ input, to }) =>
+            Effect.as(
+              useBank(() => shipped.add(input)),
+              to.Done()
+            )
+        })
+        const All = Batch.forEach(
+          "All",
+          ({ payload }) => payload,
+          Workflow.call(Job, ({ item }) => item)
+        ).join(Join.all, ({ to }) => to.Done())
+        const jobs = Durable.layer(job, { concurrency, tags: ({ input }) => ({ shop: sharesTag ? "one" : input }) })
+        yield* Durable.start(Batch, rows, { id: "batch" })
+        yield* Layer.build(Layer.provide(Durable.layer(Batch.implement({ All })), jobs))
+        yield* cancelAfter(0.5)
+        expect([yield* Effect.timeout(endOfBatch, "15 seconds"), kept.size, shipped.size]).toEqual(["cancelled", 0, 0])
       })
-      const All = Batch.forEach(
-        "All",
-        ({ payload }) => payload,
-        Workflow.call(Job, ({ item }) => item)
-      ).join(Join.all, ({ to }) => to.Done())
-      const jobs = Durable.layer(job, { concurrency, tags: ({ input }) => ({ shop: sharesTag ? "one" : input }) })
-      yield* Durable.start(Batch, rows, { id: "batch" })
-      yield* Layer.build(Layer.provide(Durable.layer(Batch.implement({ All })), jobs))
-      yield* cancelAfter(0.5)
-      expect([yield* Effect.timeout(endOfBatch, "15 seconds"), kept.size, shipped.size]).toEqual(["cancelled", 0, 0])
-    })
   )
 })

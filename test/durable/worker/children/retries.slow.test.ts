@@ -134,14 +134,19 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
 
 const once = (n: number) => ["mail", "hold", "fee", "tip", "send"].map((name) => `${name} ${n}`)
 
-describe.each(kinds)("idempotency keys of a retried child (setup: %s)", (kind) => {
-  describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)("call site: %s", (place) => {
-    it.effect.each(troubles)("every side effect happens exactly once (failure: %s)", (trouble) =>
-      Effect.map(play({ kind, place, trouble }), (bank) =>
-        bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
+describe.each(kinds)("idempotency keys of a retried child (execution mode: %s)", (kind) => {
+  describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)(
+    "calling a child (called from: %s)",
+    (place) => {
+      it.effect.each(troubles)(
+        "each side effect happens exactly once when a failed call is retried (failure: %s)",
+        (trouble) =>
+          Effect.map(play({ kind, place, trouble }), (bank) =>
+            bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
+          )
       )
-    )
-  })
+    }
+  )
 
   if (kind === "deaths") return
 
@@ -159,7 +164,7 @@ describe.each(kinds)("idempotency keys of a retried child (setup: %s)", (kind) =
     })
 
   // The parent undoes the call with its `unfinished` compensation before retrying.
-  it.effect("the child gets new idempotency keys after the parent undoes the failed call", () =>
+  it.effect("a retried child gets new idempotency keys if its parent has compensated the failed first attempt", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
@@ -167,7 +172,8 @@ describe.each(kinds)("idempotency keys of a retried child (setup: %s)", (kind) =
   )
 })
 
-it.effect("the `unfinished` compensation undoes work that a parent did while handling its child's result", () => {
+// The `unfinished` option of `.compensate` supplies the compensation for a step that failed.
+it.effect("a parent compensates its own partial work if it fails while handling a child's result", () => {
   const bank = new Bank()
   let calls = 0
   const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")

@@ -102,7 +102,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept:
 const ending = Effect.map(Effect.exit(Order.run()), (exit) => (Exit.isSuccess(exit) ? exit.value._tag : "failed"))
 
 // The child fails, and its `rollback` option returns false.
-it.effect.each(cases)("under an in-memory parent, %s", ([, Pay, exit, kept]) =>
+it.effect.each(cases)("an in-memory parent decides whether to compensate a failed child: %s", ([, Pay, exit, kept]) =>
   Effect.gen(function* () {
     const bank = new Bank()
     const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
@@ -113,7 +113,7 @@ it.effect.each(cases)("under an in-memory parent, %s", ([, Pay, exit, kept]) =>
 
 // The parent is durable. The child fails, and its `rollback` option returns false.
 describe.each(durableHosts)("a failed child without automatic rollback (workflows run in: %s)", (host) => {
-  it.effect.each(cases)("%s", ([, pay, exit, kept]) =>
+  it.effect.each(cases)("a durable parent decides whether to compensate the child: %s", ([, pay, exit, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       assert.strictEqual(yield* durably(host, "durable", bank, [pay], ending), exit)
@@ -151,15 +151,15 @@ const actions = {
 }
 
 // The child takes a payment and then fails without rolling back, which makes the parent fail.
-describe.each(children)("work left by a failed child (child: %s)", (child) => {
-  describe.each([undefined, never])("parent's options: %o", (options) => {
+describe.each(children)("uncompensated steps of a failed child (child: %s)", (child) => {
+  describe.each([undefined, never])("the parent's rollback setting (options: %o)", (options) => {
     it.effect.each([
       ["retry", "done", ["card"]],
       ["undoAgain", "failed", []],
       ["from", "RunNotReady", ["card"]],
       ["visit", "RunNotReady", ["card"]]
     ] as const)(
-      "an operator's action on the parent never duplicates the child's work (action: `%s`)",
+      "an operator cannot duplicate the child's side effects by repairing the parent (repair: `%s`)",
       ([action, result, kept]) =>
         Effect.gen(function* () {
           const bank = new Bank()

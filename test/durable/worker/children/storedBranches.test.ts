@@ -124,8 +124,8 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
 ]
 
 // The process restarts after the parent has stored the result of a branch that called a child workflow.
-describe.each(["durable", "in memory"] as const)("restarts after a branch's child completes (child: %s)", (child) => {
-  it.effect.each(cases)("%s", ([, book, exit, kept]) =>
+describe.each(["durable", "in memory"] as const)("process restarts after a child completes (child: %s)", (child) => {
+  it.effect.each(cases)("the parent stays responsible for the child: %s", ([, book, exit, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       assert.strictEqual(yield* booked(child, bank, book), exit)
@@ -133,7 +133,8 @@ describe.each(["durable", "in memory"] as const)("restarts after a branch's chil
     })
   )
 
-  it.effect("a rollback undoes a completed child, unless the child ended at a `final` exit", () =>
+  // An exit marked `final` is a point of no return.
+  it.effect("a rollback compensates a completed child, unless the child's exit is a point of no return", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const book = Trip.split("Book", {
@@ -147,7 +148,7 @@ describe.each(["durable", "in memory"] as const)("restarts after a branch's chil
   )
 })
 
-it.effect("a non-durable child's step is undone if the child takes another path after a restart", () =>
+it.effect("a step is compensated if a non-durable child completed it before a restart and skips it afterwards", () =>
   Effect.gen(function* () {
     const bank = new Bank()
     assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")

@@ -11,7 +11,8 @@ const failing = Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()),
 const recover = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
   to.Approve({ cents: 0 })
 
-it.effect("placing `.catch` before `.compensate` skips the `unfinished` compensation, with one warning", () =>
+// The `unfinished` option supplies the compensation for a failed step. The warning is logged once, not once per run.
+it.effect("a failed step is not compensated, and a warning is logged, if `.catch` comes before `.compensate`", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const options = { unfinished: () => void log.push("undone") }

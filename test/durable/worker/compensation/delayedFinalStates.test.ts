@@ -67,7 +67,7 @@ const cases = [
 describe.each(["memory", ...durableHosts] as const)(
   "delayed transitions to a `final` state (workflow runs in: %s)",
   (host) => {
-    it.effect.each(cases)("%s", ([, act, kept]) =>
+    it.effect.each(cases)("steps stay reversible until the delay ends: %s", ([, act, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
         const scenario = Effect.gen(function* () {
@@ -86,13 +86,14 @@ describe.each(["memory", ...durableHosts] as const)(
 )
 
 // No worker is running when the request is sent.
+// A state marked `final` is a point of no return.
 it.effect.each([
   ["a signal during", after(1, cancel()), []],
   ["a cancellation during", after(1, Durable.cancel(Order, id)), []],
   ["a signal after", after(15, cancel()), ["charge"]],
   ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "cancelling undoes earlier steps only if requested during the delay before a `final` state (request: %s the delay)",
+  "cancelling compensates earlier steps during the delay before a point of no return, but not afterwards (request and timing: %s the delay)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -130,14 +131,14 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("long delays before a `final` state (the state %s)", (_, implement) => {
+] as const)("long delays before a `final` state (variant: the state %s)", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
     ["cancellation", 15, ["charge"]],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
   ] as const)(
-    "stopping a run undoes earlier steps only if the delay has not ended (stopped by: %s, day: %d)",
+    "stopping a run compensates earlier steps during a 14-day delay, but not afterwards (stopped by: %s, on day: %d)",
     ([end, day, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -50,12 +50,13 @@ const cancel = (id = "b") => Effect.andThen(Durable.cancel(Billing, id), reaches
 const toUndo = Effect.map(Durable.toUndo(Billing, "b"), (steps) => steps.map(({ seq }) => seq))
 
 // A state marked `final` is a point of no return: the steps before it are never undone.
+// A state or exit marked `final` is a point of no return: the steps before it can no longer be compensated.
 describe.each([
   ["memory", memoryJournal],
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("`final` states in durable runs (journal: %s)", (_, kind) => {
+] as const)("points of no return (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -101,66 +102,74 @@ describe.each([
     })
   )
 
-  it.live("cancelling just before a `final` state still undoes the earlier steps", () =>
-    Effect.gen(function* () {
-      const { deployed, journal, undone } = yield* setUp
-      const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
-      const commit = (change: Change) =>
-        change.next?.place === "Active"
-          ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
-          : journal.commit(change)
-      yield* Effect.gen(function* () {
-        yield* settle(0)
-        yield* Billing.signal("b", "Settle")
-        assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
-      }).pipe(deployed(true, { ...journal, commit }))
-      assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
-    })
+  it.live(
+    "a cancellation still compensates earlier steps if it arrives just before the run reaches a point of no return",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, journal, undone } = yield* setUp
+        const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
+        const commit = (change: Change) =>
+          change.next?.place === "Active"
+            ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
+            : journal.commit(change)
+        yield* Effect.gen(function* () {
+          yield* settle(0)
+          yield* Billing.signal("b", "Settle")
+          assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
+        }).pipe(deployed(true, { ...journal, commit }))
+        assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
+      })
   )
 
-  it.live("marking a state `final` does not affect runs that have already left that state", () =>
-    Effect.gen(function* () {
-      const { deployed, undone } = yield* setUp
-      yield* Effect.gen(function* () {
-        for (const id of ["b", "renewed"]) {
-          yield* settle(1, id, Before)
-          yield* Before.signal(id, "Settle")
-          yield* reaches("waiting", 5, id, Before)
-        }
-        yield* settle(1, "pending", Before)
-        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
-      }).pipe(deployed(false))
-      yield* Effect.gen(function* () {
-        assert.deepStrictEqual(yield* toUndo, [])
-        yield* cancel()
-        assert.deepStrictEqual(undone, [])
-        yield* Billing.signal("renewed", "Renew")
-        yield* reaches("waiting", 7, "renewed")
-        yield* cancel("renewed")
-        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
-        yield* cancel("pending")
-        assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
-      }).pipe(deployed())
-    })
+  // The deploy marks the state `final`. That does apply to runs that are still in the state.
+  it.live(
+    "a run can still compensate earlier steps if it left a state before a deploy made that state irreversible",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, undone } = yield* setUp
+        yield* Effect.gen(function* () {
+          for (const id of ["b", "renewed"]) {
+            yield* settle(1, id, Before)
+            yield* Before.signal(id, "Settle")
+            yield* reaches("waiting", 5, id, Before)
+          }
+          yield* settle(1, "pending", Before)
+          assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+        }).pipe(deployed(false))
+        yield* Effect.gen(function* () {
+          assert.deepStrictEqual(yield* toUndo, [])
+          yield* cancel()
+          assert.deepStrictEqual(undone, [])
+          yield* Billing.signal("renewed", "Renew")
+          yield* reaches("waiting", 7, "renewed")
+          yield* cancel("renewed")
+          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+          yield* cancel("pending")
+          assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
+        }).pipe(deployed())
+      })
   )
 
-  it.live("cancelling a forked run undoes only the steps since its last `final` state", () =>
-    Effect.gen(function* () {
-      const { deployed, undone } = yield* setUp
-      yield* Effect.gen(function* () {
-        yield* settle(2)
-        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
-        yield* Billing.signal("fork", "Settle")
-        yield* reaches("waiting", 2, "fork")
-        yield* Billing.signal("fork", "Renew")
-        yield* reaches("waiting", 4, "fork")
-        yield* cancel("fork")
-      }).pipe(deployed())
-      assert.deepStrictEqual(undone, refundsOf(4))
-    })
+  it.live(
+    "cancelling a copy made by `Durable.fork` compensates just the steps since the copy's latest point of no return",
+    () =>
+      Effect.gen(function* () {
+        const { deployed, undone } = yield* setUp
+        yield* Effect.gen(function* () {
+          yield* settle(2)
+          yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+          yield* Billing.signal("fork", "Settle")
+          yield* reaches("waiting", 2, "fork")
+          yield* Billing.signal("fork", "Renew")
+          yield* reaches("waiting", 4, "fork")
+          yield* cancel("fork")
+        }).pipe(deployed())
+        assert.deepStrictEqual(undone, refundsOf(4))
+      })
   )
 
-  it.live("entering a `final` state reads only the steps since the previous one from the journal", () =>
+  // It reads just the steps since the previous point of no return.
+  it.live("a run does not reread its whole history from the journal at each point of no return", () =>
     Effect.gen(function* () {
       const { deployed, journal } = yield* setUp
       const searched: Array<readonly [visits: number, steps: number]> = []
@@ -175,7 +184,7 @@ describe.each([
   )
 
   it.live.each(basketCases)(
-    "a parent's rollback skips the steps before a child's `final` state or exit (case: %s)",
+    "a parent does not compensate steps that its child took before a point of no return (child's outcome: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const { journal, note, over, undone } = yield* setUp
@@ -194,7 +203,7 @@ describe.each([
 })
 
 // The process crashes at every journal write.
-describe("`final` states under repeated crashes", () => {
+describe("crashes around points of no return", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -210,7 +219,7 @@ describe("`final` states under repeated crashes", () => {
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)(
-    "cancelling a run undoes only the steps since its last `final` state (signals before cancelling: %j)",
+    "cancelling a run compensates just the steps since its latest point of no return (signals before cancelling: %j)",
     ([signals, hours, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -229,7 +238,7 @@ describe("`final` states under repeated crashes", () => {
   )
 
   it.effect.each(basketCases)(
-    "a parent's rollback skips the steps before a child's `final` state or exit (case: %s)",
+    "a parent does not compensate steps that its child took before a point of no return (child's outcome: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -251,20 +260,18 @@ describe("`final` states under repeated crashes", () => {
 
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
-it.live(
-  "a durable parent's rollback does not run the compensations of an in-memory child that ended in an exit marked `final`",
-  () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      const note = (what: string) => void undone.push(what)
-      const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
-      assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
-      assert.deepStrictEqual(undone, ["release"])
-    })
+it.live("a durable parent does not compensate an in-memory child that ended at a point of no return", () =>
+  Effect.gen(function* () {
+    const undone: Array<string> = []
+    const note = (what: string) => void undone.push(what)
+    const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
+    assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
+    assert.deepStrictEqual(undone, ["release"])
+  })
 )
 
 it.live.each(basketCases)(
-  "an in-memory parent's rollback skips the steps before a durable child's `final` state or exit (case: %s)",
+  "an in-memory parent does not compensate steps that its durable child took before a point of no return (child's outcome: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
@@ -274,7 +281,7 @@ it.live.each(basketCases)(
     })
 )
 
-it.live("cancelling undoes nothing after a migration moves the run to a state marked `final`", () =>
+it.live("cancelling a run compensates no earlier step once a migration has moved the run to a point of no return", () =>
   Effect.gen(function* () {
     const Next = Workflow.define("Billing", { version: 2 })
       .signal("Renew")

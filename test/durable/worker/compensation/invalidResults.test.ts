@@ -91,7 +91,7 @@ describe.each(Object.entries(kinds))("schema-invalid step results (step: %s)", (
   )
 
   it.live.each(Object.entries(invalidReceipts))(
-    "`undoAgain` passes the invalid result to the step's compensation after a restart (violation: %s)",
+    "a compensation still receives the invalid result when an operator retries the rollback after a restart (the result violates: %s)",
     ([name, receipt]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
@@ -120,7 +120,8 @@ it.live.each([0.5, 1e9])(
     })
 )
 
-it.live("a branch or item is undone if the `check` option rejects its result, in both durable and in-memory runs", () =>
+// This holds for both durable and in-memory runs.
+it.live("a branch or `forEach` item is compensated if the workflow's `check` option finds its result invalid", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     const receipt = invalidReceipts["a rule"]
@@ -149,7 +150,8 @@ it.live("a branch or item is undone if the `check` option rejects its result, in
   })
 )
 
-it.live("a step with an unserializable result can later be undone only by a compensation that ignores the result", () =>
+// A compensation that does not read the result still works.
+it.live("a compensation fails after a restart if it reads a step result that could not be serialized", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
@@ -168,7 +170,7 @@ it.live("a step with an unserializable result can later be undone only by a comp
 )
 
 // The run fails without a rollback, so the first payment is still in place when the operator retries.
-it.live("an invalid branch result causes no duplicate side effect when the run is retried", () =>
+it.live("retrying a run does not duplicate the side effect of a branch whose result failed schema validation", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     const Pay = split(shop, invalidReceipts["a rule"])
@@ -231,7 +233,7 @@ describe("compensating `forEach` items from a `Stream`", () => {
   )
 
   it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "the compensation can read a property added by the item's handler (original item: %o)",
+    "a compensation can read a property that the `forEach` handler added to the item (original item: %o)",
     (row) =>
       Effect.map(
         undoing<object & { note?: string }>(

@@ -166,26 +166,28 @@ it.live("a newly deployed compensation does not apply to a task that never compl
 
 // The run is cancelled after a deploy has added a compensation to a step that already ran.
 // In each case, the run fails and leaves the step for an operator to undo.
-describe("limits of a newly deployed compensation", () => {
+describe("steps that predate their compensation", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live("an operator must undo a `forEach` whose items were not stored", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop()
-      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
-      const Pay = items(shop)
-        .journal(Schema.Void)
-        .compensate((c) => shop.refund(c))
-        .join(Join.all, join)
-      yield* shop.process(layerOf(Pay), asking)
-    })
+  it.live(
+    "a rollback asks for manual compensation if a `forEach` finished before the workflow began storing its items",
+    () =>
+      Effect.gen(function* () {
+        const shop = yield* openShop()
+        yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+        const Pay = items(shop)
+          .journal(Schema.Void)
+          .compensate((c) => shop.refund(c))
+          .join(Join.all, join)
+        yield* shop.process(layerOf(Pay), asking)
+      })
   )
 
-  it.live("an operator must undo a step whose work was done by a timer handler", () =>
+  it.live("a rollback asks for manual compensation if a step's work was done by a timer handler", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
@@ -196,7 +198,7 @@ describe("limits of a newly deployed compensation", () => {
     })
   )
 
-  it.live("an operator must undo a step that has been deleted from the journal", () =>
+  it.live("a rollback asks for manual compensation if a step has been trimmed from the journal", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
@@ -210,7 +212,7 @@ describe("limits of a newly deployed compensation", () => {
   )
 
   // The task may have succeeded, or its error may have been caught.
-  it.live("an operator must undo a step if the journal does not show whether it succeeded", () =>
+  it.live("a rollback asks for manual compensation if the journal does not show whether a step succeeded", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task with a catch"]![0](shop)

@@ -28,7 +28,7 @@ class Order extends Workflow.define("Order", { version: 2 })
   .start("Pay") {}
 
 it.effect(
-  "a compensation receives the migrated payload of a step that succeeded during the old worker's shutdown",
+  "a compensation receives a migrated payload even if its step succeeded while a deploy was stopping the old worker",
   () =>
     Effect.gen(function* () {
       const refunds: Array<unknown> = []

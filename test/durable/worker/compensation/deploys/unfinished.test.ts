@@ -57,7 +57,7 @@ const owed = Effect.gen(function* () {
 const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
 
 // The `unfinished` compensation undoes work that started but gave no result.
-describe.each(kinds)("deploying a compensation for unfinished work (work done by: %s)", (kind) => {
+describe.each(kinds)("adding a compensation for unfinished steps (kind of step: %s)", (kind) => {
   /** Ends the first process while payment B is in flight. */
   const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
     office.hanging.add("B")
@@ -72,7 +72,7 @@ describe.each(kinds)("deploying a compensation for unfinished work (work done by
   }
 
   it.effect.each(ends)(
-    "an operator must undo work that was interrupted before the deploy (interrupted by: %s)",
+    "a step needs manual compensation if it was interrupted before the deploy and never resumed (interrupted by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -83,7 +83,7 @@ describe.each(kinds)("deploying a compensation for unfinished work (work done by
   )
 
   it.effect.each(["B", "Ship"])(
-    "a rollback undoes interrupted work that the new code has repeated (step that fails: %s)",
+    "a rollback compensates a step that was interrupted before the deploy and resumed afterwards (step that fails after the deploy: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -95,7 +95,7 @@ describe.each(kinds)("deploying a compensation for unfinished work (work done by
   )
 
   // The work failed before the deploy, and the retried run fails before it reaches that work.
-  it.effect("an operator must undo failed work that the new code has not repeated", () =>
+  it.effect("a step needs manual compensation if it failed before the deploy and has not been executed since", () =>
     Effect.gen(function* () {
       const office = new Office()
       yield* failed(office)
@@ -106,7 +106,7 @@ describe.each(kinds)("deploying a compensation for unfinished work (work done by
   )
 
   it.effect.each(["B", "Ship"])(
-    "a rollback undoes failed work that the new code has repeated (step that fails: %s)",
+    "a rollback compensates a step that failed before the deploy, if a retry executed the step again afterwards (step that fails after the deploy: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -120,7 +120,7 @@ describe.each(kinds)("deploying a compensation for unfinished work (work done by
       })
   )
 
-  it.effect("a rollback undoes interrupted or failed work that started after the deploy", () =>
+  it.effect("a rollback compensates an interrupted or failed step if the step started after the deploy", () =>
     Effect.gen(function* () {
       const [cancelled, behind] = [new Office(), new Office()]
       yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
