@@ -88,22 +88,25 @@ const isRefused = Effect.gen(function* () {
   assert.include(message, "run 'o' of workflow 'Order' has repeated")
 })
 
-describe.each(durableHosts)("cancelling a parent run without compensation (deployment: %s)", (host) => {
-  it.effect.each(calls)("retrying the parent resumes its child without repeating a payment (%s)", ([, Ship]) =>
-    play(host, Ship, function* (bank) {
-      bank.isDown = false
-      yield* terminated
-      yield* retried
-      bank.check("goods", "postage")
-      assert.deepStrictEqual(
-        (yield* Durable.list(Parcel)).map(({ status }) => status),
-        ["done"]
-      )
-    })
+describe.each(durableHosts)("cancelling a parent run without compensation (workers: %s)", (host) => {
+  it.effect.each(calls)(
+    "retrying the cancelled parent resumes its child without repeating a side effect (kind of child: %s)",
+    ([, Ship]) =>
+      play(host, Ship, function* (bank) {
+        bank.isDown = false
+        yield* terminated
+        yield* retried
+        bank.check("goods", "postage")
+        assert.deepStrictEqual(
+          (yield* Durable.list(Parcel)).map(({ status }) => status),
+          ["done"]
+        )
+      })
   )
 
+  // The `visit` option retries the parent from the step that calls the child.
   it.effect.each(calls)(
-    "a rollback after `retry({ visit })` undoes both the parent and its child (child: %s)",
+    "the parent and its child are both compensated if the parent is then retried and fails (kind of child: %s)",
     ([, Ship]) =>
       play(host, Ship, function* (bank) {
         yield* terminated
@@ -124,7 +127,7 @@ describe.each(durableHosts)("cancelling a parent run without compensation (deplo
   )
 })
 
-describe.each(calls)("an operator's retry of a child (child: %s)", (_, Ship, twice) => {
+describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Ship, twice) => {
   it.effect.each<readonly [string, Operation]>([
     ["no options", Durable.retry(Order, "o")],
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
@@ -139,7 +142,7 @@ describe.each(calls)("an operator's retry of a child (child: %s)", (_, Ship, twi
     })
   )
 
-  it.effect("the child cannot be retried once its parent's retry policy has called the child workflow again", () =>
+  it.effect("an operator cannot retry a failed child run once its parent has automatically started a replacement", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -147,7 +150,7 @@ describe.each(calls)("an operator's retry of a child (child: %s)", (_, Ship, twi
     })
   )
 
-  it.effect("a warning says that the retried child continues without its parent", () =>
+  it.effect("retrying a child after its parent has failed warns that the child will continue without the parent", () =>
     play("one process", Ship, function* (bank, logs) {
       yield* ended
       bank.isDown = false
@@ -176,12 +179,14 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["a fork starts where the step was repeated", Effect.andThen(retried, Durable.fork(Order, "o", { from: 2 })), false],
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
-])("a retry or fork warns if it skips a step that has been undone (case: %s)", ([, operation, warns]) =>
-  play("one process", call, function* (_, logs) {
-    yield* ended
-    yield* operation
-    assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
-  })
+])(
+  "retrying or forking a run warns if it starts after a step that was already compensated (starting point: %s)",
+  ([, operation, warns]) =>
+    play("one process", call, function* (_, logs) {
+      yield* ended
+      yield* operation
+      assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
+    })
 )
 
 it.effect.each(calls)("retrying a child and then its parent does not repeat a payment (%s)", ([, Ship]) =>
@@ -200,9 +205,9 @@ const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
 const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
-describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
+describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
   // An operator can still force the step's compensation with `undoAgain`.
-  it.effect("a rollback does not undo a step that a successful fork relies on", () =>
+  it.effect("a run does not compensate a step whose result was reused by a successful fork of the run", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -217,7 +222,7 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
   )
 
   // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
-  it.effect("a rollback does not undo a step that an indirect fork relies on", () =>
+  it.effect("a run does not compensate a step whose result was reused by a fork of its fork", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -230,7 +235,7 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
     })
   )
 
-  it.effect("a cancelled fork does not stop the original run from undoing a shared step", () =>
+  it.effect("a run still compensates its steps if a run that was forked from it has been cancelled", () =>
     play(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
       yield* ended
@@ -244,17 +249,19 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
     ["child of a `forEach` item", each.join(Join.allSettled, ({ to }) => to.Done.after("1 day")), "2 hours"],
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
-  ] as const)("cancelling a parent undoes a child that an operator has retried (case: %s)", ([, Ship, later]) =>
-    play(host, Ship, function* (bank) {
-      yield* Effect.sleep("2 hours")
-      bank.isDown = false
-      yield* Durable.retry(Parcel, yield* firstParcel)
-      yield* Effect.delay(cancelled, later)
-      bank.check()
-      yield* retried
-      assert.strictEqual(yield* orderStatus, "done")
-      bank.check("goods", "postage")
-    })
+  ] as const)(
+    "cancelling a parent compensates its child, even if an operator has retried the child separately (situation when cancelled: %s)",
+    ([, Ship, later]) =>
+      play(host, Ship, function* (bank) {
+        yield* Effect.sleep("2 hours")
+        bank.isDown = false
+        yield* Durable.retry(Parcel, yield* firstParcel)
+        yield* Effect.delay(cancelled, later)
+        bank.check()
+        yield* retried
+        assert.strictEqual(yield* orderStatus, "done")
+        bank.check("goods", "postage")
+      })
   )
 
   it.effect.each(calls)(
@@ -279,37 +286,41 @@ describe.each(durableHosts)("rolling back a run (deployment: %s)", (host) => {
 })
 
 // The fork starts after the step, so it relies on the step's side effect.
-it.effect("cancelling a run does not undo a step once a fork has reached a `final` state", () => {
-  class Sale extends Workflow.define("Sale")
-    .failure(Schema.Unknown)
-    .state("Pay", Schema.Void, ["Ship"])
-    .state("Ship", Schema.Void, ["Thank"])
-    .state("Thank", Schema.Void, ["Done"], { final: true })
-    .exit("Done")
-    .start("Pay") {}
-  const bank = new Bank()
-  const sale = Sale.implement({
-    Pay: Sale.task("Pay", (context) =>
-      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-    ).compensate({
-      Ship: bank.refund
-    }),
-    Ship: ({ to }) => to.Thank(),
-    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-  })
-  return Effect.gen(function* () {
-    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-    bank.check("goods")
-  }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-    passing
-  )
-})
+it.effect(
+  "cancelling a run does not compensate a step shared with a forked run that has reached a `final` state",
+  () => {
+    class Sale extends Workflow.define("Sale")
+      .failure(Schema.Unknown)
+      .state("Pay", Schema.Void, ["Ship"])
+      .state("Ship", Schema.Void, ["Thank"])
+      .state("Thank", Schema.Void, ["Done"], { final: true })
+      .exit("Done")
+      .start("Pay") {}
+    const bank = new Bank()
+    const sale = Sale.implement({
+      Pay: Sale.task("Pay", (context) =>
+        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+      ).compensate({
+        Ship: bank.refund
+      }),
+      Ship: ({ to }) => to.Thank(),
+      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+    })
+    return Effect.gen(function* () {
+      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+      bank.check("goods")
+    }).pipe(
+      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+      passing
+    )
+  }
+)
 
+// Each schema accepts any value, so it also matches Sluice's own `CompensationFailed` error.
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "`undoAgain` on the top-level run repeats a grandchild's failed compensation, even if the grandchild's failure schema accepts any value (case %#)",
+  "calling `undoAgain` on a run retries a grandchild's failed compensation (grandchild's failure schema: %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -367,7 +378,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
 )
 
 it.effect.each([0, 1])(
-  "forking a run after a completed step logs a warning, because the original run may still undo that step (fork starts at step %i)",
+  "`Durable.fork` warns if the new run skips a step that the original run may still compensate (fork starts at step: %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -376,7 +387,7 @@ it.effect.each([0, 1])(
 )
 
 // The step belongs to a child run. The operator reports the refund with `Durable.resolve`, then retries the parent.
-it.effect("a step gets a new idempotency key after an operator undoes it by hand", () =>
+it.effect("a retry gives a step a new idempotency key if an operator has compensated the step by hand", () =>
   play(
     "one process",
     call,
@@ -393,48 +404,54 @@ it.effect("a step gets a new idempotency key after an operator undoes it by hand
   )
 )
 
-// The run is cancelled with `compensate: false`. It rolls back when it is retried and then fails.
-it.effect("a later rollback undoes an uninterruptible step that finished after a cancellation", () => {
-  const bank = new Bank()
-  const Ship = Order.task("Ship", (context) =>
-    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-  ).compensate({ Done: bank.refund }, { uninterruptible: true })
-  bank.isDown = false
-  return play("one process", Ship, function* () {
-    yield* terminated
-    bank.check("van")
-    bank.isDown = true
-    yield* retried
-    bank.check()
-  })
-})
+// The step finishes after the cancellation.
+it.effect(
+  "an uninterruptible step is still compensated if its run is cancelled without compensation, then is retried and fails",
+  () => {
+    const bank = new Bank()
+    const Ship = Order.task("Ship", (context) =>
+      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+    ).compensate({ Done: bank.refund }, { uninterruptible: true })
+    bank.isDown = false
+    return play("one process", Ship, function* () {
+      yield* terminated
+      bank.check("van")
+      bank.isDown = true
+      yield* retried
+      bank.check()
+    })
+  }
+)
 
 // The parent is cancelled during a deploy that changes the child's schema. The deploy is reverted before the retry.
-it.effect("retrying a cancelled parent resumes its child once the child's payload can be decoded again", () => {
-  const memory = new MemoryDatabase()
-  const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
-    class Letter extends Workflow.define("Letter")
-      .state("Pay", Schema.Void, ["Ship"])
-      .state("Ship", Schema.Literal(stamp), ["Done"])
-      .exit("Done")
-      .start("Pay") {}
-    const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
-    const order = Order.implement({
-      Pay: ({ to }) => to.Ship(),
-      Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
-    })
-    const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
-    return Effect.provide(
-      Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
-      Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
-    )
+it.effect(
+  "retrying a cancelled parent resumes a child that was blocked by a schema change, once the change is reverted",
+  () => {
+    const memory = new MemoryDatabase()
+    const inProcess = (stamp: string | number, effect: Effect.Effect<unknown, unknown, ServiceOf<typeof Order>>) => {
+      class Letter extends Workflow.define("Letter")
+        .state("Pay", Schema.Void, ["Ship"])
+        .state("Ship", Schema.Literal(stamp), ["Done"])
+        .exit("Done")
+        .start("Pay") {}
+      const letter = Letter.implement({ Pay: ({ to }) => to.Ship.after("1 hour", stamp), Ship: ({ to }) => to.Done() })
+      const order = Order.implement({
+        Pay: ({ to }) => to.Ship(),
+        Ship: Workflow.call(Letter, nothing, { Done: ({ to }) => to.Done() })
+      })
+      const workers = Layer.provide(Durable.layer(order), Durable.layer(letter))
+      return Effect.provide(
+        Effect.andThen(effect, Effect.delay(Durable.get(Order, "o"), "2 minutes")),
+        Layer.provide(workers, Layer.succeed(Durable.Journal, make(memory)))
+      )
+    }
+    return Effect.gen(function* () {
+      yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
+      yield* inProcess("one", Effect.delay(terminated, "2 hours"))
+      assert.strictEqual((yield* inProcess(1, retried)).status, "done")
+    }).pipe(passing)
   }
-  return Effect.gen(function* () {
-    yield* inProcess(1, Durable.start(Order, undefined, { id: "o" }))
-    yield* inProcess("one", Effect.delay(terminated, "2 hours"))
-    assert.strictEqual((yield* inProcess(1, retried)).status, "done")
-  }).pipe(passing)
-})
+)
 
 it.effect("cancelling a run compensates a grandchild that an operator had retried directly", () => {
   const bank = new Bank()

@@ -56,8 +56,9 @@ describe("requests to a durable run", () => {
     }
   )
 
+  // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
   it.effect.each(["works", "looks"] as const)(
-    "a request fails with `NotWaiting` unless the run is ready to handle it (sender's Layer: %s)",
+    "a request fails with `NotWaiting` if the run is paused or is still in an earlier state (sent from: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
@@ -105,19 +106,21 @@ describe("requests to a durable run", () => {
     )
   })
 
-  it.effect("concurrent requests get replies until the run stops waiting", () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
-      yield* TestClock.adjust("1 minute")
-      const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
-        concurrency: "unbounded"
-      })
-      assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
-    }).pipe(Effect.provide(layers().works))
+  it.effect(
+    "concurrent requests get replies until one moves the run to another state, and the rest fail with `NotWaiting`",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
+        yield* TestClock.adjust("1 minute")
+        const all = Effect.forEach(["?", "t", "t"], (token) => Effect.result(confirm(token)), {
+          concurrency: "unbounded"
+        })
+        assert.deepStrictEqual((yield* soon(all)).map(Result.merge), ["wrong token", "welcome", notWaiting("Confirm")])
+      }).pipe(Effect.provide(layers().works))
   )
 
   // The sender does not wait for the state's retry.
-  it.effect("a request fails right away with `NotWaiting` if its handler fails", () => {
+  it.effect("a sender gets a `NotWaiting` error right away if the handler for its request fails", () => {
     const flaky = Onboarding.implement({
       Send,
       Confirm: Onboarding.wait("Confirm", {
@@ -141,8 +144,9 @@ describe("requests to a durable run", () => {
     }).pipe(Effect.provide(Layer.provide(Durable.layer(flaky), journal)))
   })
 
+  // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
   it.effect.each(["works", "looks"] as const)(
-    "a request fails without waiting for the rollback if its handler throws a defect (sender's Layer: %s)",
+    "a sender does not wait for the rollback when its request causes a defect in the run (sent from: %s)",
     (who) => {
       class Order extends Workflow.define("Order")
         .failure(CompensationFailed)

@@ -51,7 +51,7 @@ describe.each([
 ] as const)("repeated calls to a child workflow (journal: %s)", (_, kind) => {
   // Retrying the first child would do its work twice. That child can still be forked.
   it.live.each(families)(
-    "a child run cannot be retried once a later call has replaced it (called by: %s)",
+    "an operator cannot retry a failed child run once its parent has started a replacement (parent: %s)",
     ([, parents]) => {
       let isDown = true
       const logs: Array<string> = []

@@ -124,7 +124,8 @@ describe.each([
   })
 
   // The handler may already have had a side effect, so a second request with the same id is rejected.
-  it.live("a request cannot be resent if its failed handler has read the idempotency key", () => {
+  // A request is a signal that expects a reply. Reading the idempotency key counts as a possible side effect.
+  it.live("a resent request is rejected if its handler failed the first time and may have had a side effect", () => {
     const keys = new Set<string>()
     let isDown = true
     const payment = Payment.implement({
@@ -229,7 +230,7 @@ describe.each([
 
   // The signals are resent with the same ids. After a retry with `from`, each one is ignored with a warning.
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "branches accept resent signals after a retry, unless the retry uses `from` (failure in: $failing, retry options: $retry)",
+    "a retried run's branches accept the same signal ids again, unless the retry names a state to restart from (failure in: $failing, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -272,7 +273,7 @@ describe.each([
   ] as const
 
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "a resent signal does not duplicate a later step's side effect after a retry (state: $way, retry options: $retry, compensated: $isRefunded)",
+    "retrying a run and resending its signal does not duplicate the next step's side effect (state: $way, retry options: $retry, compensated: $isRefunded)",
     ({ isRefunded, retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
@@ -308,8 +309,9 @@ describe.each([
 
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
+  // The `from` option sends the run back to the state that waits for the signal.
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "a resent signal does not repeat an unfinished step's side effect after `retry({ from })` (case: the step %s)",
+    "retrying a run and resending its signal does not repeat the side effect of a step that never finished (the step: %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()
@@ -347,7 +349,7 @@ describe.each([
     }
   )
 
-  describe.each(["Paid", "Confirmed"] as const)("resending a signal after a retry (signal: %s)", (signal) => {
+  describe.each(["Paid", "Confirmed"] as const)("resending to a retried run (signal: %s)", (signal) => {
     const cases = [
       { handler: "sets", retry: {}, isTaken: true, captured: 0 },
       { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
@@ -359,7 +361,7 @@ describe.each([
     ] as const
 
     it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
-      "the signal takes effect only once (handler: $handler, retry options: $retry)",
+      "a signal takes effect once even if it is sent again (handler: $handler, retry options: $retry)",
       ({ captured, handler, isTaken, retry }) => {
         const bank = new Set<string>()
         let shipments = 0

@@ -54,7 +54,7 @@ it.effect.each([
   ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
   ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
 ] as const)(
-  "a signal is never handled under a second idempotency key after a crash (signal sent: %s, wait ended by: %s)",
+  "a crash does not cause a signal to be handled again with a different idempotency key (signal sent: %s, wait ended by: %s)",
   ([sent, ending, expected]) =>
     Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

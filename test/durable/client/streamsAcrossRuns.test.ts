@@ -38,7 +38,7 @@ const read = async (id: string, after?: number) => {
   return entries
 }
 
-it("a resumed stream includes the entries of later runs with the same run id", async () => {
+it("a client can resume a run's stream and keep reading into newer runs that reuse the run id", async () => {
   await complete("c", "ab", "cd", "")
   await complete("c~other", "uvwxy", "z")
   await complete("c", "ef", "gh")
@@ -65,7 +65,7 @@ it("the SSE endpoint sends an event id even if the stream has no new entries", a
   expect(await idsOf(await get({ "last-event-id": "2" }))).toEqual(["3", "4"])
 })
 
-it("reading past the end of a run's stream fails with `RunNotFound`", async () => {
+it("reading a run's stream fails with `RunNotFound` if it resumes from an entry that the run never wrote", async () => {
   await complete("d", "ab")
   await expect(read("d", 3)).rejects.toMatchObject({
     _tag: "RunNotFound",

@@ -47,7 +47,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
   })
 
   // Two senders signal the same run id. Each time a run ends, a remaining signal starts the next run.
-  it.live("concurrent signals are each handled exactly once when sent with the `start` option", () =>
+  it.live("concurrent signals are each handled exactly once when they can start a run if none is active", () =>
     Effect.gen(function* () {
       const { client, worker } = yield* processes
       const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
@@ -63,38 +63,33 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     })
   )
 
-  it.live(
-    "`wait` and `follow` stay with the run that was active when they were called, even after a newer run takes over the run id",
-    () =>
-      Effect.gen(function* () {
-        const open = yield* make
-        const journal = yield* open
-        let reads = 0
-        const find: typeof journal.find = (...args) =>
-          Effect.tap(journal.find(...args), () => Effect.sync(() => reads++))
-        const begun = <A, E, R>(reading: Effect.Effect<A, E, R>) =>
-          Effect.gen(function* () {
-            const before = reads
-            const fiber = yield* Effect.forkScoped(reading)
-            while (reads === before) yield* Effect.sleep(1)
-            return fiber
-          })
-        yield* Effect.gen(function* () {
-          yield* Effect.all([say(1), say(2), say(3)])
-          const waiting = yield* begun(Durable.wait(Talk, "t"))
-          const following = yield* begun(Stream.runCollect(Durable.follow(Talk, "t")))
-          yield* Durable.work(Layer.provide(Durable.layer(talk), Layer.effect(Durable.Journal, open)))
-          expect(yield* Fiber.join(waiting)).toEqual({ _tag: "Heard", payload: 1 })
-          expect(yield* Fiber.join(following)).toMatchObject([{ payload: "for 1" }, { payload: 1 }])
-          expect(yield* heard).toEqual([1, 2, 3])
-        }).pipe(
-          Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find })))
-        )
-      })
+  it.live("`wait` and `follow` keep watching the original run when a new run starts with the same id", () =>
+    Effect.gen(function* () {
+      const open = yield* make
+      const journal = yield* open
+      let reads = 0
+      const find: typeof journal.find = (...args) => Effect.tap(journal.find(...args), () => Effect.sync(() => reads++))
+      const begun = <A, E, R>(reading: Effect.Effect<A, E, R>) =>
+        Effect.gen(function* () {
+          const before = reads
+          const fiber = yield* Effect.forkScoped(reading)
+          while (reads === before) yield* Effect.sleep(1)
+          return fiber
+        })
+      yield* Effect.gen(function* () {
+        yield* Effect.all([say(1), say(2), say(3)])
+        const waiting = yield* begun(Durable.wait(Talk, "t"))
+        const following = yield* begun(Stream.runCollect(Durable.follow(Talk, "t")))
+        yield* Durable.work(Layer.provide(Durable.layer(talk), Layer.effect(Durable.Journal, open)))
+        expect(yield* Fiber.join(waiting)).toEqual({ _tag: "Heard", payload: 1 })
+        expect(yield* Fiber.join(following)).toMatchObject([{ payload: "for 1" }, { payload: 1 }])
+        expect(yield* heard).toEqual([1, 2, 3])
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, { ...journal, find }))))
+    })
   )
 
   // The signal is resent without the `start` option. The same rule applies to a request.
-  it.live("a resent signal is not delivered to a later run with the same run id", () =>
+  it.live("a resent signal is ignored if an earlier run with the same run id has already received it", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         const begin = (input: string) =>
@@ -134,7 +129,8 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
   )
 
   // A new run would repeat the handler's side effect under a different key. The signal is listed in `leftOver` instead.
-  it.live("a failed signal does not start a new run if its handler read the idempotency key", () =>
+  // The signal is sent with the `start` option. Reading the idempotency key counts as a possible side effect.
+  it.live("a signal is not passed to a new run if its handler failed after a possible side effect", () =>
     Effect.gen(function* () {
       const journal = Layer.effect(Durable.Journal, yield* make)
       const keys = new Set<string>()

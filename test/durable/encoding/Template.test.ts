@@ -8,7 +8,7 @@ const prepared = (value: unknown) => Array.makeBy(10, () => templateOf(value)).a
 const row = { n: 1 }
 const table = (size: number) => Object.fromEntries(Array.makeBy(size, (n) => [n === 0 ? "__proto__" : `k${n}`, { n }]))
 
-// A template is the function that `templateOf` returns. It also pairs each copied object with its original.
+// The function also pairs each copied object with its original.
 it.each(
   Object.entries({
     rows: [{ n: 1 }, null, 2, { tags: [{ at: new Date(5) }], bytes: Uint8Array.of(1) }],
@@ -16,7 +16,7 @@ it.each(
     "a small table": table(3),
     "a large table": table(200)
   })
-)("a template makes independent deep copies of a value (value: %s)", (_, value) => {
+)("`templateOf` returns a function that makes independent deep copies of a value (value: %s)", (_, value) => {
   const [template, paired] = [prepared(value)!, new Map<object, object>()]
   const pairs = template()!
   const [one, other] = [pairs.value, template()!.value]
@@ -35,7 +35,7 @@ it.each(
     "an object as a Map key": new Map([[row, 1]])
   })
 )(
-  "`templateOf` returns no copy function for a value that is not a tree of plain data (the value contains %s)",
+  "`templateOf` returns `undefined` instead of a copy function if a value is not a tree of plain data (the value contains: %s)",
   (_, value) => {
     expect(prepared(value)).toBeUndefined()
   }
@@ -47,15 +47,18 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])("a template reuses the objects of an earlier copy only if they are unchanged (mutated: %s)", (_, change) => {
-  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-  const template = prepared(value)!
-  const first = template()!
-  const second = template(first)!
-  // The casts are sound because a copy has the same shape as its original.
-  const [one, other] = [first.value as typeof value, second.value as typeof value]
-  expect(one.pop()).toBe(other[0])
-  expect(template(() => undefined)).toBeUndefined()
-  change(other[0]!)
-  expect(template(second)).toBeUndefined()
-})
+])(
+  "a copy function refuses to recycle an earlier copy's objects for a new copy once they have been mutated (mutated: %s)",
+  (_, change) => {
+    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+    const template = prepared(value)!
+    const first = template()!
+    const second = template(first)!
+    // The casts are sound because a copy has the same shape as its original.
+    const [one, other] = [first.value as typeof value, second.value as typeof value]
+    expect(one.pop()).toBe(other[0])
+    expect(template(() => undefined)).toBeUndefined()
+    change(other[0]!)
+    expect(template(second)).toBeUndefined()
+  }
+)

@@ -69,30 +69,33 @@ const carriers: Record<string, (error: unknown) => unknown> = {
 }
 
 // An error is undeclared if it is not in the workflow's failure schema.
-describe.each(Object.entries(carriers))("storing an undeclared error (wrapped in: %s)", (carrier, carry) => {
-  it("an HTTP error keeps its stack and cause but loses its secrets", () => {
-    const text = stored(carry(callPartner()))
-    expect(text).not.toContain(secret)
-    const shown = failureDetails({ status: "failed", reason: text })
-    for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
-  })
+describe.each(Object.entries(carriers))(
+  "storing errors outside the failure schema (error wrapped in: %s)",
+  (carrier, carry) => {
+    it("an HTTP error is stored with its stack and cause, but without credentials", () => {
+      const text = stored(carry(callPartner()))
+      expect(text).not.toContain(secret)
+      const shown = failureDetails({ status: "failed", reason: text })
+      for (const part of ["at callPartner", "status: 401", "ECONNREFUSED"]) expect(shown).toContain(part)
+    })
 
-  it("secrets are removed from an error that is a plain object", () => {
-    // `Schema.Unknown` treats plain JSON as declared data, so add a function to make the value more than JSON.
-    const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
-    expect(text).toContain('"status":401')
-    expect(text).not.toContain(secret)
-  })
+    it("secrets are removed from an error that is a plain object", () => {
+      // `Schema.Unknown` treats plain JSON as declared data, so add a function to make the value more than JSON.
+      const text = stored(carry({ request, status: 401, ...(carrier === "Schema.Unknown" && { retry: () => {} }) }))
+      expect(text).toContain('"status":401')
+      expect(text).not.toContain(secret)
+    })
 
-  it("a huge error is stored in fewer than 40,000 characters", () => {
-    const long = "é".repeat(100_000)
-    const errors = Array.from({ length: 100 }, () => new Error(long))
-    const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
-    expect(text.length).toBeLessThan(40_000)
-  })
-})
+    it("a huge error is stored in fewer than 40,000 characters", () => {
+      const long = "é".repeat(100_000)
+      const errors = Array.from({ length: 100 }, () => new Error(long))
+      const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
+      expect(text.length).toBeLessThan(40_000)
+    })
+  }
+)
 
-it("an error is read back as an `Error` if the failure schema does not declare it", () => {
+it("a stored error is read back as a plain `Error` if the workflow's failure schema does not declare its class", () => {
   const original = new AggregateError([callPartner()], "two\n    at lines")
   const read = readBack(original) as AggregateError
   expect(read).toBeInstanceOf(Error)
@@ -155,7 +158,7 @@ describe.each(["error", "cause", "errors"])("untyped fields in a declared error 
     expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
   })
 
-  it("secrets are removed from the field unless it holds plain JSON", () => {
+  it("storing an error removes credentials from a field that holds a nested `Error` or a circular object", () => {
     const circle: Record<string, unknown> = { request }
     circle.self = circle
     for (const value of [{ inner: callPartner() }, [callPartner()], circle])
@@ -201,7 +204,7 @@ it.each([
   expect(readBack(error)).toBeInstanceOf(type)
 })
 
-it("`failureDetails` shows only the stack trace of an HTTP error, even if an earlier Sluice release stored the error with its request", () => {
+it("`failureDetails` shows an HTTP error's stack trace but hides the HTTP request that an older Sluice release stored with it", () => {
   const cause = {
     name: "AxiosError",
     message: "401",
@@ -251,7 +254,7 @@ describe("printing Sluice's errors with `console.error`", () => {
 })
 
 it.each([Schema.Any, Schema.Unknown])(
-  "credentials are removed from an `Error` nested in an untyped field (case %#)",
+  "storing a failure removes credentials from an `Error` nested in a `Schema.Any` or `Schema.Unknown` field (schema: %#)",
   (details) => {
     class Refused extends Schema.TaggedError<Refused>()("Refused", { details }) {}
     const own = causeCodec(Refused)
@@ -276,14 +279,14 @@ it.each([
 )
 
 // The error's `cause` field has the schema `Schema.Defect`.
-describe("storing a plain JSON `cause`", () => {
-  it("an error is stored unchanged if it contains no secrets", () => {
+describe("storing errors with plain JSON causes", () => {
+  it("an error keeps its message and cause unchanged if they contain no credentials", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })
 
   it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
-    "secrets are removed from the error's message and cause (cause: %j)",
+    "credentials are removed from an error's message and cause before the error is stored (cause: %j)",
     (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
   )
 })

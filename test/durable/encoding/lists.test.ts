@@ -143,7 +143,7 @@ describe.each(Object.entries(libraries))("a list in the store (schema library: %
     }).pipe(over(Durable.layer(chat), journal))
   })
 
-  test("`store.update` is written as an append if it only adds items", () => {
+  test("the journal writes just the new items when `store.update` adds to the end of a list", () => {
     let least = 0
     const { Chat, chat, next, say, start, stored } = define(
       schemaOf((n) => n >= least),
@@ -292,7 +292,7 @@ test("an old worker refuses to append to a store key that a newer version has mi
   })
 })
 
-test("a journal that does not support appends still stores the complete list", () => {
+test("a run can append to a list in its store even if the journal can only write whole lists", () => {
   const real = make(new MemoryDatabase())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
   return over(Durable.layer(chat), journal)(Effect.all([start, next(1, 2), expectLines([0, 1, 2])]))
@@ -359,9 +359,9 @@ describe.each([
   ["is large", () => 100_000, 0],
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
-])("the warning about growing payloads (case: the payload %s)", (_, lengthAt, expected) => {
+])("the warning about growing payloads (payload: %s)", (_, lengthAt, expected) => {
   // The workflow is run twice, but the worker warns at most once.
-  test(`a worker warns only if the payload keeps growing (expected warnings: ${expected})`, () => {
+  test(`a worker warns if a state's payload keeps growing from one step to the next (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -384,8 +384,8 @@ describe.each<
   ["is trimmed on every other step", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
-])("the warning about dropping list items (case: the list %s)", (_, next, expected) => {
-  test(`a run warns only if every step both adds and drops items (expected warnings: ${expected})`, () => {
+])("the warning about constantly trimmed lists (the list: %s)", (_, next, expected) => {
+  test(`a worker warns if every step adds items to a stored list and drops old ones (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

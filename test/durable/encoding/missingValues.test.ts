@@ -57,7 +57,7 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
 ])(
-  "`null` and `undefined` are both read back as whichever comes first in their union (case %#)",
+  "a schema that allows both `null` and `undefined` reads both back as the one listed first (schema: %#)",
   (schema, value, read) => {
     expect(readBack(schema, value)).toStrictEqual(read)
   }

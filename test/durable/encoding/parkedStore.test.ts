@@ -34,7 +34,7 @@ it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
-  "an invalid store value is logged without waiting for the next poll or retry (case: $work)",
+  "a worker logs an invalid store value right away, even if the step's next attempt is a minute later (kind of attempt: $work)",
   ({ layer, line, status }) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

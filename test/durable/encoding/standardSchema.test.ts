@@ -97,9 +97,12 @@ describe("storing values with a Standard Schema", () => {
       z.codec(z.int(), long.partial({ cents: true }), { decode: (id) => ({ id }), encode: ({ id }) => id }),
       paid
     ]
-  ])("encoding throws if a Zod schema would drop a property that it declares (schema: %s)", (_, schema, value) => {
-    expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
-  })
+  ])(
+    "encoding throws if a Zod union or codec would silently lose a property that is declared in the schema (schema: %s)",
+    (_, schema, value) => {
+      expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
+    }
+  )
 
   const tagged = z.discriminatedUnion("is", [
     short.extend({ is: z.literal("free") }),
@@ -146,7 +149,7 @@ describe("storing values with a Standard Schema", () => {
   })
 
   // Sluice validates with a modified copy of a Zod 3 schema only if the schema has refinements or transforms.
-  it("a recursive Zod 3 schema is used directly if it has no refinements or transforms", () => {
+  it("validation uses a recursive Zod 3 schema itself, not a copy, if the schema has no refinements or transforms", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -212,7 +215,7 @@ describe("Standard Schemas in an in-memory workflow", () => {
 describe("definition fingerprints with Zod schemas", () => {
   const of = (schema: StandardSchema) => fingerprint(definitionOf(schema).graph).places.A
 
-  it("a computed default does not affect the fingerprint", () => {
+  it("a fingerprint stays the same when a field's default function returns a different value", () => {
     const make = (id: string) => z.object({ id: z.string().default(() => id) })
     expect(of(make("1"))).toEqual(of(make("2")))
   })

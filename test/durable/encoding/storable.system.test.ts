@@ -415,9 +415,12 @@ describe("encoding a value for the journal", () => {
     ["a Date in a struct without fields", Schema.Struct({}), { at }, '["at"]'],
     ["NaN in Any of a class", Schema.Option(Note), Option.some(new Note({ about: Number.NaN })), '["about"]'],
     ["undefined in a required Any", Schema.Struct({ a: Schema.Any }), { a: undefined }, '["a"]']
-  ])("encoding throws an error that identifies the problem (%s)", (_, schema, value, problem) => {
-    expect(() => codecOf(schema).encode(value)).toThrow(problem)
-  })
+  ])(
+    "encoding throws an error that points to the problem if a value could not be read back unchanged (value: %s)",
+    (_, schema, value, problem) => {
+      expect(() => codecOf(schema).encode(value)).toThrow(problem)
+    }
+  )
 
   const Counts = Schema.Record(Schema.String, Schema.Int)
   class Paid extends Schema.TaggedClass<Paid>()("Paid", { counts: Counts, note: Schema.optional(Schema.String) }) {}

@@ -85,13 +85,13 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   return { Payroll, Report, leaves, names, without }
 }
 
-describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, form) => {
+describe.each(Object.entries(forms))("objects in the store (container: %s)", (_, form) => {
   const { rows } = form
 
-  describe.each(["memory", "a journal"])("object identity (run kept in: %s)", (where) => {
+  describe.each(["memory", "a journal"])("object identity (backend: %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect("an object keeps its identity across a handler's reads and updates", () => {
+    it.effect("a handler gets the same object references before and after a store update", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         const [first, second, third] = rows(yield* store.get("due"))
         expect(names(yield* store.update("due", without(first)))).toBe("b,a")
@@ -103,7 +103,7 @@ describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, f
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("`store.get` returns the same object on every call", () => {
+    it.effect("repeated `store.get` calls return the same object references", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         for (const row of rows(yield* store.get("due"))) {
           for (let n = 0; n < 12; n++) expect(rows(yield* store.get("due"))[0]).toBe(row)
@@ -114,7 +114,7 @@ describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, f
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a branch sees its `forEach` item as the same object as in the store", () => {
+    it.effect("a `forEach` item is the same reference that `store.get` returns", () => {
       const Pay = Payroll.forEach(
         "Pay",
         ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
@@ -136,7 +136,8 @@ describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, f
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("an object keeps its identity in a signal handler while a task updates the store", () => {
+    // The task has already updated the store, and is still executing when the signal arrives.
+    it.effect("a signal handler gets the same references from `get` and `update` during a task", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.update("due", without(rows(yield* store.get("due"))[0]))
         yield* Effect.sleep("2 seconds")
@@ -199,7 +200,7 @@ describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, f
       return leaves("a,b", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("an object keeps its mutations when it is removed and then added back", () => {
+    it.effect("a mutated object stays changed when removed from the store and added back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []
@@ -213,7 +214,7 @@ describe.each(Object.entries(forms))("objects in the store (held in: %s)", (_, f
       return leaves("b,a,x", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("mutating an object inside `update` does not affect the result of an earlier `get`", () => {
+    it.effect("mutations inside `store.update` do not change an earlier `store.get` result", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         const before = yield* store.get("due")
         const after = yield* store.update("due", (due) => {

@@ -45,8 +45,8 @@ const quietly = Effect.provide(Logger.layer([]))
 describe.each([
   ["in memory", Workflow.layer(implement(Bill))],
   ["in a journal", durably(Durable.layer(implement(Bill)))]
-])("isolation between runs (kept: %s)", (_, layer) => {
-  it.effect("each run gets its own copy of its input, signal payloads and initial store values", () =>
+])("isolation between runs (where runs are kept: %s)", (_, layer) => {
+  it.effect("each run gets a separate copy of the input, signal payloads and initial store values", () =>
     Effect.gen(function* () {
       const line = { cents: 0 }
       const fibers = []
@@ -81,7 +81,7 @@ describe("a run's initial store values", () => {
     })
   )
 
-  it.effect("an initial value is used even if its schema would reject it", () => {
+  it.effect("`store.get` returns a key's initial value even if that value does not match the key's schema", () => {
     class Mail extends Workflow.define("Mail")
       .store({ to: z.email() }, { to: "" })
       .state("Read", z.void(), ["Done"])
@@ -129,7 +129,7 @@ describe("`forEach` items whose properties come in a different order on each att
   )
 })
 
-it.effect("a retried step keeps its idempotency key if only the order of a Set in its payload has changed", () => {
+it.effect("a step keeps its idempotency key when a retry gives it the same Set payload in a different order", () => {
   class Order extends Workflow.define("Order")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.Void, ["Pay"])
@@ -194,16 +194,19 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
   })
 
   // A signal is handled while the items are running.
-  it.effect("objects from the run's input keep their identity as `forEach` results", () => {
-    const Pay = Batch.forEach(
-      "Pay",
-      ({ input }) => input,
-      ({ item }) => Effect.delay(Effect.succeed(item), "2 seconds")
-    )
-      .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
-      .on({ Ping: ({ stay }) => stay() })
-    return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
-  })
+  it.effect(
+    "a `forEach` passes objects from the run's input through to its results as the same references, not copies",
+    () => {
+      const Pay = Batch.forEach(
+        "Pay",
+        ({ input }) => input,
+        ({ item }) => Effect.delay(Effect.succeed(item), "2 seconds")
+      )
+        .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
+        .on({ Ping: ({ stay }) => stay() })
+      return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
+    }
+  )
 })
 
 it.effect.each(["memory", "journal"] as const)(
@@ -254,7 +257,7 @@ describe("`deepCopy`", () => {
   })
 
   it.each([{ sku: "lamp" }, new Date(1), [1]])(
-    "an entry of a copied Map can be looked up by the copied key or the original key (%o)",
+    "a copied Map finds an entry by either the original key object or its copy (key: %o)",
     (line) => {
       const other = { sku: "desk" }
       const discounts = new Map<object, number>().set(line, 5).set(other, 7)

@@ -20,7 +20,7 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
-it("the stored fixtures cover Sluice's reserved journal names, with one known exception", () => {
+it("the fixtures contain every name that Sluice reserves for its journal records, except the `late/` prefix", () => {
   const all = {
     ...engineNames,
     ...journalNames,

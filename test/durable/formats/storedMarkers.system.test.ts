@@ -30,7 +30,7 @@ describe.each([
   it.live.each([
     ["SQLite", inFile(stored, age)],
     ["PostgreSQL", Effect.suspend(() => inServer(stored, age, server().url))]
-  ] as const)("the current release resumes the runs from %s without repeating a payment", ([, copy]) =>
+  ] as const)("the current release resumes the runs without repeating a side effect (database: %s)", ([, copy]) =>
     Effect.gen(function* () {
       expect(yield* Effect.provide(continued, yield* copy)).toEqual(expected)
     }).pipe(Effect.scoped)
@@ -49,7 +49,7 @@ describe.each([
   })
 })
 
-// This proves that the tests above would catch an accidental rename of each marker.
+// This proves that the tests above would catch an accidental rename of each string.
 it.live.each([
   "/item.",
   "/value.",
@@ -60,17 +60,19 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("renaming a marker in the storage format changes how stored runs resume (marker: %s)", (mark) =>
-  Effect.gen(function* () {
-    const filename = yield* copyOf(stored, age)
-    const db = new DatabaseSync(filename)
-    for (const [table, column] of [
-      ["cell", "name"],
-      ["cell", "value"],
-      ["run", "notes"]
-    ])
-      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
-    db.close()
-    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
-  }).pipe(Effect.scoped)
+])(
+  "stored runs no longer resume as expected if a string that the storage format relies on is renamed (string: %s)",
+  (mark) =>
+    Effect.gen(function* () {
+      const filename = yield* copyOf(stored, age)
+      const db = new DatabaseSync(filename)
+      for (const [table, column] of [
+        ["cell", "name"],
+        ["cell", "value"],
+        ["run", "notes"]
+      ])
+        db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+      db.close()
+      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+    }).pipe(Effect.scoped)
 )

@@ -12,9 +12,11 @@ const server = serverOfTests()
 it.live.each([
   ["SQLite", inFile(stored, "25 days")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
-] as const)("`RunTimeout` does not include a stored run's start delay in its duration (database: %s)", ([, copy]) =>
-  Effect.gen(function* () {
-    const error = yield* Effect.provide(Effect.flip(Durable.wait(Offer, "o")), Layer.provide(offers, yield* copy))
-    expect(error).toMatchObject({ _tag: "RunTimeout", duration: Duration.millis(86_400_000) })
-  }).pipe(Effect.scoped, quietly)
+] as const)(
+  "a `RunTimeout` error gives a stored run's time limit without adding the delay before the run started (database: %s)",
+  ([, copy]) =>
+    Effect.gen(function* () {
+      const error = yield* Effect.provide(Effect.flip(Durable.wait(Offer, "o")), Layer.provide(offers, yield* copy))
+      expect(error).toMatchObject({ _tag: "RunTimeout", duration: Duration.millis(86_400_000) })
+    }).pipe(Effect.scoped, quietly)
 )

@@ -72,7 +72,7 @@ it.live("with a codec, a run's payloads, signals, errors and operator names cann
   })
 )
 
-it.effect("`encodedJournal` writes only once if the same Effect is executed twice", () =>
+it.effect("a write to an `encodedJournal` happens once, even if the Effect that it returns is executed twice", () =>
   Effect.gen(function* () {
     const memory = make()
     const called: Array<string> = []
