@@ -75,7 +75,7 @@ const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray
 }
 
 // Object items need a `name` option on the `forEach` that gives each of them a unique name.
-describe("warnings about unnamed `forEach` items", () => {
+describe("warnings about the `forEach` option `name`", () => {
   type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
   const over = <Item>(
     items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
@@ -108,7 +108,7 @@ describe("warnings about unnamed `forEach` items", () => {
       0
     ]
   ] as const)(
-    "only a durable run warns about object items without unique names (items: %s)",
+    "a durable run, unlike an in-memory run, warns if the option does not give each object a unique name (items: %s)",
     ([_, pay, what, remarks]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, reading, [])).toEqual([])
@@ -134,7 +134,7 @@ describe("warnings about unnamed `forEach` items", () => {
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` finds unnamed objects in a payload without executing any query", () => {
+  it("`sluice check` reports a missing `name` option for objects from a payload, but never calls code that fetches items", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -231,7 +231,7 @@ describe("warnings about repetition in `.guard` wrappers", () => {
       })
     ]
   ] as const)(
-    "the run and `sluice check` both warn if a wrapper repeats a step with a compensation (case: the wrapper %s)",
+    "repeating compensable work causes a warning at run time and in `sluice check` (behaviour: the wrapper %s)",
     ([_, pay]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, compensated, [])).toEqual([
@@ -273,7 +273,7 @@ describe("warnings about repetition in `.guard` wrappers", () => {
       })
     ]
   ] as const)(
-    "no warning is given unless the wrapper itself repeats a step with a compensation (case: the wrapper %s)",
+    "a wrapper causes no warning if it does not repeat compensable work (behaviour: the wrapper %s)",
     ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

@@ -14,7 +14,7 @@ class Order extends Workflow.define("Order")
   .start("Pay") {}
 
 // The async task succeeds after the run was cancelled, so both compensations are called.
-it.effect("a task's regular and `unfinished` compensations get different idempotency keys", () =>
+it.effect("a task's compensations for finished work and for unfinished work get different idempotency keys", () =>
   Effect.gen(function* () {
     const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
     const requests = new Map<string, string>()
@@ -31,19 +31,21 @@ it.effect("a task's regular and `unfinished` compensations get different idempot
   })
 )
 
-it.effect("the store keeps the changes made by a timed-out attempt and by that attempt's compensation", () =>
-  Effect.gen(function* () {
-    const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
-    const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
-      await store.append("log", "charge")
-      if (attempt === 1) await answer
-      return to.Done(await store.get("log"))
+it.effect(
+  "the store keeps the changes of an attempt that succeeds after timing out, and those of its compensation",
+  () =>
+    Effect.gen(function* () {
+      const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))
+      const Pay = Order.task("Pay", async ({ attempt, store, to }) => {
+        await store.append("log", "charge")
+        if (attempt === 1) await answer
+        return to.Done(await store.get("log"))
+      })
+        .timeout("12 seconds")
+        .retry({ times: 2 })
+        .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
+      const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
+      const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
+      expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
     })
-      .timeout("12 seconds")
-      .retry({ times: 2 })
-      .compensate({ Done: async ({ store }) => void (await store.append("log", "refund")) })
-    const steps = Effect.all([Durable.start(Order, undefined, { id: "o" }), minute, Durable.get(Order, "o")])
-    const [, , run] = yield* new Office().process(Durable.layer(Order.implement({ Pay }), options), steps)
-    expect(run).toMatchObject({ status: "done", payload: ["charge", "refund", "charge"] })
-  })
 )

@@ -73,7 +73,8 @@ describe.each(Object.entries(kinds))("retrying after a failed compensation (step
   )
 })
 
-it.live("`retry` without options does not duplicate a side effect whose compensation failed", () =>
+// The operator calls `Durable.retry` without options.
+it.live("retrying a failed run does not duplicate a side effect that the rollback failed to compensate", () =>
   Effect.gen(function* () {
     for (const kind of [kinds["unfinished work"], kinds["a branch"], kinds["a child in memory"]]) {
       const shop = yield* openShop()
@@ -86,61 +87,65 @@ it.live("`retry` without options does not duplicate a side effect whose compensa
   })
 )
 
-it.live("a migration blocks a run instead of ending it with an interrupted step outstanding", () =>
-  Effect.gen(function* () {
-    class Order2 extends Workflow.define("Order", { version: 2 })
-      .state("Pay", Schema.Int, ["Done"])
-      .exit("Done")
-      .failure(CompensationFailed)
-      .start("Pay") {}
-    const shop = yield* openShop()
-    const hasCharged = Latch.makeUnsafe()
-    const hanging = Order.task("Pay", (c) =>
-      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
-    ).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
-    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+it.live(
+  "a run becomes `blocked` if a migration would move it to an exit without compensating an interrupted step",
+  () =>
+    Effect.gen(function* () {
+      class Order2 extends Workflow.define("Order", { version: 2 })
+        .state("Pay", Schema.Int, ["Done"])
+        .exit("Done")
+        .failure(CompensationFailed)
+        .start("Pay") {}
+      const shop = yield* openShop()
+      const hasCharged = Latch.makeUnsafe()
+      const hanging = Order.task("Pay", (c) =>
+        Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+      ).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+      yield* shop.process(before, Effect.andThen(start, hasCharged.await))
 
-    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const migrations = [
-      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
-    ]
-    const operating = Effect.gen(function* () {
-      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
-        until: ({ status }) => status !== "running",
-        schedule: Schedule.spaced(1),
-        times: 5000
+      const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const migrations = [
+        Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+      ]
+      const operating = Effect.gen(function* () {
+        const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+          until: ({ status }) => status !== "running",
+          schedule: Schedule.spaced(1),
+          times: 5000
+        })
+        assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+        const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+        assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
+        yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
       })
-      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
-      const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
-      assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
-      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+      yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+      shop.bank.check()
     })
-    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
-    shop.bank.check()
-  })
 )
 
 // Older Sluice releases stored such a run as `cancelled`, which the test simulates.
-it.live("a terminated run cannot be retried until `Durable.resolve` clears its steps to undo", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    shop.bank.isDown = true
-    const operating = Effect.gen(function* () {
-      yield* Effect.andThen(start, ended)
-      const journal = yield* Durable.Journal
-      const run = (yield* journal.find("Order", "o"))!
-      yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
-        "failed"
-      ])
-      shop.bank.isDown = false
-      const rejection = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
-      assert.include(rejection.message, "Undo them by hand, and use `resolve` first")
-      yield* Durable.resolve(Order, "o", "refunded by hand")
-      yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
+it.live(
+  "a terminated run cannot be retried until an operator marks its pending compensations as done with `Durable.resolve`",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      shop.bank.isDown = true
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, ended)
+        const journal = yield* Durable.Journal
+        const run = (yield* journal.find("Order", "o"))!
+        yield* journal.revise({ run: run.key, seq: 0, standing: { ...run, status: "cancelled", reason: undefined } }, [
+          "failed"
+        ])
+        shop.bank.isDown = false
+        const rejection = yield* Effect.flip(Durable.retry(Order, "o", { visit: 0 }))
+        assert.include(rejection.message, "Undo them by hand, and use `resolve` first")
+        yield* Durable.resolve(Order, "o", "refunded by hand")
+        yield* Effect.andThen(Durable.retry(Order, "o", { visit: 0 }), atApproval)
+      })
+      yield* shop.process(kinds["unfinished work"](shop), operating)
     })
-    yield* shop.process(kinds["unfinished work"](shop), operating)
-  })
 )
 
 it.live(

@@ -54,30 +54,32 @@ const blocked = (id: string) =>
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("ending a run with `retry` (journal: %s)", (_, journal) => {
+] as const)("resuming runs at an exit state (journal: %s)", (_, journal) => {
   // The compensations are called only if that exit has `rollback: true`.
   it.live.each([
     [{ Sold: "by hand" }, "done", 1, ["hold"]],
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
-  ] as const)("a blocked run ends in the exit state given as `from` (from: %j)", ([from, status, steps, kept]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      const operating = Effect.gen(function* () {
-        yield* failed
-        assert.strictEqual((yield* blocked("s")).status, "blocked")
-        yield* Durable.retry(Sale, "s", { from })
-        const { _tag, payload } = yield* Durable.wait(Sale, "s")
-        assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
-        assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
-        assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
+  ] as const)(
+    "a blocked run ends in the exit state that an operator chooses for it (chosen exit: %j)",
+    ([from, status, steps, kept]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(journal)
+        const operating = Effect.gen(function* () {
+          yield* failed
+          assert.strictEqual((yield* blocked("s")).status, "blocked")
+          yield* Durable.retry(Sale, "s", { from })
+          const { _tag, payload } = yield* Durable.wait(Sale, "s")
+          assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
+          assert.strictEqual((yield* Durable.get(Sale, "s")).status, status)
+          assert.strictEqual((yield* Durable.toUndo(Sale, "s")).length, steps)
+        })
+        yield* shop.process(sale(shop), operating)
+        shop.bank.check("card", ...kept)
       })
-      yield* shop.process(sale(shop), operating)
-      shop.bank.check("card", ...kept)
-    })
   )
 
-  it.live("`retry` refuses to end a run that has a failed compensation", () =>
+  it.live("an operator cannot send a run to an exit state while a failed compensation is unresolved", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
@@ -97,23 +99,25 @@ describe.each([
       branch: Order.split("Pay", { sale: child }).join(Join.all, next),
       item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
     })
-  )("ending a blocked child lets its waiting parent continue (parent calls the child from: %s)", ([, Pay]) =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      const operating = Effect.gen(function* () {
-        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-        yield* Durable.retry(Order, "o")
-        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
-        const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
-        assert.strictEqual(
-          stalled,
-          `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
-        )
-        yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
-        yield* Durable.wait(Order, "o", { until: "Approve" })
-        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
+  )(
+    "a waiting parent continues once an operator sends its blocked child to an exit state (child called from: %s)",
+    ([, Pay]) =>
+      Effect.gen(function* () {
+        const shop = yield* openShop(journal)
+        const operating = Effect.gen(function* () {
+          yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+          yield* Durable.retry(Order, "o")
+          const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+          const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
+          assert.strictEqual(
+            stalled,
+            `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
+          )
+          yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
+          yield* Durable.wait(Order, "o", { until: "Approve" })
+          assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
+        })
+        yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
       })
-      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
-    })
   )
 })

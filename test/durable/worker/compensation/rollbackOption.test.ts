@@ -140,52 +140,57 @@ const durably = <A, E>(
     (journal) => Effect.provide(test, Layer.provide(Durable.client(Order), journal))
   )
 
-describe.each(["memory", ...durableHosts] as const)("runs with `rollback: () => false` (host: %s)", (host) => {
-  it.effect.each(cases)(
-    "a run leaves no duplicate side effects after recovering from a failure (case: %s)",
-    ([, pay, kept]) =>
+describe.each(["memory", ...durableHosts] as const)(
+  "workflows with rollback turned off (run hosted in: %s)",
+  (host) => {
+    it.effect.each(cases)(
+      "a run still compensates the attempts and branches that it discards on the way to completing (event: %s)",
+      ([, pay, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+          bank.check(...kept)
+        })
+    )
+
+    it.effect("a run compensates every attempt except the last when all attempts of a step time out", () =>
       Effect.gen(function* () {
         const bank = new Bank()
-        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-        bank.check(...kept)
+        const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
+        assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
+        bank.check("card")
       })
-  )
+    )
 
-  it.effect("a failed run keeps the side effect of exactly one of its timed-out attempts", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
-      assert.isTrue(exit !== undefined && Exit.isFailure(exit) && Cause.hasFails(exit.cause))
-      bank.check("card")
-    })
-  )
-
-  it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
-    ["a split", (bank) => both(bank, down).retry(hourly)],
-    ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
-    [
-      "a branch",
-      (bank) =>
-        Order.split("Pay", { card: unsure(bank, down) })
-          .journal({ card: Schema.Void })
-          .compensate({ card: bank.refund }, { unfinished: true })
-          .policy({ card: (branch) => branch.retry(hourly) })
-          .join(Join.all, done)
-    ]
-  ])("a failed run keeps exactly one attempt's side effect after delayed retries (retried work: %s)", ([, pay]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-      bank.check("card")
-    })
-  )
-})
+    it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
+      ["a split", (bank) => both(bank, down).retry(hourly)],
+      ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
+      [
+        "a branch",
+        (bank) =>
+          Order.split("Pay", { card: unsure(bank, down) })
+            .journal({ card: Schema.Void })
+            .compensate({ card: bank.refund }, { unfinished: true })
+            .policy({ card: (branch) => branch.retry(hourly) })
+            .join(Join.all, done)
+      ]
+    ])(
+      "a run that fails after delayed retries compensates every attempt except the last (retried work: %s)",
+      ([, pay]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+          bank.check("card")
+        })
+    )
+  }
+)
 
 it.effect.each([
   ["retry", "done", ["card"]],
   ["undoAgain", "failed", []]
 ] as const)(
-  "after a run fails with `rollback: () => false`, an operator can complete it with `retry` or refund its payment with `undoAgain` (action: %s)",
+  "an operator can still retry or compensate a run that failed with rollback turned off (operator calls: %s)",
   ([action, status, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()

@@ -95,7 +95,7 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)("terminating runs with stuck compensations (host: %s)", (host) => {
+describe.each(durableHosts)("terminating runs with stuck compensations (run hosted in: %s)", (host) => {
   const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
     Effect.gen(function* () {
       const card: Layer.Layer<Card, never, Durable.Journal> =
@@ -108,7 +108,7 @@ describe.each(durableHosts)("terminating runs with stuck compensations (host: %s
     }).pipe(passing)
 
   it.effect.each(cases)(
-    "`undoAgain` can complete the compensation after the run is terminated (case: %s)",
+    "an operator can resume a terminated run's compensation by calling `undoAgain` (compensation of: %s)",
     ([, pay, child]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -123,7 +123,7 @@ describe.each(durableHosts)("terminating runs with stuck compensations (host: %s
   )
 
   it.effect.each(["fine", "declined"])(
-    "calling `undoAgain` on a parent completes the compensation of its terminated child (child's input: %s)",
+    "an operator can resume a terminated child's compensation by calling `undoAgain` on the parent (child's input: %s)",
     (input) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -139,7 +139,7 @@ describe.each(durableHosts)("terminating runs with stuck compensations (host: %s
 })
 
 // Each run has a compensation that is stuck when the operator terminates the run.
-describe("terminating runs with no active worker", () => {
+describe("terminating runs with no worker online", () => {
   class Newer extends Workflow.define("Order", { version: 2 })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -165,7 +165,7 @@ describe("terminating runs with no active worker", () => {
     }).pipe(passing)
 
   it.effect.each(cases.filter(([, , child]) => child === undefined))(
-    "`undoAgain` completes a stuck compensation once a worker has started again (case: %s)",
+    "an operator can resume a terminated run's stuck compensation once a worker has started again (compensation of: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -174,7 +174,7 @@ describe("terminating runs with no active worker", () => {
   )
 
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "`undoAgain` completes a stuck compensation when runs are executed by periodic `Durable.work` calls (case: %s)",
+    "an operator can resume a terminated run's stuck compensation when periodic `Durable.work` calls replace a permanent worker (compensation of: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -192,7 +192,7 @@ describe("terminating runs with no active worker", () => {
 
   // The worker with the incompatible version is the one that handles the termination.
   it.effect.each(cases.slice(0, 2))(
-    "`undoAgain` completes a stuck compensation even after a temporary deploy of an incompatible version (case: %s)",
+    "an operator can resume a terminated run's stuck compensation after an incompatible version is deployed and reverted (compensation of: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -42,8 +42,8 @@ const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = 
   })
 }
 
-describe.each([true, false])("lost signals in parallel branches (durable: %s)", (isDurable) => {
-  it.effect("one warning is logged for each signal that no branch accepts", () => {
+describe.each([true, false])("discarded signals in parallel branches (run is durable: %s)", (isDurable) => {
+  it.effect("a warning is logged for each signal that matches the filter of no waiting branch", () => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
     const order = Order.implement({
@@ -63,8 +63,9 @@ describe.each([true, false])("lost signals in parallel branches (durable: %s)", 
     }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
   })
 
+  // The payload counts as used if the join handler or the branch's compensation receives it.
   it.effect.each(Object.entries(orders))(
-    "a warning is logged if a branch's signal reaches no join handler or compensation (case: %s)",
+    "a warning is logged if a branch receives a signal and the state ends without using the payload (scenario: %s)",
     ([end, order]) => {
       const lines: Array<string> = []
       const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -33,7 +33,7 @@ const process = <R>(
 const start = Durable.start(Order, "card", { id: "o-1" })
 const ending = Effect.exit(Durable.wait(Order, "o-1"))
 
-describe("cancelling between a shutdown and restart", () => {
+describe("cancelling runs after a shutdown", () => {
   const cancelled = <R>(order: Workflow.Workflow<typeof Order, CompensationFailed | "sold out", R>) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -43,7 +43,7 @@ describe("cancelling between a shutdown and restart", () => {
       return yield* Effect.provide(ending, process(memory, order))
     }).pipe(passing)
 
-  it.effect("the next process undoes the interrupted task instead of restarting it", () =>
+  it.effect("the next process compensates the task that the shutdown interrupted, instead of executing it again", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const exit = yield* cancelled(Order.implement({ Charge: charging(log, Effect.never), Ship: ship }))
@@ -72,7 +72,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
   ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
 ])(
-  "the `unfinished` handler undoes every item if a `forEach` fails after a restart (case: items %s)",
+  "every interrupted item is compensated if a `forEach` fails after a restart (list contains: items %s)",
   ([, items, options]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -102,7 +102,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
     })
 )
 
-it.effect("a rollback does not call the `unfinished` handler of a completed step", () =>
+it.effect("a rollback does not treat a completed step as unfinished work to compensate", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const order = Order.implement({
@@ -116,7 +116,7 @@ it.effect("a rollback does not call the `unfinished` handler of a completed step
 )
 
 it.effect(
-  "a task's `unfinished` compensation runs only once if a shutdown interrupts the task and its rerun in the next process fails",
+  "an unfinished task is compensated once, not twice, if it is interrupted by a shutdown and fails after the restart",
   () =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -164,7 +164,7 @@ class Invoice extends Workflow.define("Invoice")
   .start("Send") {}
 
 // Each call gets its own idempotency key.
-it.effect("the `unfinished` handler is called once for each attempt to wait for a signal", () =>
+it.effect("a waiting step is compensated each time its wait for a signal times out or is cancelled", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
@@ -193,7 +193,7 @@ class Purchase extends Workflow.define("Purchase")
   .exit("Returned", Schema.Void, { rollback: true })
   .start("Pay") {}
 
-describe("`unfinished` with several unsuccessful attempts", () => {
+describe("tasks with several unsuccessful attempts", () => {
   /** A task whose first two attempts end with `end`, and whose third attempt succeeds. */
   const paying = (log: Array<string>, end: Effect.Effect<void, "declined">) => {
     let count = 0
@@ -239,30 +239,32 @@ describe("`unfinished` with several unsuccessful attempts", () => {
         pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
       {}
     ]
-  ])("each unsuccessful attempt is undone under its own idempotency key (case: %s)", ([, end, around, options]) =>
-    Effect.gen(function* () {
-      const journal = Layer.sync(Durable.Journal, () => make())
-      const runs = [
-        (purchase: Implemented) => purchase.run(undefined, { id: "p" }),
-        (purchase: Implemented) =>
-          Effect.provide(Purchase.run(undefined, { id: "p" }), Layer.provide(Durable.layer(purchase), journal))
-      ]
-      for (const run of runs) {
-        const log: Array<string> = []
-        const Return = Purchase.task("Return", ({ to }) => to.Returned())
-        const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return }, options)
-        assert.strictEqual((yield* passing(run(purchase)))?._tag, "Returned")
-        const undone = log
-          .filter((line) => line.startsWith("undo"))
-          .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
-          .sort()
-        assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
-      }
-    })
+  ])(
+    "each unsuccessful attempt is compensated under its own idempotency key (scenario: %s)",
+    ([, end, around, options]) =>
+      Effect.gen(function* () {
+        const journal = Layer.sync(Durable.Journal, () => make())
+        const runs = [
+          (purchase: Implemented) => purchase.run(undefined, { id: "p" }),
+          (purchase: Implemented) =>
+            Effect.provide(Purchase.run(undefined, { id: "p" }), Layer.provide(Durable.layer(purchase), journal))
+        ]
+        for (const run of runs) {
+          const log: Array<string> = []
+          const Return = Purchase.task("Return", ({ to }) => to.Returned())
+          const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return }, options)
+          assert.strictEqual((yield* passing(run(purchase)))?._tag, "Returned")
+          const undone = log
+            .filter((line) => line.startsWith("undo"))
+            .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
+            .sort()
+          assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
+        }
+      })
   )
 })
 
-it.effect("a run's checkpoint keeps no entries for compensated attempts, even after 50 retries", () =>
+it.effect("a run does not accumulate saved records of compensated attempts, even after 50 retries", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()

@@ -194,7 +194,7 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
 describe.each(scenarios)("branch attempts with `.undo` (scenario: $name)", ({ answers, calls, chain, paid }) => {
   // In `calls`, equal numbers mean the same idempotency key.
   it.effect.each(["item", "branch", "undo first"])(
-    `an in-memory run calls the branch and its \`.undo\` in the expected order (calls: ${calls}, form: %s)`,
+    `an in-memory run compensates a branch at most once, however many attempts it makes (expected calls: ${calls}, branch kind: %s)`,
     (form) =>
       Effect.gen(function* () {
         const bank = makeBank(answers)
@@ -219,11 +219,12 @@ describe.each(scenarios)("branch attempts with `.undo` (scenario: $name)", ({ an
   )
 })
 
+// The item declares its compensation with `.undo`. `paid` is the number of charges that remain at the end.
 it.effect.each([
   { answers: ["504", "slow", "ok"], paid: 1 },
   { answers: ["slow"], paid: 0 }
 ] as const)(
-  "crashes do not duplicate the side effect of a retried `forEach` item with `.undo` (effects kept: $paid, responses: $answers)",
+  "a crash does not duplicate the side effect of a `forEach` item that is being retried (outcomes of attempts: $answers)",
   ({ answers, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(answers)
@@ -240,7 +241,7 @@ it.effect.each([
   { action: "retry", last: "charge 1", paid: 1 },
   { action: "cancel", last: "refund 1", paid: 0 }
 ] as const)(
-  "a failed `forEach` item keeps its idempotency key when an operator unblocks the run (action: $action, expected call: $last)",
+  "a failed `forEach` item keeps its idempotency key when an operator retries or cancels the blocked run (operator's action: $action)",
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
@@ -289,12 +290,13 @@ it.effect.each(["in memory", "parked"])(
     }).pipe(inJournal)
 )
 
+// In the table, "item" stands for `.undo`. The first row is a control in which the method stays the same.
 it.effect.each([
   { before: "compensate", after: "compensate", calls: "charge 1, refund 1, charge 2, refund 2, charge 3" },
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
 ])(
-  "a run completes after a deploy swaps `.compensate` and `.undo` (before: $before, after: $after, expected calls: $calls)",
+  "a waiting run completes after a deploy changes which method, `.compensate` or `.undo`, declares a compensation (before: $before, after: $after)",
   ({ after, before, calls }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "ok"])

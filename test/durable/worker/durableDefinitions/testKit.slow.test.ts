@@ -59,28 +59,31 @@ it.effect("`Testing.run` rolls back a failed `Workflow.durable` run and its chil
   })
 )
 
-it.effect("`Testing.explore` finds no order of events in which a rolled-back run keeps its payment", () => {
-  const bank = Testing.world({ charged: {} as Record<string, number> })
-  const explored = Payment.implement({
-    Charge: Payment.task("Charge", ({ payload, run, to }) =>
-      Effect.as(
-        bank.ask("charge", {
-          paid: ({ charged }) => Effect.succeed(Object.assign(charged, { [run.idempotencyKey]: payload }))
-        }),
-        to.Paid()
+it.effect(
+  "`Testing.explore` confirms that a rollback compensates a task's side effect in every order of events",
+  () => {
+    const bank = Testing.world({ charged: {} as Record<string, number> })
+    const explored = Payment.implement({
+      Charge: Payment.task("Charge", ({ payload, run, to }) =>
+        Effect.as(
+          bank.ask("charge", {
+            paid: ({ charged }) => Effect.succeed(Object.assign(charged, { [run.idempotencyKey]: payload }))
+          }),
+          to.Paid()
+        )
+      ).undo(({ run }) =>
+        bank.ask("refund", { refunded: ({ charged }) => Effect.sync(() => delete charged[run.workKey]) })
       )
-    ).undo(({ run }) =>
-      bank.ask("refund", { refunded: ({ charged }) => Effect.sync(() => delete charged[run.workKey]) })
-    )
-  })
-  const searching = Testing.explore(explored, 40, {
-    world: bank,
-    cancel: true,
-    invariant: ({ run, world }) =>
-      Object.keys(world.charged).length === (run.status === "done" ? 1 : 0) || "wrong ledger"
-  })
-  return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
-})
+    })
+    const searching = Testing.explore(explored, 40, {
+      world: bank,
+      cancel: true,
+      invariant: ({ run, world }) =>
+        Object.keys(world.charged).length === (run.status === "done" ? 1 : 0) || "wrong ledger"
+    })
+    return Effect.map(searching, ({ ends }) => expect(ends).toBeGreaterThan(1))
+  }
+)
 
 it.effect("a blocked run is rolled back under `Testing.crashes` if `onBlocked` returns `cancel`", () =>
   Effect.gen(function* () {

@@ -62,11 +62,13 @@ describe("run timeouts and their defaults", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("a run that is started by a signal gets the default timeout", () =>
-    Effect.gen(function* () {
-      yield* Durable.signal(Hold, "h", { signal: "Note", start: { input: 1 } })
-      expect(yield* deadlineOf("h")).toBe(2 * day)
-    }).pipe(Effect.provide(live))
+  it.effect(
+    "a run gets its workflow's default timeout when `Durable.signal` creates it through the `start` option",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.signal(Hold, "h", { signal: "Note", start: { input: 1 } })
+        expect(yield* deadlineOf("h")).toBe(2 * day)
+      }).pipe(Effect.provide(live))
   )
 
   it.effect("a run that is started by a scheduled job gets the default timeout", () =>
@@ -107,7 +109,7 @@ describe("run timeouts and their defaults", () => {
   )
 
   // `Workflow.define` has no default timeout, and the fork does not inherit the one given at the start.
-  it.effect("`Durable.fork` warns that the fork of a `Workflow.define` run loses its timeout", () => {
+  it.effect("forking a run warns that its timeout is lost if the workflow has no default timeout", () => {
     class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
     const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
     const warnings: Array<unknown> = []

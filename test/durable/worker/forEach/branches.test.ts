@@ -78,7 +78,7 @@ class Rest extends Workflow.define("Rest")
   .exit("Rested", Schema.String)
   .start("Sleep") {}
 
-it.effect("cancelling a parent cancels its child, even after a crash right after the child's creation", () =>
+it.effect("cancelling a parent cancels its child, even if the process crashed just after creating the child", () =>
   Effect.gen(function* () {
     const hotel = Hotel.implement({
       Book: ({ payload, to }) => to.Confirm(payload),

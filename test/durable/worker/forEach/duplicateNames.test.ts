@@ -17,7 +17,7 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 it.effect.each([false, true])(
-  "a run is blocked if a restart reduces the number of identically named `forEach` items (with `.journal`: %s)",
+  "a run becomes `blocked` if `forEach` items share a name and fewer of them are listed after a restart (results saved: %s)",
   (isStored) => {
     const bank = new Bank()
     const all = ["may", "june", "july"]
@@ -47,13 +47,14 @@ it.effect.each([false, true])(
   }
 )
 
+// Otherwise the run is blocked.
 it.effect.each([
   ["had not started", [7, 50, 50], "kept", "done"],
   ["were undone", [50, 50, 7], "undone", "done"],
   ["were undone before the run parked", [50, 50, 7], "parked", "done"],
   ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "retrying a `forEach` with fewer duplicate items blocks the run only if their side effects remain (case: the duplicates %s)",
+  "a `forEach` retry may list fewer copies of an item, unless the dropped copies left uncompensated side effects (history: the copies %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

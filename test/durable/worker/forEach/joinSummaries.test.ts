@@ -265,7 +265,7 @@ describe("`history` with `joins`", () => {
 })
 
 // The journal stores the summary under that same name, so this run has no `lastJoin`.
-it.live('a join summary does not overwrite a user\'s store key named "last join"', () => {
+it.live("the engine's record of a join's branches does not overwrite a user's store key named \"last join\"", () => {
   class Old extends Workflow.define("Old")
     .store({ "last join": Schema.String }, { "last join": "" })
     .state("Ask", Schema.Void, ["Done"])

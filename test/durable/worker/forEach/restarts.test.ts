@@ -90,10 +90,10 @@ const restarted = (office: Office, before: Program, after: Program, end: "stop" 
 }
 
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "restarting `forEach` with different items (source: %s)",
+  "`forEach` lists recomputed after a restart (list type: %s)",
   (source) => {
     describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-      "processed items missing from the list (item kind: %s)",
+      "processed items no longer listed (item kind: %s)",
       (work) => {
         const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
         const program = (office: Office): Program => ({
@@ -105,18 +105,16 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         // Without `unfinished`, the journal does not record that B has started.
         const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
-        it.effect.each(ends)(
-          "the join still receives the saved results of the missing items (restart after: %s)",
-          (end) =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const run = yield* restarted(office, program(office), program(office), end)
-              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-              office.bank.check("A", "B", "C", ...fees)
-            })
+        it.effect.each(ends)("the join still receives those items' saved results (process ended by: %s)", (end) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const run = yield* restarted(office, program(office), program(office), end)
+            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+            office.bank.check("A", "B", "C", ...fees)
+          })
         )
 
-        it.effect("`Join.atLeast` still counts the missing items as successes", () =>
+        it.effect("`Join.atLeast` still counts those items as successes", () =>
           Effect.gen(function* () {
             const office = new Office()
             const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
@@ -128,7 +126,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         )
 
         // The contents of the items change too, so the engine cannot recognize them that way either.
-        it.effect("the run is blocked if a deploy renames the items", () =>
+        it.effect("a run becomes `blocked` if a deploy changes the `name` option that identifies items", () =>
           Effect.gen(function* () {
             const office = new Office()
             const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
@@ -140,7 +138,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
           })
         )
 
-        it.effect("a rollback still compensates the missing items that the journal recorded", () =>
+        it.effect("a rollback still compensates those items if the journal recorded them", () =>
           Effect.gen(function* () {
             const office = new Office()
             office.failing.add("book")
@@ -152,7 +150,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     )
 
     describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-      "edited, replaced or reordered items (item kind: %s)",
+      "changed items (item kind: %s)",
       (work) => {
         const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
         const same: Program = { rows: abc, source, work }
@@ -171,7 +169,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 
         // The new items may be the same work under different names.
         it.effect.each(Object.entries(changes))(
-          "the run is blocked until the original items are restored (case: the new items have %s)",
+          "a run stays `blocked` until the original items return (change: the new items have %s)",
           ([, [before, after]]) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -187,7 +185,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         )
 
         it.effect.each(ends)(
-          "the run completes if an item with a new id replaces a completed item (restart after: %s)",
+          "a run completes if an item with a new id replaces a completed item (process ended by: %s)",
           (end) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -201,7 +199,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         )
 
         // The properties of each item are reordered too.
-        it.effect("reordering unnamed items does not duplicate their side effects", () =>
+        it.effect("reordering items duplicates no side effects, even without a `name` option", () =>
           Effect.gen(function* () {
             const office = new Office()
             const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
@@ -213,7 +211,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
       }
     )
 
-    it.effect("editing items does not block the run if their handler ignores its idempotency key", () =>
+    it.effect("a run completes despite changed item contents if the item handler never uses an idempotency key", () =>
       Effect.gen(function* () {
         const office = new Office()
         const program: Program = { rows: abc, source, work: "no key" }
@@ -226,7 +224,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 describe.each(["by itself", "as a child in memory"])(
-  "retrying `forEach` with changed, unnamed items (executed: %s)",
+  "retrying `forEach` with a changed list (`forEach` executes: %s)",
   (how) => {
     class Flush extends Workflow.define("Flush")
       .failure(Failure)
@@ -266,51 +264,55 @@ describe.each(["by itself", "as a child in memory"])(
         "AB"
       ],
       ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
-    ])("no side effect is duplicated (case: %s)", ([, first, next, status, sent]) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const rows = () => {
-          const isRetried = office.paid.has("B") && office.failing.delete("B")
-          return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
-        }
-        const flush = Flush.implement({
-          Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
-            Join.all,
-            ({ to }) => to.Sent()
+    ])(
+      "a retry duplicates no side effect, even without a `name` option to identify the items (expected: %s)",
+      ([, first, next, status, sent]) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const rows = () => {
+            const isRetried = office.paid.has("B") && office.failing.delete("B")
+            return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
+          }
+          const flush = Flush.implement({
+            Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
+              Join.all,
+              ({ to }) => to.Sent()
+            )
+          })
+          const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
+            .join(Join.all, ({ to }) => to.Book([]))
+            .retry({ times: 1 })
+          const call = Batch.task(
+            "Pay",
+            Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
+          ).retry({ times: 1 })
+          const batch = Batch.implement({
+            Pay: how === "by itself" ? own : call,
+            Book: ({ payload, to }) => to.Paid(payload)
+          })
+          office.failing.add("B")
+          const run = yield* office.process(
+            Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
+            Effect.andThen(start, later)
           )
+          assert.strictEqual(run.status, status, run.reason)
+          office.bank.check(...sent)
         })
-        const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
-          .join(Join.all, ({ to }) => to.Book([]))
-          .retry({ times: 1 })
-        const call = Batch.task(
-          "Pay",
-          Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
-        ).retry({ times: 1 })
-        const batch = Batch.implement({
-          Pay: how === "by itself" ? own : call,
-          Book: ({ payload, to }) => to.Paid(payload)
-        })
-        office.failing.add("B")
-        const run = yield* office.process(
-          Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
-          Effect.andThen(start, later)
-        )
-        assert.strictEqual(run.status, status, run.reason)
-        office.bank.check(...sent)
-      })
     )
   }
 )
 
 // The `forEach` has no `name` option.
-it.effect("a `forEach` completes after a crash even if its processed items have left the list", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
-    const run = yield* restarted(office, program, program)
-    assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-    office.bank.check("A", "B", "C")
-  })
+it.effect(
+  "a `forEach` completes after a crash even if its recomputed list omits the items that were already processed",
+  () =>
+    Effect.gen(function* () {
+      const office = new Office()
+      const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+      const run = yield* restarted(office, program, program)
+      assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+      office.bank.check("A", "B", "C")
+    })
 )
 
 it.effect("a workflow migration does not duplicate the side effects of named `forEach` items", () =>
@@ -342,7 +344,7 @@ it.effect("a workflow migration does not duplicate the side effects of named `fo
 
 // The items are class instances, which the journal cannot restore.
 it.effect.each(["stored", "unfinished"] as const)(
-  "a restart blocks the run if a started item is missing and cannot be restored (item kind: %s)",
+  "a restarted run becomes `blocked` if its `forEach` no longer lists a started item that the journal cannot rebuild (item kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -360,7 +362,7 @@ it.effect.each(["stored", "unfinished"] as const)(
 )
 
 it.effect(
-  "`Durable.retry` blocks the run if its `forEach` has no `name` option and the items' contents have changed since the failure",
+  "a retried run becomes `blocked` if its `forEach` items have changed and there is no `name` option to identify them",
   () =>
     Effect.gen(function* () {
       const office = new Office()
@@ -383,7 +385,7 @@ it.effect(
 
 // The contents of the items differ each time the list is read.
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "changing `forEach` items without `.journal` (source: %s)",
+  "`forEach` items without saved results (list type: %s)",
   (source) => {
     const program = (office: Office): Program => ({
       rows: () => abc({ due: new Date(office.paid.size) }),
@@ -393,7 +395,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
 
     it.effect.each(ends)(
-      "the run is blocked until a deploy's change to the item names is reverted (restart after: %s)",
+      "a run stays `blocked` until a change to the `name` option that identifies items is reverted (process ended by: %s)",
       (end) =>
         Effect.gen(function* () {
           const office = new Office()
@@ -408,17 +410,19 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         })
     )
 
-    it.effect("a restarted run completes if the items keep their names", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const all = program(office)
-        const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
-        assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
-        office.bank.check("A", "B", "C")
-      })
+    it.effect(
+      "a restarted run completes despite changed item contents if the `name` option still returns the same names",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const all = program(office)
+          const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
+          assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
+          office.bank.check("A", "B", "C")
+        })
     )
 
-    it.effect("`Durable.retry` blocks the run if a deploy has renamed the items", () =>
+    it.effect("a retried run becomes `blocked` if a deploy has changed the `name` option that identifies items", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.failing.add("B")
@@ -431,7 +435,8 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   }
 )
 
-describe("shrinking `forEach` lists without `.journal`", () => {
+// The `forEach` has no `.journal`, so the results of its items are not saved.
+describe("`forEach` lists without already processed items", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -460,14 +465,16 @@ describe("shrinking `forEach` lists without `.journal`", () => {
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(`a restart blocks the run only if a deploy has renamed the items (items: ${what})`, () =>
-      Effect.gen(function* () {
-        const [same, changed] = [new Office(), new Office()]
-        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
-        same.bank.check("A", "B", "C")
-        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
-        changed.bank.check("A", "B")
-      })
+    it.effect(
+      `a restarted run completes unless a deploy has changed the \`name\` option that identifies items (items: ${what})`,
+      () =>
+        Effect.gen(function* () {
+          const [same, changed] = [new Office(), new Office()]
+          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+          same.bank.check("A", "B", "C")
+          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+          changed.bank.check("A", "B")
+        })
     )
 
   named(
@@ -498,7 +505,7 @@ describe("shrinking `forEach` lists without `.journal`", () => {
 
 // The engine fingerprints each item in order to recognize it after a restart.
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "fingerprinting `forEach` items (item kind: %s)",
+  "recording the identity of `forEach` items (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -510,7 +517,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("the engine reads only a small part of an item that links to 100,000 objects", () =>
+    it.effect("the engine reads just a small part of an item that contains a chain of 100,000 nested objects", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({

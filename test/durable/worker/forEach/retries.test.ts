@@ -24,61 +24,68 @@ describe.each(["a catch", "allSettled"] as const)(
     it.effect.each([
       ["the new items are paid if all earlier items were refunded", undefined, "done", ["a2", "b2"]],
       ["the run is blocked if an earlier item failed and may still have been paid", "a1", "blocked", ["a1"]]
-    ] as const)("the run continues only if every earlier item was undone (case: %s)", ([, lost, status, paid]) => {
-      const bank = new Bank()
-      let reservations = 0
-      const seats = Order.forEach(
-        "Pay",
-        ({ payload }) => [`a${payload}`, `b${payload}`],
-        ({ item, run }) =>
-          Effect.andThen(bank.pay(item, { run }), item === lost ? Effect.fail("no answer") : Effect.void)
-      ).journal(Schema.Void)
-      const order = Order.implement({
-        Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-        Pay:
-          kind === "a catch"
-            ? seats
-                .policy((seat) => seat.catch(() => null))
-                .compensate(bank.refund)
-                .join(Join.all, ({ to }) => to.Ship())
-            : seats.compensate(bank.refund).join(Join.allSettled, ({ to }) => to.Ship()),
-        Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-      })
-      return Effect.gen(function* () {
-        yield* Effect.exit(Order.run(undefined, { id: "o" }))
-        yield* Durable.retry(Order, "o")
-        yield* TestClock.adjust("1 minute")
-        expect(yield* Durable.get(Order, "o")).toMatchObject({ status })
-        bank.check(...paid)
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-    })
+    ] as const)(
+      "a run continues with new items only if all items from before the retry were compensated (expected: %s)",
+      ([, lost, status, paid]) => {
+        const bank = new Bank()
+        let reservations = 0
+        const seats = Order.forEach(
+          "Pay",
+          ({ payload }) => [`a${payload}`, `b${payload}`],
+          ({ item, run }) =>
+            Effect.andThen(bank.pay(item, { run }), item === lost ? Effect.fail("no answer") : Effect.void)
+        ).journal(Schema.Void)
+        const order = Order.implement({
+          Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
+          Pay:
+            kind === "a catch"
+              ? seats
+                  .policy((seat) => seat.catch(() => null))
+                  .compensate(bank.refund)
+                  .join(Join.all, ({ to }) => to.Ship())
+              : seats.compensate(bank.refund).join(Join.allSettled, ({ to }) => to.Ship()),
+          Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+        })
+        return Effect.gen(function* () {
+          yield* Effect.exit(Order.run(undefined, { id: "o" }))
+          yield* Durable.retry(Order, "o")
+          yield* TestClock.adjust("1 minute")
+          expect(yield* Durable.get(Order, "o")).toMatchObject({ status })
+          bank.check(...paid)
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+      }
+    )
   }
 )
 
 // The state's second attempt no longer lists that item, but the run must still remember it.
-it.effect("`Durable.retry` blocks the run if a failed `forEach` item may have left a side effect", () => {
-  const bank = new Bank()
-  let reservations = 0
-  let readings = 0
-  const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-    Pay: Order.forEach(
-      "Pay",
-      () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
-      ({ item, run }) => Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
-    )
-      .journal(Schema.Void)
-      .compensate(bank.refund)
-      .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
-      .retry({ times: 1 }),
-    Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-  })
-  return Effect.gen(function* () {
-    yield* Durable.start(Order, undefined, { id: "o" })
-    yield* TestClock.adjust("1 minute")
-    yield* Durable.retry(Order, "o")
-    yield* TestClock.adjust("1 minute")
-    expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
-    bank.check("a")
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-})
+it.effect(
+  "a retried run stops for an operator if a `forEach` item that failed earlier may have left a side effect",
+  () => {
+    const bank = new Bank()
+    let reservations = 0
+    let readings = 0
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
+      Pay: Order.forEach(
+        "Pay",
+        () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
+        ({ item, run }) =>
+          Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
+      )
+        .journal(Schema.Void)
+        .compensate(bank.refund)
+        .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
+        .retry({ times: 1 }),
+      Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+    })
+    return Effect.gen(function* () {
+      yield* Durable.start(Order, undefined, { id: "o" })
+      yield* TestClock.adjust("1 minute")
+      yield* Durable.retry(Order, "o")
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
+      bank.check("a")
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+  }
+)

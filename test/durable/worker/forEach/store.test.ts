@@ -85,9 +85,10 @@ describe("concurrent store changes", () => {
 
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
-describe("store changes by journaled `forEach` items", () => {
+// The results of the items are saved with `.journal`.
+describe("updating the store from `forEach` items", () => {
   it.effect.each(endings)(
-    "each sequential item updates the store exactly once despite a restart (restart: %j)",
+    "each item updates the store exactly once despite a restart, when items execute one at a time (how and when the process ends: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -106,9 +107,10 @@ describe("store changes by journaled `forEach` items", () => {
   )
 })
 
-describe("store changes by journaled `split` branches", () => {
+// In each test, the result of one branch is saved with `.journal`.
+describe("updating the store from `split` branches", () => {
   it.effect.each(endings)(
-    "a compensation reverts the branch's change exactly once despite a restart (restart: %j)",
+    "a compensation reverts a branch's update exactly once despite a restart (how and when the process ends: %j)",
     (ends) =>
       Effect.gen(function* () {
         let hasFailed = false
@@ -135,7 +137,7 @@ describe("store changes by journaled `split` branches", () => {
   )
 
   it.effect.each(endings)(
-    "a restart neither loses nor repeats concurrent updates by a branch and a signal handler (restart: %j)",
+    "a restart neither loses nor repeats an update when a branch and a signal handler change the same key (how and when the process ends: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -173,7 +175,7 @@ describe("store changes by journaled `split` branches", () => {
     })
 
   // The branch reads the key and then sets it, instead of using `store.update`.
-  it.effect("a warning is logged if a branch overwrites an unfinished branch's update", () =>
+  it.effect("a warning is logged if a branch sets a key that another running branch has updated", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", {
@@ -193,7 +195,7 @@ describe("store changes by journaled `split` branches", () => {
     })
   )
 
-  it.effect("a warning is logged if a branch sets a value that violates the key's schema", () =>
+  it.effect("a warning is logged if a branch sets a store key to a value that violates the key's schema", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })

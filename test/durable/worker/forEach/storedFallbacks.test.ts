@@ -104,7 +104,7 @@ it.effect.each([
   ["is async", async () => null, 1],
   ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "`Durable.retry` repeats a failed branch only if its `catch` handler is free of side effects (case: the handler %s)",
+  "retrying a run repeats a branch whose error was caught, unless the `catch` handler may have had side effects (behaviour: the handler %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -130,7 +130,7 @@ class Declined {
 }
 
 it.effect.each([new Skipped({ id: "a" }), new Declined()])(
-  "a branch's fallback value keeps its class after `Durable.retry` (value: %o)",
+  "a branch's `catch` result is still an instance of its class after the run is retried (value: %o)",
   (value) => {
     const seen: Array<unknown> = []
     const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
@@ -159,7 +159,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "`Durable.retry` repeats a failed branch only if its bound `catch` handler is free of side effects (handler returns: %s)",
+  "retrying a run repeats a branch unless its `catch` handler, created with `Function.prototype.bind`, reads the idempotency key (handler returns: %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

@@ -17,14 +17,14 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 describe.each(["split", "list", "stream", "list with policies"] as const)(
-  "restarting after some branches succeed (branches from: %s)",
+  "restarting after some branches succeed (branches defined by: %s)",
   (source) => {
     it.effect.each([
       ["`Join.atLeast(1)`", Join.atLeast(1), ["b"]],
       ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
       ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
     ] as const)(
-      "a failed branch is not repeated if the saved results already satisfy the join (join: %s)",
+      "a restarted run skips a failed branch if enough other branches succeeded before the restart (join rule: %s)",
       ([, rule, paid]) => {
         const bank = new Bank()
         const pay = (by: string) => (context: Context) =>
@@ -75,28 +75,31 @@ describe.each(["split", "list", "stream", "list with policies"] as const)(
   }
 )
 
-it.effect("a restart does not repeat a failed `forEach` item once the join's deadline has passed", () => {
-  const bank = new Bank()
-  const Pay = Payout.forEach(
-    "Pay",
-    () => ["a", "b"],
-    ({ item, run }) =>
-      item === "a" && bank.isDown
-        ? Effect.fail("down")
-        : Effect.andThen(bank.pay(item, { run }), Effect.sleep("1 second"))
-  )
-    .journal(Schema.Void)
-    .join(Join.allSettled({ within: "1 minute" }), ({ to }) =>
-      bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))
+it.effect(
+  "a restarted run gives a failed `forEach` item no new attempt if the time limit of `Join.allSettled` has passed",
+  () => {
+    const bank = new Bank()
+    const Pay = Payout.forEach(
+      "Pay",
+      () => ["a", "b"],
+      ({ item, run }) =>
+        item === "a" && bank.isDown
+          ? Effect.fail("down")
+          : Effect.andThen(bank.pay(item, { run }), Effect.sleep("1 second"))
     )
-  const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
-  return Effect.gen(function* () {
-    const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
-    bank.isDown = false
-    yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
-    bank.check("b")
-  }).pipe(Effect.provide(MemoryJournal.layer))
-})
+      .journal(Schema.Void)
+      .join(Join.allSettled({ within: "1 minute" }), ({ to }) =>
+        bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))
+      )
+    const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("2 minutes")), worker())
+      bank.isDown = false
+      yield* TestClock.adjust("2 minutes").pipe(Effect.andThen(Durable.wait(Payout, id)), worker())
+      bank.check("b")
+    }).pipe(Effect.provide(MemoryJournal.layer))
+  }
+)
 
 it.effect("after a restart, `Join.any` compensates a failed `forEach` item that may have taken effect", () => {
   const bank = new Bank()

@@ -110,7 +110,7 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
 }
 
 describe.each(["memory", "journal", "deaths", "clients"] as const)(
-  "retried or raced child workflow calls (setup: %s)",
+  "repeated calls to one child workflow (setup: %s)",
   (kind) => {
     /** Checks how the order ends, and how many different idempotency keys it has charged under. */
     const check = (testCase: Case, charges: number, end: RegExp) =>
@@ -122,7 +122,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       })
 
     describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-      "retry and race policies (attached to: %s)",
+      "retried or concurrent calls (policy on: %s)",
       (place) => {
         it.effect.each([
           ["hedge", "succeeds", false, 1, /^done$/],
@@ -136,27 +136,32 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ["retry", "fails", true, 1, /has final steps/],
           ["retry", "early", false, 1, /down/]
         ] as const)(
-          "the child uses a single idempotency key across all attempts (policy: %s, child's outcome: %s, nested: %s)",
+          "the child's step keeps one idempotency key (policy: %s, child's outcome: %s, nested: %s)",
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
         )
 
-        it.effect("racing calls share one idempotency key if the child has no state marked `final`", () =>
+        // A state is marked as irreversible with `final: true`.
+        it.effect("concurrent calls share an idempotency key when the child has no irreversible state", () =>
           check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
         )
       }
     )
 
-    it.effect("`raceFirst` passes the child's error to the parent without using a second idempotency key", () =>
-      kind === "deaths"
-        ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
-        : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
+    // The parent fails with the child's error.
+    it.effect(
+      "a failing child's step keeps one idempotency key when `Effect.raceFirst` races two calls to the child",
+      () =>
+        kind === "deaths"
+          ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
+          : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
     )
 
     // No state of the nested child is marked `final`.
-    it.effect("racing calls share one idempotency key even in a nested child workflow", () =>
+    it.effect("a grandchild's step keeps one idempotency key when a parent races two calls to its child", () =>
       check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
     )
 
+    // The child's state is marked as irreversible with `final: true`.
     it.effect.each([
       ["branch", "retry", false],
       ["branch", "hedge", false],
@@ -164,7 +169,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       ["item", "hedge", true],
       ["join", "retry", true]
     ] as const)(
-      "`Join.allSettled` tolerates a child's failure in a state marked `final` (policy attached to: %s, policy: %s)",
+      "a parent using `Join.allSettled` completes even if its child fails in an irreversible state (policy on: %s, policy: %s)",
       ([place, policy, isNested]) =>
         check(
           { place, policy, way: "fails", isNested, isTolerant: true },
@@ -176,7 +181,8 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
   }
 )
 
-it.effect("a task's losing attempt is compensated after a race, even in a state marked `final`", () =>
+// A state is marked as irreversible with `final: true`.
+it.effect("the loser is compensated when two attempts of a task race, even in a state marked as irreversible", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])

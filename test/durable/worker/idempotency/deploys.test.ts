@@ -78,7 +78,7 @@ describe("migrations that remove a state", () => {
   )
 
   // The new state might repeat the removed state's side effect.
-  it.effect("`Durable.retry` blocks a run that failed in the removed state", () =>
+  it.effect("a retried run stops for an operator if it had failed in a state that a migration removed", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("fee")
@@ -108,7 +108,7 @@ describe("migrations that remove a state", () => {
       })
   )
 
-  it.effect("a retried run reuses its idempotency keys from before the deploy", () =>
+  it.effect("a step keeps its idempotency key when a run is retried after a migration removes an earlier state", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("ship")
@@ -147,7 +147,7 @@ it.effect.each([
   ["in memory", "durable", /has begun in memory, and is durable now/],
   ["durable", "in memory", /has begun as a durable run, and is in memory now/]
 ] as const)(
-  "a parent is blocked if a deploy switches its running child between durable and in-memory (child started as '%s')",
+  "a parent stops for an operator if a deploy switches its running child between durable and in-memory (child started as: %s)",
   ([before, after, why]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -167,7 +167,7 @@ it.effect.each([
 
 describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
-    "the child does not repeat its side effects even if its input has changed (child: %s)",
+    "a child does not repeat its side effects if the restarted parent computes a different input for it (child: %s)",
     (where) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -183,7 +183,7 @@ describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
 
 // A run is blocked instead.
 it.effect.each(["durable", "in memory"] as const)(
-  "retrying a `forEach` with a new child input does not repeat the child's side effects (child: %s)",
+  "a child workflow does not repeat its side effects if a retried `forEach` computes a different input for it (child: %s)",
   (where) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -219,19 +219,21 @@ describe("deploys that add or remove `.compensate`", () => {
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
-  it.effect.each(cases)("an `.after` timer applies its side effect only once (case: %o)", ({ isCutOff, isDeadline }) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      if (isCutOff) office.hanging.add("reminder")
-      yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
-      const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
-      let run = yield* office.process(billing(office, !isDeadline), go)
-      if (isCutOff && isDeadline) {
-        assertBlocked(run, /a deploy has moved or replaced it/)
-        run = yield* office.process(billing(office, isDeadline), Effect.andThen(Durable.retry(Bill, "o"), look))
-      }
-      assert.strictEqual(run.status, "done")
-      office.bank.check("reminder")
-    })
+  it.effect.each(cases)(
+    "a timer's handler does not repeat its side effect after a deploy adds or removes the state's compensation (setup: %o)",
+    ({ isCutOff, isDeadline }) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        if (isCutOff) office.hanging.add("reminder")
+        yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
+        const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
+        let run = yield* office.process(billing(office, !isDeadline), go)
+        if (isCutOff && isDeadline) {
+          assertBlocked(run, /a deploy has moved or replaced it/)
+          run = yield* office.process(billing(office, isDeadline), Effect.andThen(Durable.retry(Bill, "o"), look))
+        }
+        assert.strictEqual(run.status, "done")
+        office.bank.check("reminder")
+      })
   )
 })

@@ -28,47 +28,48 @@ const failingOnce = () => {
 const chargeOf = (bank: Bank) =>
   Charge.task("First", (context) => Effect.as(bank.pay(context.payload, context), context.to.Second(context.payload)))
 
-it.effect("branches with a `.guard` wrapper keep their idempotency keys when their state is retried", () => {
-  const [bank, once] = [new Bank(), failingOnce()]
-  const order = Order.implement({
-    First: Order.split("First", {
-      hold: (context) => bank.pay("hold", context),
-      payout: (context) => Effect.andThen(Effect.yieldNow, bank.pay("payout", context)),
-      callee: Workflow.call(Charge, () => "callee")
-    })
-      .policy({ payout: (branch) => branch.guard((work) => work), callee: (branch) => branch.guard((work) => work) })
-      .compensate({ hold: bank.refund })
-      .join(Join.all, ({ to }) => Effect.as(once, to.Second("")))
-      .retry({ times: 1 }),
-    Second: ({ to }) => to.Done()
-  })
-  const charge = Workflow.layer(Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() }))
-  return Effect.map(Effect.provide(order.run(""), charge), () => bank.check("hold", "payout", "callee"))
-})
-
 it.effect(
-  "when a parent retries its child workflow, a grandchild that the child calls through `.guard` keeps its idempotency key",
+  "retrying a `split` state keeps the idempotency keys of its branches, including branches wrapped with `.guard`",
   () => {
     const [bank, once] = [new Bank(), failingOnce()]
-    const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
-    const middle = Middle.implement({
-      First: Middle.task(
-        "First",
-        Workflow.call(Charge, () => "card", { Done: ({ to }) => to.Second("") })
-      ).guard((work) => work),
-      Second: ({ to }) => Effect.as(once, to.Done())
-    })
     const order = Order.implement({
-      First: Order.task(
-        "First",
-        Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
-      ).retry({ times: 1 }),
+      First: Order.split("First", {
+        hold: (context) => bank.pay("hold", context),
+        payout: (context) => Effect.andThen(Effect.yieldNow, bank.pay("payout", context)),
+        callee: Workflow.call(Charge, () => "callee")
+      })
+        .policy({ payout: (branch) => branch.guard((work) => work), callee: (branch) => branch.guard((work) => work) })
+        .compensate({ hold: bank.refund })
+        .join(Join.all, ({ to }) => Effect.as(once, to.Second("")))
+        .retry({ times: 1 }),
       Second: ({ to }) => to.Done()
     })
-    const callees = Layer.provide(Workflow.layer(middle), Workflow.layer(charge))
-    return Effect.map(Effect.provide(order.run(""), callees), () => bank.check("card"))
+    const charge = Workflow.layer(Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() }))
+    return Effect.map(Effect.provide(order.run(""), charge), () => bank.check("hold", "payout", "callee"))
   }
 )
+
+// The child's call to that workflow is wrapped with `.guard`.
+it.effect("retrying a child workflow does not duplicate the side effect of a workflow that it calls", () => {
+  const [bank, once] = [new Bank(), failingOnce()]
+  const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
+  const middle = Middle.implement({
+    First: Middle.task(
+      "First",
+      Workflow.call(Charge, () => "card", { Done: ({ to }) => to.Second("") })
+    ).guard((work) => work),
+    Second: ({ to }) => Effect.as(once, to.Done())
+  })
+  const order = Order.implement({
+    First: Order.task(
+      "First",
+      Workflow.call(Middle, () => "", { Done: ({ to }) => to.Second("") })
+    ).retry({ times: 1 }),
+    Second: ({ to }) => to.Done()
+  })
+  const callees = Layer.provide(Workflow.layer(middle), Workflow.layer(charge))
+  return Effect.map(Effect.provide(order.run(""), callees), () => bank.check("card"))
+})
 
 const settled = Effect.map(Effect.delay(Durable.get(Order, "o"), "1 day"), ({ status }) => status)
 

@@ -146,12 +146,13 @@ const places = {
 
 type Place = keyof typeof places
 
-describe.each(["memory", "a journal"] as const)("racing attempts in a `.guard` wrapper (run storage: %s)", (kind) => {
-  describe.each(Object.entries(guards))("overlapping attempts (wrapper: %s)", (name, guard: Guard) => {
+// A `.guard` wrapper starts the attempts.
+describe.each(["memory", "a journal"] as const)("racing several attempts of one step (run storage: %s)", (kind) => {
+  describe.each(Object.entries(guards))("overlapping attempts (kind of race: %s)", (name, guard: Guard) => {
     // When a state is compensated, its branches get new keys, so the mail would be sent twice.
     const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    it.effect.each(around)("a step takes effect once, and a rollback undoes it (wrapped step: %s)", (place) =>
+    it.effect.each(around)("a side effect happens once and can be rolled back (step: %s)", (place) =>
       Effect.gen(function* () {
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
         assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
@@ -159,19 +160,20 @@ describe.each(["memory", "a journal"] as const)("racing attempts in a `.guard` w
     )
   })
 
-  it.effect("a timeout in one branch's race does not undo a sibling branch", () =>
+  it.effect("a branch is not compensated when one of a sibling branch's racing attempts times out", () =>
     Effect.map(
       setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
       ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
     )
   )
 
+  // A step can compensate unfinished work if its compensation has the `unfinished` option.
   it.effect.each([
     ["a task with `unfinished`", ["charge", "charge"]],
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
   ] as const)(
-    "a step executes twice only if it has an `unfinished` handler or no compensation (wrapped step: %s)",
+    "a second attempt starts only if the step can compensate unfinished work or has no compensation at all (step: %s)",
     ([place, expected]) =>
       Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
         assert.deepStrictEqual(requests.sort(), [...expected])

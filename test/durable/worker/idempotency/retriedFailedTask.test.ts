@@ -95,7 +95,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "`Durable.retry` does not duplicate a failed task's side effect when its payload changes (case: %s, expected warnings: %i)",
+  "retrying a run does not duplicate a failed task's side effect, even if earlier steps produce a different payload (task: %s, expected warnings: %i)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -129,8 +129,9 @@ it.effect("a failed task keeps its idempotency key across several unsuccessful r
   })
 )
 
+// The process ends after `Durable.retry`, before the run reaches the failed task again.
 it.effect.each(ends)(
-  "a failed task keeps its idempotency key if the process stops after `Durable.retry`, before the run reaches that task again (cause: %s)",
+  "a failed task keeps its idempotency key if the process restarts while the run is being retried (process ended by: %s)",
   (end) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -178,16 +179,18 @@ it.effect("a failed task keeps its idempotency key when a parent retries its dur
   })
 )
 
-it.effect("`Durable.retry` blocks the run if a failed `split` state would get a different payload", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
-    assertBlocked(yield* afterOutage(shop, Ship), /another payload/)
-    shop.check(0)
-  })
+it.effect(
+  "a retried run stops for an operator if it reaches the failed `split` state with a different payload than before",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
+      assertBlocked(yield* afterOutage(shop, Ship), /another payload/)
+      shop.check(0)
+    })
 )
 
-it.effect("`Durable.retry` blocks the run if a failed task in a loop would get a different payload", () =>
+it.effect("a retried run stops for an operator if a loop's failed task would get a different payload than before", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Tour = Workflow.define("Tour")

@@ -74,13 +74,14 @@ const settled = Effect.andThen(minute, Durable.get(Order, "o"))
 const failed = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.exit(Durable.wait(Order, "o")))
 const retried = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, "o"), settled))
 
-describe.each(Object.entries(uncompensated))("retrying uncompensated steps with new payloads (step: %s)", (_, Pay) => {
+describe.each(Object.entries(uncompensated))("retrying runs with changed step payloads (step: %s)", (_, Pay) => {
+  // The step was never compensated. The operator chooses with the `from` option of `Durable.retry`.
   it.effect.each([
     ["a later state skips the payment", { Ship: 2 }, ["seller"]],
     ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
     ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
   ] as const)(
-    "the run is blocked until an operator passes `from` to `Durable.retry` (case: choosing %s)",
+    "a run waits for an operator to choose where it resumes, rather than risk repeating a side effect (choice: %s)",
     ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
@@ -109,7 +110,7 @@ it.effect.each(Object.entries(compensated))(
 )
 
 it.effect.each([false, true])(
-  "`Durable.retry` does not duplicate the side effect of a failed task (with the `unfinished` option: %s)",
+  "retrying a run does not duplicate the side effect of the task that failed (failed attempts are compensated: %s)",
   (undoes) => {
     const office = new Office()
     const { refund } = office.bank
@@ -127,7 +128,7 @@ it.effect.each([false, true])(
 )
 
 it.effect(
-  "a run that is blocked because it might repeat a side effect is blocked again after an operator cancels and retries it",
+  "an operator cannot bypass the protection against duplicate side effects by cancelling and retrying a blocked run",
   () => {
     const office = new Office()
     const steps = Effect.gen(function* () {
@@ -142,21 +143,24 @@ it.effect(
   }
 )
 
-it.effect("a durable child is blocked instead of repeating an uncompensated step with a new input", () => {
-  const office = new Office()
-  const steps = Effect.gen(function* () {
-    assert.strictEqual((yield* retried).status, "waiting")
-    const [child] = yield* Durable.list(Transfer, { status: "blocked" })
-    assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
-    yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
-    assert.strictEqual((yield* settled).status, "done")
-    office.bank.check("fee seller", "seller")
-  })
-  return office.process(layerOf(office, call()), steps)
-})
+it.effect(
+  "a durable child stops for an operator instead of repeating uncompensated work when its retried parent passes a different input",
+  () => {
+    const office = new Office()
+    const steps = Effect.gen(function* () {
+      assert.strictEqual((yield* retried).status, "waiting")
+      const [child] = yield* Durable.list(Transfer, { status: "blocked" })
+      assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
+      yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
+      assert.strictEqual((yield* settled).status, "done")
+      office.bank.check("fee seller", "seller")
+    })
+    return office.process(layerOf(office, call()), steps)
+  }
+)
 
 it.effect(
-  "if `Durable.retry` makes a parent call its in-memory child with a new input, the parent's status becomes `blocked`",
+  "a retried parent stops for an operator if its in-memory child would get a different input than before",
   () => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
@@ -167,28 +171,31 @@ it.effect(
 )
 
 // The operator skips the first step with `from`, and the run is blocked again at the second.
-it.effect("unblocking one step does not let a retried run duplicate a later step's side effect", () => {
-  const office = new Office()
-  let holds = 0
-  const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
-    Pay: task(office),
-    Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
-  })
-  office.failing.add("carrier")
-  const steps = Effect.gen(function* () {
-    yield* retried
-    yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
-    assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
-    office.bank.check("seller", "carrier")
-  })
-  return office.process(Durable.layer(order), steps)
-})
+it.effect(
+  "a retried run still avoids duplicating a later step's side effect after an operator skips an earlier step",
+  () => {
+    const office = new Office()
+    let holds = 0
+    const order = Order.implement({
+      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
+      Pay: task(office),
+      Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
+    })
+    office.failing.add("carrier")
+    const steps = Effect.gen(function* () {
+      yield* retried
+      yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
+      assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
+      office.bank.check("seller", "carrier")
+    })
+    return office.process(Durable.layer(order), steps)
+  }
+)
 
-describe("`Durable.retry` with different `forEach` items", () => {
+describe("retrying runs with changed `forEach` lists", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
 
-  it.effect("the new items are processed if the old items were compensated", () => {
+  it.effect("a retried run processes the new list if the items from before the retry were compensated", () => {
     const office = new Office()
     const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
       .journal(Schema.String)
@@ -197,19 +204,23 @@ describe("`Durable.retry` with different `forEach` items", () => {
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
 
-  it.effect("a new item's child workflow is blocked instead of repeating an uncompensated side effect", () => {
-    const office = new Office()
-    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-      office.bank.check("fee seller")
-    })
-  })
+  // The retry lists a different item, which calls the child with the same input.
+  it.effect(
+    "a child workflow stops for an operator instead of repeating uncompensated work that it did before the parent's retry",
+    () => {
+      const office = new Office()
+      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+        office.bank.check("fee seller")
+      })
+    }
+  )
 })
 
 // The run is blocked because it might repeat work that was never compensated.
-it.effect("a blocked run stays blocked after a deploy adds the `unfinished` option", () =>
+it.effect("a deploy cannot unblock a run by adding a compensation to work that was already done without one", () =>
   Effect.gen(function* () {
     const office = new Office()
     const { refund } = office.bank

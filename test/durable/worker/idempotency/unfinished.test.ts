@@ -66,28 +66,32 @@ const journalOf = (memory: MemoryDatabase) =>
   )
 
 // The first attempt times out, then succeeds and is compensated.
-describe.each(Object.entries(chains))("retrying after a late success (method order: %s)", (_, chain) => {
-  it.effect.each([
-    ["lost", "memory"],
-    ["lost", "a journal"],
-    ["paid", "memory"],
-    ["paid", "a journal"]
-  ] as const)(
-    "the second attempt is undone under its own idempotency key only if it fails (outcome: %s)",
-    ([ending, where]) =>
-      Effect.gen(function* () {
-        const given = partner("late", ending)
-        const order = Order.implement({ Pay: chain(given) })
-        const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
-        yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
-        const last = ending === "lost" ? ["refund 0.2"] : []
-        assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
-      }).pipe(passing)
-  )
-})
+describe.each(Object.entries(chains))(
+  "retrying after a timed-out attempt succeeds (methods chained on the task: %s)",
+  (_, chain) => {
+    it.effect.each([
+      ["lost", "memory"],
+      ["lost", "a journal"],
+      ["paid", "memory"],
+      ["paid", "a journal"]
+    ] as const)(
+      "a second attempt gets a new idempotency key, and is compensated under that key if it fails (second attempt's outcome: %s)",
+      ([ending, where]) =>
+        Effect.gen(function* () {
+          const given = partner("late", ending)
+          const order = Order.implement({ Pay: chain(given) })
+          const durable = Layer.provide(Durable.layer(order), journalOf(new MemoryDatabase()))
+          yield* where === "memory" ? Effect.exit(order.run()) : Effect.exit(Effect.provide(Order.run(), durable))
+          const last = ending === "lost" ? ["refund 0.2"] : []
+          assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
+        }).pipe(passing)
+    )
+  }
+)
 
+// The handler makes a charge and loses the response, so the `unfinished` compensation refunds the charge.
 it.effect(
-  "if a `catch` handler makes a charge and loses the response, the `unfinished` compensation refunds it under that charge's key",
+  "a failed `catch` handler is compensated under its own idempotency key, not the key of the original attempt",
   () =>
     Effect.gen(function* () {
       const { charge, log, refund } = partner("paid", "lost")
@@ -100,17 +104,20 @@ it.effect(
     })
 )
 
-it.effect("cancelling a run undoes a task's second attempt if a shutdown interrupted it", () =>
-  Effect.gen(function* () {
-    const given = partner("late", "hangs")
-    const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
-    const memory = new MemoryDatabase()
-    const process = () => Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journalOf(memory))
-    const start = Durable.start(Order, undefined, { id: "o-1" })
-    yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
-    yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))
-    yield* Effect.provide(Effect.exit(Durable.wait(Order, "o-1")), process())
-    assert.deepStrictEqual(given.log.slice(0, 3), ["charge 0", "refund 0", "charge 0.2"])
-    assert.include(given.log, "refund 0.2")
-  }).pipe(passing)
+// The first attempt succeeded after its timeout and was compensated, so the retry has a new key.
+it.effect(
+  "cancelling a run compensates a task's retry that a shutdown interrupted, using that retry's own idempotency key",
+  () =>
+    Effect.gen(function* () {
+      const given = partner("late", "hangs")
+      const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
+      const memory = new MemoryDatabase()
+      const process = () => Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journalOf(memory))
+      const start = Durable.start(Order, undefined, { id: "o-1" })
+      yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
+      yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))
+      yield* Effect.provide(Effect.exit(Durable.wait(Order, "o-1")), process())
+      assert.deepStrictEqual(given.log.slice(0, 3), ["charge 0", "refund 0", "charge 0.2"])
+      assert.include(given.log, "refund 0.2")
+    }).pipe(passing)
 )
