@@ -34,7 +34,7 @@ const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
 describe("`Durable.retry` and `.never` rules", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect("a retry logs a warning but goes ahead if it resumes at a state that violates a rule", () =>
+  it.effect("a retry warns but goes ahead if it takes the run through a forbidden sequence of states", () =>
     Effect.gen(function* () {
       yield* failAt("Check")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
@@ -42,7 +42,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry that jumps to an exit logs one warning for each rule that the jump violates", () =>
+  it.effect("a retry warns once for each rule that it breaks by skipping ahead to a final state", () =>
     Effect.gen(function* () {
       yield* failAt("Refund")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
@@ -60,7 +60,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry logs no warning if the run's path still obeys the rules (options: $options, failed state: $state)",
+    "a retry does not warn if it takes the run through an allowed sequence of states (options: $options, failed state: $state)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)
@@ -157,7 +157,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await orders.wait("o")).toMatchObject({ _tag: "Shipped" })
   })
 
-  it("the command silently moves the run to the given state if no `.never` rule is violated", async () => {
+  it("the command moves a run to the given state without a warning if the workflow's rules allow the move", async () => {
     const { runs } = await setUp()
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,

@@ -51,8 +51,9 @@ const trees = Object.entries<StandardSchema>({
 })
 
 describe("the HTTP API", () => {
+  // The API must validate inputs, store runs and list them by tag.
   it.live.each(carts)(
-    "the API validates inputs, stores runs and lists them by tag for a workflow with %s schemas",
+    "the API works with a workflow whose schemas come from another library (library: %s)",
     ([, schema]) => {
       const W = Workflow.define("W")
         .tag("shop", z.int())
@@ -78,7 +79,7 @@ describe("the HTTP API", () => {
   )
 
   it.each([...carts, ...trees])(
-    "the OpenAPI document describes %s schemas without dangling references",
+    "the OpenAPI document includes every schema that it refers to (kind of schema: %s)",
     (_, schema) => {
       const document = OpenApi.fromApi(HttpApi.make("Api").add(Http.group(definitionOf(schema), { path: "/w" })))
       const text = JSON.stringify(document)

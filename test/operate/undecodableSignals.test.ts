@@ -115,13 +115,11 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
   ["a date or a string", Schema.Union([Schema.Date, Schema.String])],
   ["any number", Schema.NumberFromString],
   ["a date with a default", Schema.Date.pipe(Schema.catchDecoding(() => Effect.succeedSome(new Date(0))))]
-])(
-  "a valid signal payload is still accepted by the journal's saved copy of the signal's schema (schema: %s)",
-  ([, schema]) =>
-    Effect.map(storedSignal(schema), ({ payload }) => {
-      expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
-      expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
-    })
+])("saving a signal's schema in the journal does not make a lenient schema stricter (schema: %s)", ([, schema]) =>
+  Effect.map(storedSignal(schema), ({ payload }) => {
+    expect(() => textCodec(schema).decode(JSON.stringify(typo))).not.toThrow()
+    expect(textCodec(payload).decode(JSON.stringify(typo))).toBe(typo)
+  })
 )
 
 // The form is checked against the schema stored in the journal, without the workflow's code.

@@ -45,7 +45,7 @@ afterEach(() => vi.mocked(console.log).mockRestore())
 const restarts = ({ blocks }: Program) => commandsIn(blocks).length > 1
 const selected = programs.filter((program) => isLong || !(program.folded && restarts(program)))
 
-describe.each(selected)("the program in $page, written with $form", async (program) => {
+describe.each(selected)("guide examples (page: $page, code style: $form)", async (program) => {
   const folder = paste(program)
   afterAll(() => rmSync(folder, { recursive: true }))
 
@@ -60,7 +60,8 @@ describe.each(selected)("the program in $page, written with $form", async (progr
 
   const diagram = diagramIn(program)
   if (diagram !== undefined) {
-    it("the page's diagram matches the program (if not, run `npm run pictures`)", async () => {
+    // If this fails, run `npm run pictures`.
+    it("the diagram on a guide page matches the page's example program", async () => {
       expect(diagram.code.join("\n")).toBe(await draw(program, folder))
     })
   }

@@ -114,7 +114,7 @@ describe.each(["async functions", "Effect"])("the user guide's examples (code st
       expect(run.store.lines).toEqual(["Hello", "I cannot answer right now.", "There?", "Yes"])
   })
 
-  it("a parent completes even if an older child workflow omits a new optional field", async () => {
+  it("a parent completes when an older version of its child workflow returns a result without a new optional field", async () => {
     const mute = (text: string) => text.replace(/.*onsole\.log.*/, "")
     const { order, Shipment } = await exportsOf("child-workflows.md", form, mute)
     const older = await exportsOf("child-workflows.md", form, (text) => mute(text).replace(/photo: \S+/, ""))

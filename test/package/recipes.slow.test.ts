@@ -229,7 +229,7 @@ describe("the payment webhook recipe", () => {
     })
   })
 
-  test("a payment ends as `Unclaimed` only if no order is waiting for it", function* () {
+  test("a payment's run ends in the `Unclaimed` state when no order is waiting for that payment", function* () {
     const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
     yield* inProcess(live, function* () {
       const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
@@ -248,7 +248,7 @@ describe("the payment webhook recipe", () => {
   })
 })
 
-test("the debounce recipe sends its collected changes after one quiet minute, or after ten minutes at most", function* () {
+test("the debounce recipe mails a batch of edits a minute after the last, or ten minutes after the first", function* () {
   const sent: Array<unknown> = []
   const mail = (_: string, changes: ReadonlyArray<string>) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) =>
@@ -268,7 +268,8 @@ test("the debounce recipe sends its collected changes after one quiet minute, or
   ])
 })
 
-test("the per-customer schedule recipe ticks at the right times across downtime, a pause and a schedule change", function* () {
+// Covers downtime, a pause and a change of schedule.
+test("the example of per-customer schedules sends each email at the right time", function* () {
   const hours: Array<number> = []
   const mail = () => Effect.map(Clock.currentTimeMillis, (now) => hours.push(Math.floor(now / 3_600_000)))
   const { Digest, live, schedule } = yield* recipe("A schedule for each customer", { mail })
@@ -401,7 +402,8 @@ describe("the recipe for adding a state", () => {
     expect([...ledger.values()]).toEqual([4000, -4000])
   })
 
-  test("a run that starts on the new version is rolled back exactly once, no matter when the process crashes", function* () {
+  // The run starts on the version that has the added state, and is rolled back.
+  test("a new run refunds its charge exactly once, whenever the process crashes", function* () {
     const ledger = new Map<string, number>()
     const { order } = yield* withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {

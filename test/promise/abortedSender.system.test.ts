@@ -31,7 +31,7 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 for (const [name, journalIn] of Object.entries(journals))
-  it.live(`a signal is delivered if it is sent again after the first attempt was aborted (${name})`, () =>
+  it.live(`a signal is delivered when the sender aborts the first attempt and sends it again (journal: ${name})`, () =>
     Effect.flatMap(newFile, (filename) =>
       Effect.promise(async () => {
         let begun = (): void => {}

@@ -41,7 +41,7 @@ const inLastStep = async (last: () => Promise<string>) => {
 }
 
 it.each([true, false])(
-  "a step can start a run of a second workflow while both workflows are closing (second workflow closed first: %s)",
+  "a step can start a run of a second workflow while `close()` is in progress on both workflows (second workflow closed first: %s)",
   async (isFirst) => {
     const mails = await open(Mail.implement({ Send: ({ to }) => to.Sent() }), { journal })
     const sales = await inLastStep(() => mails.start(undefined, { id: "m" }))
@@ -51,7 +51,8 @@ it.each([true, false])(
   }
 )
 
-it("a step can close a second workflow's client without a deadlock while the step's own workflow is closing", async () => {
+// `close()` is already in progress on the step's own workflow.
+it("calling `close()` on another workflow's client from a step does not deadlock during shutdown", async () => {
   const mails = await open.client(Mail, { journal })
   const sales = await inLastStep(() => mails.close().then(() => "closed"))
   await sales.close()
@@ -96,7 +97,8 @@ it("`close` ends SSE responses cleanly, after delivering the events of the step 
   expect(seen.isOpen()).toBe(true)
 })
 
-it("`close` cleanly ends a streaming response that has not yet read from the journal", async () => {
+// The stream has not yet read from the journal when `close` is called.
+it("closing a workflow's client ends a just-opened HTTP stream of a run's events without an error", async () => {
   class Chat extends Workflow.define("Chat")
     .event("Token", z.string(), { keep: "all" })
     .signal("Stop", z.null())
@@ -115,7 +117,8 @@ it("`close` cleanly ends a streaming response that has not yet read from the jou
   expect(text).not.toContain("data:")
 })
 
-it("a closed client's HTTP handler returns an empty stream for an EventSource request, but rejects an ordinary request", async () => {
+// The request goes to that object's HTTP handler, which rejects ordinary requests once it is closed.
+it("an EventSource request gets an empty stream after the object that `open.client` returned is closed", async () => {
   const mails = await open.client(Mail, { journal })
   const handler = mails.handler({ api: "/mails", endpoints: ["get"] })
   await mails.close()

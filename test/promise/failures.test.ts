@@ -87,7 +87,7 @@ it('the HTTP API describes a defect as "unexpected error", even if the defect ma
   expect(shop.logs).toEqual([])
 })
 
-it("a run that reaches its exit logs nothing", async () => {
+it("a run logs nothing when it finishes successfully", async () => {
   await using shop = await opened("Error")
   await shop.end("done")
   expect(shop.logs).toEqual([])

@@ -48,7 +48,7 @@ describe("stopping `follow` on a waiting run", () => {
   )
 
   // The `events` endpoint streams what `follow` yields.
-  it("cancelling an HTTP event stream ends the client's pending read", async () => {
+  it("an HTTP client stops waiting for a run's next event when it cancels the event stream", async () => {
     const { id, orders } = await following(0)
     const handler = orders.handler({ api: "/orders", endpoints: ["events"] })
     const response = await handler(new Request(`http://localhost/orders/${id}/events`))

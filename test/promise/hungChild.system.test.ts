@@ -44,8 +44,9 @@ const folder = mkdtempSync(join(tmpdir(), "sluice-hung-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 const patiently = { timeout: 60_000 }
 
+// After the restart, the child's step is compensated.
 it.concurrent.for(["SQLite", "PostgreSQL"])(
-  "cancelling a run undoes its hung child workflow once the process restarts (journal: %s)",
+  "restarting the process completes a cancellation that was stuck waiting for a hung child workflow (journal: %s)",
   async (kind, { expect }) => {
     const { ledger, payment } = hanging()
     const journal =

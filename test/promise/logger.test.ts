@@ -36,7 +36,8 @@ it("the logger passed to `work()` receives the id and cause of a failed run", as
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("the logger passed to `open.client` receives the HTTP handler's warnings, and what the journal and other Layers log at startup and shutdown", async () => {
+// This includes what the journal and the other Layers log at startup and shutdown.
+it("`open.client` sends the logs of its Layers and its HTTP handler to the given logger", async () => {
   const logger = makeLogger()
   const talking = (name: string) =>
     Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))

@@ -53,7 +53,7 @@ it("under `Testing.run`, `Workflow.now` gives every handler the virtual time of 
   ])
 })
 
-it("`Workflow.now` returns the real time if it is given a hand-made object instead of a handler's context", () => {
+it("`Workflow.now` falls back to the system clock if it is given a mock of a handler's context", () => {
   const before = Date.now()
   expect(+Workflow.now({ store: {} })).toBeGreaterThanOrEqual(before)
 })

@@ -55,8 +55,9 @@ describe("async `undo` functions in migrations", () => {
     expect(refunds).toEqual([5])
   })
 
+  // The migration supplies `undo` to compensate a step whose state the new version has removed.
   // The step stays in `toUndo`, since it has not been undone.
-  it("a cancelled run ends as failed if the `undo` function rejects while compensating a removed state", async () => {
+  it("a cancelled run ends as failed if a migration's `undo` function rejects", async () => {
     expect(await cancelled(() => Promise.reject(new Error("503")))).toEqual(["failed", 1])
   })
 })

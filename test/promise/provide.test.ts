@@ -60,7 +60,7 @@ describe("the `provide` and `alongside` options", () => {
     expect(() => Guard.layer({ failures: 0 })).toThrow("failures")
   })
 
-  it("a scheduled job can be triggered if its scheduler is started through the `alongside` option of `open`", async () => {
+  it("a job can be triggered manually when its scheduler is passed to `open` in the `alongside` option", async () => {
     class Jobs extends Scheduler.define("Jobs", { restock: Scheduler.job(Order, { every: "1 day", input: "lamp" }) }) {}
     await using orders = await open(order, { journal, alongside: [Jobs.layer({ shutdownTimeout: 0 })] })
     const { id } = await toPromise(Jobs.trigger("restock", { input: "desk" }), { provide: [orders.layer] })

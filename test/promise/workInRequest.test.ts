@@ -21,7 +21,7 @@ it("handlers executed by `work` see neither the caller's AsyncLocalStorage conte
   expect(seen).toEqual(["charge undefined", "refund undefined"])
 })
 
-it("scheduled jobs and migrations executed by `work` do not see the caller's AsyncLocalStorage context", async () => {
+it("the `work()` function hides its caller's AsyncLocalStorage values from scheduled jobs and migrations", async () => {
   const { Workflow } = await import("sluice")
   const { migrate } = await import("sluice/durable")
   const { layer: journal } = await import("sluice/durable/memory")
@@ -70,6 +70,7 @@ class WithoutSymbol {
   readonly runInAsyncScope = AsyncLocalStorage.snapshot()
 }
 
+// `work()` relies on these internals to hide its caller's values from handlers.
 it.each([
   ["an internal symbol is renamed: values stay hidden", WithOtherSymbol, undefined, []],
   [
@@ -79,7 +80,7 @@ it.each([
     [expect.stringContaining("outside of any request")]
   ]
 ])(
-  "`work()` hides the caller's AsyncLocalStorage values from handlers, or else warns, if Node's `AsyncResource` internals change (change: %s)",
+  "a change to Node's `AsyncResource` internals never leaks AsyncLocalStorage values into handlers without a warning (change: %s)",
   async (_, AsyncResource, store, warnings) => {
     const hooks = vi.spyOn(process, "getBuiltinModule").mockReturnValue({ AsyncLocalStorage, AsyncResource })
     onTestFinished(() => hooks.mockRestore())

@@ -45,7 +45,7 @@ describe("processing pending runs with `work()`", () => {
   })
 
   // `work()` is forbidden inside a step. Being resumed by a step must not count as being inside it.
-  it("`work()` succeeds in a fiber that started outside a run, even if a step resumes that fiber", async () => {
+  it("`work()` is not mistaken for a forbidden call inside a step when a step merely wakes the caller", async () => {
     const [begun, mayEnd] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let resume = () => {}
     const resumed = Effect.callback<void>((done) => {
@@ -67,7 +67,8 @@ describe("processing pending runs with `work()`", () => {
     expect([...results, await working()]).toEqual(Array(4).fill("worked"))
   })
 
-  it("`work()` succeeds in a callback that a step scheduled, if the callback fires after the run has ended", async () => {
+  // `work()` is forbidden inside a step. The callback inherits the step's async context, but is no longer inside it.
+  it("a step's leftover callback may call `work()` once the step's run has ended", async () => {
     const ended = Latch.makeUnsafe()
     let later: Promise<string> | undefined
     const task = taskOf(async () => {

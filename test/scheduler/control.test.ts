@@ -431,7 +431,7 @@ describe("the scheduler's Layer", () => {
     })
   })
 
-  it.effect("interrupting a program that uses the Layer waits for a running job to finish", () => {
+  it.effect("an interrupted program does not exit until its running job has finished", () => {
     const time = new Timeline()
     const work = working((input) => time.track(input, Effect.sleep("20 seconds")))
     return Effect.gen(function* () {

@@ -192,21 +192,24 @@ describe("a scheduler in two processes", () => {
     report: Scheduler.job(Report, { cron: midnight, input: day, trip: 2, backoff: Schedule.exponential("1 hour") })
   }) {}
 
-  it.effect("a run triggered in one process prevents overlapping triggers and ticks in the other", () =>
-    Effect.gen(function* () {
-      const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("3 hours"))
-      yield* TestClock.adjust("22 hours")
-      const { id } = yield* inFirst(Jobs.trigger("report", { input: "now" }))
-      const refused = yield* Effect.flip(inSecond(Jobs.trigger("report")))
-      expect(refused).toMatchObject({ _tag: "EntryBusy", running: Option.some(id) })
-      yield* TestClock.adjust("4 hours")
-      expect(yield* inSecond(Durable.counts(Report))).toEqual({ done: 1 })
-      const { missed, running } = yield* inSecond(Jobs.status("report"))
-      expect([missed, running]).toEqual([1, Option.none()])
-      yield* inFirst(Jobs.trigger("report", { input: "again" }))
-      yield* inSecond(Jobs.cancel("report"))
-      expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 1, cancelled: 1 })
-    })
+  // This holds for both manual triggers and scheduled runs.
+  it.effect(
+    "one process does not start a job while the other process is executing a manually triggered run of that job",
+    () =>
+      Effect.gen(function* () {
+        const { inFirst, inSecond } = yield* twice(Jobs.layer(), report("3 hours"))
+        yield* TestClock.adjust("22 hours")
+        const { id } = yield* inFirst(Jobs.trigger("report", { input: "now" }))
+        const refused = yield* Effect.flip(inSecond(Jobs.trigger("report")))
+        expect(refused).toMatchObject({ _tag: "EntryBusy", running: Option.some(id) })
+        yield* TestClock.adjust("4 hours")
+        expect(yield* inSecond(Durable.counts(Report))).toEqual({ done: 1 })
+        const { missed, running } = yield* inSecond(Jobs.status("report"))
+        expect([missed, running]).toEqual([1, Option.none()])
+        yield* inFirst(Jobs.trigger("report", { input: "again" }))
+        yield* inSecond(Jobs.cancel("report"))
+        expect(yield* inFirst(Durable.counts(Report))).toEqual({ done: 1, cancelled: 1 })
+      })
   )
 
   class Queue extends Scheduler.define("Queue", {
@@ -235,7 +238,7 @@ describe("a scheduler in two processes", () => {
     })
   )
 
-  it.effect("one process sees room in a job's queue as soon as a run finishes in the other process", () =>
+  it.effect("one process can queue another run of a job as soon as a run finishes in the other process", () =>
     Effect.gen(function* () {
       const { inFirst, inSecond } = yield* twice(Queue.layer(), report("1 minute"))
       const { await: ended } = yield* inFirst(Queue.trigger("queue"))
@@ -351,14 +354,12 @@ describe("a manually triggered job's input", () => {
       }).pipe(provided)
     )
 
-    it.effect(
-      "`trigger` uses the job's default input if it is given `undefined` and the workflow's input schema rejects `undefined`",
-      () =>
-        Effect.gen(function* () {
-          // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-          const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-        }).pipe(provided)
+    it.effect("passing `undefined` to `trigger` selects the job's default input if `undefined` is invalid input", () =>
+      Effect.gen(function* () {
+        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+      }).pipe(provided)
     )
 
     it.effect("`trigger` succeeds but the run fails if the job's `input` function throws", () =>

@@ -231,7 +231,7 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect('with `overlap: "cancel"`, only the newest scheduled run starts when the backoff ends', () =>
+  it.effect('a job with `overlap: "cancel"` starts just the newest of the runs that came due during the backoff', () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("36 minutes")
       expect(briefly(yield* Jobs.history("newest"))).toEqual([
@@ -283,7 +283,7 @@ describe("a job's `backoff`", () => {
     }).pipe(running(Jobs.layer(), fails))
   )
 
-  it.effect("the last delay is reused if the backoff's `Schedule` throws", () =>
+  it.effect("a job reuses its previous backoff delay if the `Schedule` that computes the delays throws", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("45 minutes")
       expect(briefly(yield* Jobs.history("telling"))).toEqual([
@@ -406,7 +406,7 @@ describe("pausing a job", () => {
     }).pipe(running(Jobs.layer(), working(workFor("5 minutes"))))
   )
 
-  it.effect("pausing a job drops its queued tick, but manual triggers still work", () =>
+  it.effect("pausing a job drops a scheduled run from the queue, but still allows manual triggers", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("21 minutes")
       expect((yield* Jobs.status("job")).waiting).toBe(1)

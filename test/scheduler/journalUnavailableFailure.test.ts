@@ -30,7 +30,8 @@ const fans = Durable.layer(Fan.implement({ Start: ({ to }) => Effect.as(failing,
   Layer.provideMerge([MemoryJournal.layer, Logger.layer([])])
 )
 
-it.effect("a job treats a run's `JournalUnavailable` error as an ordinary failure", () =>
+// The scheduler must not mistake this error for an outage of its own journal.
+it.effect("a job counts a run as failed when the workflow itself fails with `JournalUnavailable`", () =>
   Effect.gen(function* () {
     yield* TestClock.adjust("35 minutes")
     expect(yield* Jobs.status("fan")).toMatchObject({ failures: 3, missed: 0 })

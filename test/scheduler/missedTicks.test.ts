@@ -122,8 +122,9 @@ describe('catching up with `missed: "all"`', () => {
     })
   )
 
+  // The job has `overlap: "cancel"`, and every run outlasts the interval.
   it.effect.each(["a process", "calls of `work`"])(
-    'a job with `overlap: "cancel"` stops catching up and resumes its schedule even if every run outlasts the interval (scheduler runs in: %s)',
+    "a job returns to its schedule when a slow catch-up run is cancelled to make way for a newer run (scheduler runs in: %s)",
     (where) =>
       Effect.gen(function* () {
         const { billed, deploy } = setUp("1 day")
@@ -142,18 +143,17 @@ describe('catching up with `missed: "all"`', () => {
       })
   )
 
-  it.effect(
-    "a job still catches up on missed ticks if it is triggered manually while backing off after a failure",
-    () =>
-      Effect.gen(function* () {
-        const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
-        const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
-        yield* upUntil(5)
-        yield* downUntil(35)
-        yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
-        expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
-        expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
-      })
+  // The trigger arrives while the job is backing off after a failure.
+  it.effect("a manual trigger does not stop a job from catching up on the scheduled runs that it missed", () =>
+    Effect.gen(function* () {
+      const { billed, deploy } = setUp("1 minute", (tick) => tick === 10 || tick === 70)
+      const { Jobs, up, upUntil } = deploy({ missed: "all", backoff: Schedule.spaced("22 minutes") })
+      yield* upUntil(5)
+      yield* downUntil(35)
+      yield* up(Effect.andThen(TestClock.adjust("5 minutes"), Jobs.trigger("bill", { input: -1 })))
+      expect(yield* upUntil(95)).toMatchObject({ missed: 1 })
+      expect(billed()).toEqual([10, -1, ...ticksUpTo(80).slice(1)])
+    })
   )
 })
 
@@ -185,15 +185,17 @@ describe("a job across restarts and deploys", () => {
       })
   )
 
-  it.effect("a job's next run is not skipped when the previous run resumes after a restart", () =>
-    Effect.gen(function* () {
-      const { billed, deploy } = setUp("3 minutes")
-      const { up, upUntil } = deploy({})
-      yield* upUntil(11)
-      yield* downUntil(22)
-      yield* up(Effect.andThen(TestClock.adjust("1 second"), TestClock.adjust("1 second")))
-      expect(billed()).toEqual([10, 20])
-    })
+  it.effect(
+    "a job finishes its interrupted run after a restart, then starts the run that came due during the downtime",
+    () =>
+      Effect.gen(function* () {
+        const { billed, deploy } = setUp("3 minutes")
+        const { up, upUntil } = deploy({})
+        yield* upUntil(11)
+        yield* downUntil(22)
+        yield* up(Effect.andThen(TestClock.adjust("1 second"), TestClock.adjust("1 second")))
+        expect(billed()).toEqual([10, 20])
+      })
   )
 })
 
@@ -232,7 +234,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "the scheduler warns about the remaining missed ticks if a job is stopped while catching up on them (operation: `%s`)",
+    "stopping a job during catch-up logs a warning about the scheduled runs that are dropped (operation: `%s`)",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -263,7 +265,7 @@ describe("logging skipped ticks", () => {
 
 describe("manually triggered runs", () => {
   it.effect.each(["kept", "deleted"])(
-    "a job keeps working after a short-lived script triggers it and exits (records of finished runs: %s)",
+    "a job stays on schedule after a short-lived script triggers it and exits (finished runs in the journal: %s)",
     (retention) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("1 minute")
@@ -278,8 +280,9 @@ describe("manually triggered runs", () => {
       })
   )
 
+  // A cancellation, a crash or reaching the job's failure limit (`trip`) drops the run.
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
-    "a queued run starts normally, but a cancellation, crash or exhausted failure limit drops it with one warning (disruption: %s)",
+    "a queued run either starts or is dropped with one warning (disruption while queued: %s)",
     (event) =>
       Effect.gen(function* () {
         const { billed, deploy, memory, warnings } = setUp("2 minutes", () => event === "trip")
@@ -316,7 +319,8 @@ const life = fc.record({
   )
 })
 
-it("every tick is run, queued or counted as missed, despite random restarts and crashes", async () => {
+// Each scheduled run must be executed, queued or counted as missed.
+it("a job accounts for every scheduled run across random restarts and crashes", async () => {
   const seen = { billed: 0, missed: 0 }
   const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
     Effect.gen(function* () {

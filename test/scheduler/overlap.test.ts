@@ -26,7 +26,7 @@ describe('the overlap policy "skip"', () => {
     }).pipe(running(Jobs.layer(), working(workFor("25 minutes"))))
   )
 
-  it.effect("a tick is not skipped if the previous run ended one second earlier", () =>
+  it.effect("a scheduled run is not skipped if the previous run ends one second before the scheduled time", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("29 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual(["00:10:00: 00:10:00 to 00:19:59, done"])
@@ -73,7 +73,7 @@ describe('the overlap policy "queue"', () => {
     }).pipe(running(Limited.layer(), working(workFor("25 minutes"))))
   )
 
-  it.effect("queued ticks run in order, and each keeps its original scheduled time", () =>
+  it.effect("queued runs start in order, and each keeps the time for which it was scheduled", () =>
     Effect.gen(function* () {
       yield* TestClock.adjust("44 minutes")
       expect(briefly(yield* Jobs.history("job"))).toEqual([
@@ -230,8 +230,9 @@ describe("simultaneous triggers", () => {
     }).pipe(running(Jobs.layer(), working(workFor("1 minute"))))
   )
 
+  // A scheduled run is waiting out the backoff and fills the job's queue. It must not keep out the first trigger.
   it.effect(
-    "a job that is backing off accepts one of two simultaneous manual triggers, although a scheduled run fills its queue",
+    "a job accepts exactly one of two simultaneous manual triggers while it is backing off after a failure",
     () =>
       Effect.gen(function* () {
         yield* TestClock.adjust("25 minutes")

@@ -105,7 +105,7 @@ const check = ({ overlap, runs, steps }: Scenario) =>
   }).pipe(Effect.provide([patientClock, Logger.layer([])]))
 
 // The processes start and stop, and they trigger, cancel, pause, resume and reset the job.
-it("a job's runs never overlap while several processes control the job at random", async () => {
+it("a job's runs never overlap while several processes randomly trigger, cancel, pause and resume the job", async () => {
   let begun = 0
   await fc.assert(
     fc.asyncProperty(scenario, async (scenario) => {

@@ -57,7 +57,7 @@ describe("a cron schedule in Berlin, on the night the clocks go back", () => {
     { onDstOverlap: "later", ticks: ["23:30", "01:00", "01:30", "02:00", "02:30"] },
     { onDstOverlap: "both", ticks: ["23:30", "00:00", "00:30", "01:00", "01:30", "02:00", "02:30"] }
   ] as const)(
-    "a half-hourly job ticks in the repeated hour according to `onDstOverlap` ($onDstOverlap)",
+    "the `onDstOverlap` option decides whether a job executes in the first, the second or both occurrences of the repeated hour (value: $onDstOverlap)",
     ({ onDstOverlap, ticks }) =>
       Effect.gen(function* () {
         const options = onDstOverlap === undefined ? {} : { onDstOverlap }
@@ -158,7 +158,7 @@ describe("cron expressions", () => {
     })
   )
 
-  it.effect("a tick's time is in the job's time zone, so formatting it gives the local date", () =>
+  it.effect("a job's `input` function receives the scheduled time in the job's time zone", () =>
     Effect.gen(function* () {
       const days: Array<string> = []
       class Jobs extends Scheduler.define("Jobs", {
@@ -175,7 +175,7 @@ describe("cron expressions", () => {
     })
   )
 
-  it.effect("a cron expression with six fields starts with seconds", () =>
+  it.effect("the first field means seconds in a cron expression with six fields", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
         job: Scheduler.job(Work, { cron: "*/20 * * * * *", input: dueAt })
@@ -282,7 +282,7 @@ describe("system sleep and clock jumps", () => {
     })
   )
 
-  it.effect("a tick does not run twice when the clock is set back", () =>
+  it.effect("a scheduled run does not repeat when the clock is set back a few minutes", () =>
     Effect.gen(function* () {
       const { history, missed, sleep } = yield* started
       yield* TestClock.adjust("12 minutes")
@@ -318,20 +318,22 @@ describe("setting the system clock back", () => {
   it.effect.each([
     { name: "a cron schedule", trigger: tenMinutes },
     { name: "an interval", trigger: { every: "10 minutes" as const } }
-  ])("after the clock goes back a day, $name continues from the new time without repeating a tick", ({ trigger }) =>
-    Effect.gen(function* () {
-      yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
-      const { back, times } = yield* ticking(trigger)
-      yield* TestClock.adjust("25 minutes")
-      yield* back(24 * 60)
-      yield* TestClock.adjust("20 minutes")
-      expect(yield* times).toEqual(["06-15T12:10", "06-15T12:20", "06-14T12:30", "06-14T12:40"])
-      yield* TestClock.adjust("1 day")
-      const all = yield* times
-      expect(new Set(all).size).toBe(all.length)
-      // A full day of ticks, minus the two that had already run before the clock was set back.
-      expect(all).toHaveLength(4 + 24 * 6 - 2)
-    })
+  ])(
+    "a job follows a clock that goes back a day, without executing twice for the same scheduled time (schedule: $name)",
+    ({ trigger }) =>
+      Effect.gen(function* () {
+        yield* TestClock.setTime(Date.parse("2026-06-15T12:00:00Z"))
+        const { back, times } = yield* ticking(trigger)
+        yield* TestClock.adjust("25 minutes")
+        yield* back(24 * 60)
+        yield* TestClock.adjust("20 minutes")
+        expect(yield* times).toEqual(["06-15T12:10", "06-15T12:20", "06-14T12:30", "06-14T12:40"])
+        yield* TestClock.adjust("1 day")
+        const all = yield* times
+        expect(new Set(all).size).toBe(all.length)
+        // A full day of ticks, minus the two that had already run before the clock was set back.
+        expect(all).toHaveLength(4 + 24 * 6 - 2)
+      })
   )
 
   it.effect("ticks that have already run are not repeated if the clock goes back less than an hour", () =>
@@ -348,7 +350,7 @@ describe("setting the system clock back", () => {
     })
   )
 
-  it.effect("a job repeats earlier ticks if the clock goes back more than an hour", () =>
+  it.effect("a job executes again at times that it already passed if the clock goes back more than an hour", () =>
     Effect.gen(function* () {
       const { back, times } = yield* ticking(tenMinutes)
       yield* TestClock.adjust("125 minutes")

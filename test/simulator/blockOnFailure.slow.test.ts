@@ -23,6 +23,7 @@ it("no invariant is violated in ten simulated scenarios where failures block the
   expect(blocks).toBeGreaterThan(10)
 })
 
+// A failing branch blocks the run. New code is then deployed, and an operator retries the run.
 it.each<[HandlerChange, ReadonlyArray<string>]>([
   ["laterTimer", ["0", "1", "2", "reminder"]],
   ["moreTimers", ["0", "1", "2", "reminder", "reminder2"]],
@@ -30,7 +31,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "retrying a `split` that a failing branch has blocked makes each branch's payment exactly once after a deploy (change: '%s', payments: %j)",
+  "retrying a blocked `split` after a deploy performs each branch's side effect exactly once (change: '%s', expected side effects: %j)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",
@@ -48,7 +49,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
 )
 
 // The first deploy adds a timer to the run's state. The second delays a timer, which blocks the run.
-it("a run can still be cancelled while it is blocked by a deploy that changed one of its timers", async () => {
+it("a run can be cancelled after it is blocked by an incompatible change to one of its timers", async () => {
   const { blocks, ledger, violation } = await played({
     forward: "retry",
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -63,7 +64,8 @@ it("a run can still be cancelled while it is blocked by a deploy that changed on
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
 })
 
-it("with `onFailure: 'block'`, the simulator treats a double payment as an invariant violation even if the engine warned about it", () => {
+// In other scenarios, a problem that the engine warned about is recorded but does not count as a violation.
+it("the simulator does not let an engine warning excuse a double payment when a workflow uses `onFailure: 'block'`", () => {
   const world = new World({ forward: "retry", steps: [] })
   world.violateUnlessWarned(true, "paid twice", "a")
   expect(world.violation?.law).toBe("paid twice")

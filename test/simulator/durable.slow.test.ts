@@ -52,7 +52,7 @@ it.each(
   }
 )
 
-it("a `Durable.once` step is not repeated if it commits just after its process loses ownership of the run", async () => {
+it("a `Durable.once` step is not repeated if its transaction commits just after the worker loses ownership of the run", async () => {
   const { ledger, violation } = await played({
     forward: "cancel",
     durable: true,

@@ -45,8 +45,11 @@ it.each<[string, Life]>([
       acts: [deploy("unit"), deploy("unit"), { act: "retry" }]
     }
   ]
-])("in a simulated deploy, a migration converts %s exactly once", async (_, life) => {
-  const { trace, violation } = await withStorages((storages) => play(life, storages))
-  expect(violation).toBeUndefined()
-  expect(trace.at(-1)).toContain("o-1 is done")
-})
+])(
+  "a migration converts a run's data to the new version exactly once in a simulated deploy (data: %s)",
+  async (_, life) => {
+    const { trace, violation } = await withStorages((storages) => play(life, storages))
+    expect(violation).toBeUndefined()
+    expect(trace.at(-1)).toContain("o-1 is done")
+  }
+)

@@ -610,7 +610,7 @@ it.each(Object.entries(lives))(
 )
 
 // The children roll back because the parent's step has timed out.
-it("unloading a parent from memory does not restart child workflows that are rolling back", async () => {
+it("child workflows do not start over when a worker unloads their parent from memory during their rollback", async () => {
   const child = {
     steps: [
       { id: "S0a", undo: true },
@@ -681,7 +681,7 @@ it.each([
 
 // The deploy gives names to items that had none.
 // Their child workflows might repeat their payments, so even a retry leaves the run blocked.
-it("a deploy blocks a run if it changes how `forEach` items are identified while they are in progress", async () => {
+it("a run is blocked if a deploy changes how its unfinished `forEach` items are identified", async () => {
   const life: Life = {
     steps: [
       {

@@ -22,7 +22,7 @@ const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<L
     .slice(0, 10)
 
 it.each(["sharedRate", "backsOff"])(
-  "the simulator finds no violation in ten scenarios with a shared rate limit (scenario option: `%s`)",
+  "the engine violates none of the simulator's invariants in ten scenarios with a shared rate limit (scenario option: `%s`)",
   async (feature) => {
     const lives = firstLivesWith(feature)
     expect(lives).toHaveLength(10)
@@ -40,7 +40,8 @@ it("the simulator finds no violation in ten scenarios in which an operator skips
   expect(skips).toBeGreaterThan(2)
 })
 
-it("the simulator reports a violation if a deliberately broken `Durable.retry` handles a signal that the operator asked it to skip", async () => {
+// The bug is a `Durable.retry` that ignores its options.
+it("the simulator detects a planted bug that lets a run handle a signal that an operator asked to skip", async () => {
   const life: Life = {
     forward: "retry",
     steps: [{ id: "S0", kind: "wait" }],

@@ -12,7 +12,7 @@ import { withStorages } from "./world/storages.ts"
 const seeds = shareOf(shuffled(Array.range(1, 150), "lives"), (seed) => generate(seed, {}).database !== undefined)
 const lives = seeds.length
 
-it(`the engine violates no invariant under random crashes, deploys and operator actions (scenarios: ${lives})`, () =>
+it(`the engine violates no invariant under random crashes, deploys and operator actions (number of scenarios: ${lives})`, () =>
   withStorages(async (storages) => {
     const search = new Search(storages)
     // Shrinking is slow, so stop after three findings.

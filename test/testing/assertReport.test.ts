@@ -101,7 +101,7 @@ describe("`Testing.assertReport` with a matching report", () => {
         ]
       }
     ]
-  ])("a correct expectation is accepted (rule: %s)", ([, input, expected]) =>
+  ])("the assertion accepts an expectation that matches the report (expected behavior: %s)", ([, input, expected]) =>
     Effect.map(report(input), (report) => Testing.assertReport(report, expected))
   )
 
@@ -121,7 +121,7 @@ describe("`Testing.assertReport` with a mismatch", () => {
     })
   )
 
-  it.effect("a path mismatch is shown as a diff, followed by how the run ended", () =>
+  it.effect("an unexpected sequence of states is shown as a diff, followed by how the run ended", () =>
     Effect.gen(function* () {
       expect(yield* messageOf("late", { path: ["Book", "Ride", "There"] })).toEqual([
         "  path:",

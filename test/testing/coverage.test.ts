@@ -153,15 +153,16 @@ describe("coverage of workflow-wide (`fallback`) transitions", () => {
       }).pipe(Effect.provide(openShop().layer))
   )
 
-  // The transition to the exit still counts as covered.
-  it.effect("an exit does not count as covered if the exit triggers a rollback that fails", () =>
-    Effect.gen(function* () {
-      const coverage = Testing.coverage(checkout)
-      const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
-      expect(report.path).toContain("Deliver")
-      coverage.add(report)
-      expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
-    }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
+  it.effect(
+    "a transition counts as covered, but the final state it leads to does not, if that state's rollback fails",
+    () =>
+      Effect.gen(function* () {
+        const coverage = Testing.coverage(checkout)
+        const report = yield* Testing.run(checkout, { ...order, id: "huge" }, { signals: approval })
+        expect(report.path).toContain("Deliver")
+        coverage.add(report)
+        expect(exercised(coverage, /GivenUp$/)).toEqual(["Deliver > GivenUp"])
+      }).pipe(Effect.provide(openShop({ refund: () => Effect.die("no bank") }).layer))
   )
 
   class Either extends Workflow.define("Either")
@@ -193,7 +194,7 @@ describe("coverage of workflow-wide (`fallback`) transitions", () => {
   )
 
   it.effect(
-    "a step that succeeds on a retry counts as covering its own transition, not the workflow-wide transition",
+    "a failed attempt does not count as covering the fallback transition if the step then succeeds on a retry",
     () =>
       Effect.gen(function* () {
         const retrying = Either.implement(
@@ -273,7 +274,7 @@ describe("`Testing.assertCovered`", () => {
   }
 
   it.effect(
-    "a `split` branch counts as covering both `failed` and `succeeded` if its `catch` handler recovers from a failure",
+    "a `split` branch is recorded as having both failed and succeeded if its `catch` handler recovers from a failure",
     () =>
       Effect.gen(function* () {
         const recovering = Fork.split("Split", { one: () => Effect.fail("no") })
@@ -341,8 +342,9 @@ describe("`Testing.assertCovered`", () => {
     })
   )
 
+  // Coverage is measured against the workflow's definition, which knows nothing of `split` branches or items.
   it.effect(
-    "`split` branches and `forEach` items are not checked if coverage is measured against a workflow definition without handlers",
+    "the assertion does not require branches or `forEach` items to be covered when coverage is given no handler implementations",
     () =>
       Effect.gen(function* () {
         const coverage = Testing.coverage(Fork)

@@ -31,11 +31,14 @@ const market = Layer.mergeAll(
 )
 
 describe("crash recovery without idempotency keys", () => {
-  it.effect("the ad auction example reaches the same outcome no matter when the process crashes", () =>
-    Effect.gen(function* () {
-      const report = yield* Testing.crashes(adExchange, request, { world: market })
-      expect(report.run.state).toBe("Filled")
-      Testing.assertSurvives(report)
-    })
+  // The process is crashed at every possible point.
+  it.effect(
+    "the ad auction example reaches the same outcome after a crash when its services do not deduplicate calls",
+    () =>
+      Effect.gen(function* () {
+        const report = yield* Testing.crashes(adExchange, request, { world: market })
+        expect(report.run.state).toBe("Filled")
+        Testing.assertSurvives(report)
+      })
   )
 })

@@ -93,16 +93,15 @@ describe("`Testing.crashes`", () => {
     })
   )
 
-  it.effect(
-    "without the `effects` option, the report still flags a crashed run whose outcome differs from that of the run without a crash",
-    () =>
-      Effect.gen(function* () {
-        let charged = 0
-        const report = yield* Testing.crashes(safe, 1200, {
-          stubs: { Charge: ({ payload, to }) => Effect.sync(() => to.Ship(++charged % 2 === 0 ? 0 : payload)) }
-        })
-        expect(report.crashes.some(({ isSame }) => !isSame)).toBe(true)
-      }).pipe(Effect.provide(bank))
+  // The `effects` option, which tracks side effects, is left out.
+  it.effect("the report flags a crash that changes a run's outcome when the test does not track side effects", () =>
+    Effect.gen(function* () {
+      let charged = 0
+      const report = yield* Testing.crashes(safe, 1200, {
+        stubs: { Charge: ({ payload, to }) => Effect.sync(() => to.Ship(++charged % 2 === 0 ? 0 : payload)) }
+      })
+      expect(report.crashes.some(({ isSame }) => !isSame)).toBe(true)
+    }).pipe(Effect.provide(bank))
   )
 
   // The `process` option puts the child in the same simulated process as its parent.
@@ -263,13 +262,15 @@ describe("logging in `Testing.crashes`", () => {
   })
 
   // A warning is new if only the crashed runs logged it.
-  it.effect("the console shows the crash-free run's log, plus each new warning once", () =>
-    Effect.gen(function* () {
-      const lines: Array<unknown> = []
-      const log = (_prefix: string, message: unknown) => void lines.push(message)
-      yield* Effect.provideService(crashes, Console.Console, { ...console, log })
-      expect(lines).toEqual(["writing", "little ink", "written twice"])
-    })
+  it.effect(
+    "the console shows the log of the run without a crash, plus one copy of each warning that crashes cause",
+    () =>
+      Effect.gen(function* () {
+        const lines: Array<unknown> = []
+        const log = (_prefix: string, message: unknown) => void lines.push(message)
+        yield* Effect.provideService(crashes, Console.Console, { ...console, log })
+        expect(lines).toEqual(["writing", "little ink", "written twice"])
+      })
   )
 
   it.effect("a logger that the test provides receives the log lines of every run", () =>

@@ -121,7 +121,8 @@ describe("searching for bugs with `Testing.explore`", () => {
     expect((await explore([{ signal: "Abort" }])).answer).toMatchObject({ leftOut: [] })
   })
 
-  it("the search says what it left unchecked when it reaches its limit on the number of simulated processes", async () => {
+  // The option limits how many processes the search may simulate.
+  it("the search says which cases it skipped when it stops at the limit set by the `processes` option", async () => {
     const order = Order.implement({ Pay: paying(Effect.all([charge, charge, charge])) })
     const leftOut = "orders with 1 surprise or more, because it has reached its limit of 3 `processes`"
     expect(
@@ -148,7 +149,8 @@ describe("`Testing.explore` with an endless workflow", () => {
     expect((await explore(plan)).answer).toBe("never holds:\n  confirm: done")
   })
 
-  it('the search fails with "checked nothing" if the run never waits or ends, which is when invariants are checked', async () => {
+  // Invariants are checked when a run waits or ends.
+  it('the search fails with "checked nothing" if a run loops forever without waiting', async () => {
     const plan = Plan.implement({ Bill: ({ to }) => Effect.as(confirm, to.Bill()) })
     expect((await explore(plan)).answer).toBe(
       "The search has checked nothing, because no run ended or became idle. It has not looked at what a run does after 20 steps"
@@ -166,7 +168,7 @@ describe("simulating crashes with `Testing.crashes`", () => {
     expect(new Set([run, ...crashes.map(({ run }) => run)].map(({ state }) => state))).toEqual(new Set(["Paid"]))
   })
 
-  it("for a workflow without exits, a warning names the states that were never reached", async () => {
+  it("a warning names the states that a crash test never reached in a workflow that never ends", async () => {
     class Plan extends Workflow.define("Plan")
       .state("Try", Schema.Void, ["Bill"])
       .state("Bill", Schema.Void, ["Try"])

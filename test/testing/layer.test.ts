@@ -20,7 +20,7 @@ class Payment extends Workflow.define("Payment")
   .start("Ask", "Pay") {}
 
 describe("stubbing a whole workflow with `Testing.layer`", () => {
-  it.effect("the stub can choose any of the workflow's exits, based on the input", () =>
+  it.effect("a stub can choose the workflow's final state based on the input", () =>
     Effect.gen(function* () {
       const stub = Testing.layer(Payment, ({ input, run, to }) =>
         input > 9 ? to.Rejected() : to.Paid({ receipt: `${run.id} ${input}` })
@@ -123,7 +123,7 @@ describe("stubbing a whole workflow with `Testing.layer`", () => {
     })
   )
 
-  it.effect("a stub that returns a state instead of an exit dies with `InvalidTransition`", () =>
+  it.effect("a stub dies with `InvalidTransition` if it returns a state that is not a final state", () =>
     Effect.gen(function* () {
       const stub = Testing.layer(Payment, (() => ({ _tag: "Pay", payload: "" })) as never)
       const exit = yield* Effect.exit(Payment.run(1).pipe(Effect.provide(stub as Layer.Layer<Payment>)))

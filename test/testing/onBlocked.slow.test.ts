@@ -22,10 +22,10 @@ const survived = async (options: Options) => {
   return [report.run.status, ...report.effects]
 }
 
-it("`Testing.assertSurvives` passes if a run ends up blocked in the same way with and without a crash", async () =>
+it("`Testing.assertSurvives` passes if a failing step leaves a run waiting for an operator both with and without a crash", async () =>
   expect(await survived({})).toEqual(["blocked", "charge", "ship"]))
 
-it("under `Testing.crashes`, a blocked run is rolled back when the run's timeout expires", async () =>
+it("a crash test rolls back a run that times out while waiting for an operator after a failed step", async () =>
   expect(await survived({ timeout: "1 hour", onBlocked: () => undefined })).toEqual([
     "failed",
     "charge",

@@ -50,7 +50,7 @@ describe("`Testing.paths`", () => {
     ])
   })
 
-  it("`fallback: true` adds paths to the fallback state from every other state", () => {
+  it("the option `fallback: true` adds the paths that follow a workflow-wide transition, such as one to an error state", () => {
     expect(written(Testing.paths(Errand, { fallback: true }))).toEqual([
       "Go Try Home",
       "Go Try Rescue Lost",

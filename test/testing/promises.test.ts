@@ -111,7 +111,7 @@ it("stubs may be async functions, and a stub's rejection reaches the state's `ca
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
-it("a Promise cannot change a run's store if it is still pending from before a simulated crash", async () => {
+it("a Promise left over from before a simulated crash cannot change a run's store", async () => {
   let keys: Array<string> = []
   const { Charge } = make(async (_, key) => {
     await after(1)
@@ -134,7 +134,8 @@ it("a Promise cannot change a run's store if it is still pending from before a s
   expect(new Set(charges)).toEqual(new Set([1, 2]))
 })
 
-it("async compensations do not hang or fail in runs that `scenarios` generates, and those runs cover the whole workflow", async () => {
+// The runs that `scenarios` generates must also cover the whole workflow.
+it("async compensations finish successfully in randomly generated test runs", async () => {
   const { order } = make(() => after(1))
   const coverage = Testing.coverage(Order)
   const property = fc.asyncProperty(scenarios(order), async ({ input, options }) => {

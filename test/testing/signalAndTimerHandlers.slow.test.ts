@@ -40,7 +40,7 @@ const cancel = (at: "1 hour" | "4 days") => ({ at, signal: "Cancel" }) as const
 const move = { at: "1 hour", signal: "Move", payload: "Rome" } as const
 
 describe("`Testing.run` with signal and timer handlers", () => {
-  it.effect("a scheduled signal is delivered while a step is still running", () =>
+  it.effect("a signal from the test's `signals` option is delivered while a step is still running", () =>
     Effect.gen(function* () {
       const packing = yield* Testing.run(order, "book", { signals: [move, cancel("1 hour")] })
       Testing.assertReport(packing, { path: ["Pack", "Cancelled"], duration: "1 hour" })
@@ -69,20 +69,22 @@ describe("`Testing.run` with signal and timer handlers", () => {
     })
   )
 
-  it.effect("timelines and diagrams show whether a signal ended a step or let the step continue", () =>
-    Effect.gen(function* () {
-      const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
-      expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
+  it.effect(
+    "timelines and diagrams show whether a signal's handler interrupted the current step or let it continue",
+    () =>
+      Effect.gen(function* () {
+        const { events } = yield* Testing.run(order, "book", { signals: [move, cancel("4 days")] })
+        expect(Timeline.text(events, { width: 120 })).toMatchInlineSnapshot(`
         "            0 ms               1 d                 2 d                 3 d
         Order test  ███████████████████████████████████████████████████████████░░░░░░░░░░░░░░░░░░░/  4 d  Cancelled
           Pack      !███████████████████████████████████████████████████████████                     3 d  → Approve, signal Move
           Approve                                                              ░░░░░░░░░░░░░░░░░░░!  1 d  → Cancelled on Cancel
         █ ran  ░ waited  / interrupted  ! signal"
       `)
-      const svg = Timeline.svg(events, { width: 1600 })
-      for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
-        expect(svg).toContain(text)
-      expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
+        const svg = Timeline.svg(events, { width: 1600 })
+        for (const text of ["→ Cancelled on Cancel", "signal Move", "signal Cancel, which ended the work"])
+          expect(svg).toContain(text)
+        expect(Diagram.mermaid(order, { run: events })).toMatchInlineSnapshot(`
         "---
         title: "Order, 4 d"
         ---
@@ -111,7 +113,7 @@ describe("`Testing.run` with signal and timer handlers", () => {
           linkStyle 2,3,4 opacity:0.5
         "
       `)
-    })
+      })
   )
 })
 
@@ -220,7 +222,7 @@ describe("`Testing.crashes` with signals during a step", () => {
     })
   )
 
-  it.effect("a signal cancels the run cleanly no matter when the process crashes", () =>
+  it.effect("a cancellation signal leads to the same outcome and replies no matter when the process crashes", () =>
     Effect.gen(function* () {
       const signals = [
         { at: "10 minutes", signal: "Add", payload: 7 },

@@ -87,7 +87,7 @@ describe("the report of a hanging run", () => {
       "Wait",
       "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"
     ]
-  ])("the report says where the run hangs (rule: %s)", ([, stubs, state, detail]) =>
+  ])("the report says where the run hangs (expected behavior: %s)", ([, stubs, state, detail]) =>
     Effect.gen(function* () {
       const { exit, outcome, path, stuck } = yield* Testing.run(patient, undefined, { stubs })
       expect(stuck).toEqual({ reason: "hangs", state, detail })
@@ -158,13 +158,15 @@ describe("the report of a hanging run", () => {
       Patient.task("Split", ({ attempt }) => (attempt < 3 ? Effect.fail("no") : Effect.never)).retry({ times: 3 }),
       "its work has not ended"
     ]
-  ] as const)("the report says which part of a step hangs (rule: %s)", ([, handler, waiting]) =>
-    Effect.gen(function* () {
-      const { stuck } = yield* Testing.run(patientWith({ Split: handler }), undefined, {
-        patience: "10 millis"
-      })
-      expect(stuck?.detail).toMatch(new RegExp(`^in state 'Split',( attempt 3,)? ${waiting}$`))
-    }).pipe(Effect.provide(delivered))
+  ] as const)(
+    "the report says whether a step hangs in its own work or in a handler around it (expected behavior: %s)",
+    ([, handler, waiting]) =>
+      Effect.gen(function* () {
+        const { stuck } = yield* Testing.run(patientWith({ Split: handler }), undefined, {
+          patience: "10 millis"
+        })
+        expect(stuck?.detail).toMatch(new RegExp(`^in state 'Split',( attempt 3,)? ${waiting}$`))
+      }).pipe(Effect.provide(delivered))
   )
 })
 
@@ -258,7 +260,8 @@ describe("overlong and looping runs in `Testing.run`", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  it.effect("a run is stopped if it exceeds the time in the `limit` option, but may end exactly at that time", () =>
+  // A run that ends exactly at the limit is not stopped.
+  it.effect("a run is stopped only if it lasts longer than the `limit` option", () =>
     Effect.gen(function* () {
       const signals = [{ at: "2 hours", signal: "Stop" }] as const
       const stopped = yield* Testing.run(patient, undefined, { signals, limit: "119 minutes" })
@@ -284,8 +287,7 @@ describe("overlong and looping runs in `Testing.run`", () => {
     }).pipe(Effect.provide(delivered))
   )
 
-  // A delay resets the count of transitions that the loop detection uses.
-  it.effect("a run is not reported as looping if a delay splits its many transitions into shorter sequences", () =>
+  it.effect("a delay resets the count of transitions that is used to detect an endless loop", () =>
     Effect.gen(function* () {
       let visits = 0
       const { stuck } = yield* Testing.run(patient, undefined, {
@@ -300,7 +302,7 @@ describe("overlong and looping runs in `Testing.run`", () => {
 
 describe("cleaning up a stuck run", () => {
   it.effect(
-    "`Testing.run` rolls back a stuck run before returning, but the report does not include that rollback",
+    "`Testing.run` rolls back a run that exceeds its time limit, but leaves the rollback out of the returned report",
     () =>
       Effect.gen(function* () {
         const { done, layer, note } = openShop({

@@ -19,7 +19,7 @@ describe("`Testing.crashes` with non-Effect callbacks", () => {
     ["an iterator", () => ledger.values()],
     ["the whole bank", () => bank]
   ])(
-    "`assertSurvives` detects a repeated side effect however the `effects` callback represents the side effects (representation: %s)",
+    "`assertSurvives` detects a repeated side effect in each format that a test can use to record side effects (format: %s)",
     async (_, effects) => {
       const report = await toPromise(Testing.crashes(careless, 5, { effects, reset }))
       expect(() => Testing.assertSurvives(report)).toThrow("ran twice")

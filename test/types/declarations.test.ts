@@ -80,7 +80,8 @@ describe("Sluice installed from its npm tarball", () => {
       )
     })
 
-    it("a workflow's type in a `.d.ts` file has just three type arguments: the definition, the errors and the services", () => {
+    // In the `.d.ts` file, they are the definition, the errors and the services.
+    it("a workflow's emitted type has just three type arguments", () => {
       const declarations = declarationsOf("workflow")
       assert.deepStrictEqual(membersOf(typeOf(declarations, "shop")), [
         ["JoinTimeout", "OutOfStock"],
@@ -89,7 +90,8 @@ describe("Sluice installed from its npm tarball", () => {
       assert.deepStrictEqual(membersOf(typeOf(declarations, "plain")), [["OutOfStock"], ["Stock"]])
     })
 
-    it("a workflow's state types appear once, in its definition's `.d.ts` file, and are not repeated in importing files", () => {
+    // That is the definition's file. Files that import the definition do not repeat the types.
+    it("a workflow's state types appear in just one `.d.ts` file", () => {
       const texts = filesIn("right").map((name) => declarationsOf(name.replace(".ts", "")))
       assert.strictEqual(texts.join("\n").match(/State<"Gather"/g)?.length, 1)
       assert.include(declarationsOf("shop"), 'State<"Gather"')

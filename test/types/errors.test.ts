@@ -44,7 +44,7 @@ describe("Sluice installed from its npm tarball", () => {
       diagnostics = await compile(compiler, project, ["cases", "right"])
     })
 
-    it.each(right)("the correct program %s compiles without errors", (file) => {
+    it.each(right)("a valid sample program compiles without errors (file: %s)", (file) => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 

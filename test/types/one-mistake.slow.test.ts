@@ -262,16 +262,19 @@ describe("Sluice installed from its npm tarball", () => {
       assert.deepStrictEqual(diagnosticsOf("right"), [])
     })
 
-    it.each(names)("one mistake causes exactly one error, in the same file (mistake: %s)", (name) => {
-      const { file, says } = mistakes[name] as Mistake
-      const found = diagnosticsOf(names.indexOf(name))
-      assert.deepStrictEqual(
-        found.map((diagnostic) => diagnostic.file.split("/").at(-1)),
-        [file],
-        JSON.stringify(found, undefined, 2)
-      )
-      assert.deepStrictEqual(found.flatMap(faultsOf), [])
-      for (const text of says) assert.include(found.flatMap(({ text }) => text).join("\n"), text)
-    })
+    it.each(names)(
+      "a mistake in a user's program causes exactly one compiler error, in the file that contains the mistake (mistake: %s)",
+      (name) => {
+        const { file, says } = mistakes[name] as Mistake
+        const found = diagnosticsOf(names.indexOf(name))
+        assert.deepStrictEqual(
+          found.map((diagnostic) => diagnostic.file.split("/").at(-1)),
+          [file],
+          JSON.stringify(found, undefined, 2)
+        )
+        assert.deepStrictEqual(found.flatMap(faultsOf), [])
+        for (const text of says) assert.include(found.flatMap(({ text }) => text).join("\n"), text)
+      }
+    )
   })
 })

@@ -183,12 +183,12 @@ describe.each(seeds)("`.never` rules in random workflows (seed: %i)", (seed) => 
     }
 
     // The error must show a shortest forbidden path.
-    it("`.start` fails to compile exactly when the workflow has a forbidden path", async () => {
+    it("a definition fails to compile exactly when it has a forbidden path", async () => {
       expect(disagreements(await check(cases.map(({ source }) => source)))).toEqual([])
     })
 
     // Otherwise the type is `never`.
-    it("the type `Workflow.BrokenRule` gives an error message exactly when a workflow has a path that a `.never` rule forbids", async () => {
+    it("`Workflow.BrokenRule` resolves to an error message exactly when a path is forbidden", async () => {
       const lines = cases.map(
         ({ definition, rule }) =>
           `{ const D = ${definition}; const holds: never = {} as Workflow.BrokenRule<typeof D, ${rule}> }`

@@ -56,9 +56,10 @@ describe.each(newest)("TypeScript %s", (compiler) => {
       for (const file of files) assert.deepStrictEqual(await editor.errors(file), [])
     })
 
+    // Tests Find References and Rename on the names that a workflow definition declares.
     // The result is the same whichever occurrence the cursor is on.
     it.each(names)(
-      "Find References and Rename locate every key and property that refers to a name declared in a workflow definition (name: %s)",
+      "an editor finds and renames each key and property that uses a declared name (name: %s)",
       async (name) => {
         const declaration = `${definition}:${read(definition).indexOf(`${name}: {`)}`
         const places = placesOf(name)

@@ -18,31 +18,33 @@ const accessibilityProblems = async (page: Page) =>
   (await new AxeBuilder({ page }).setLegacyMode().analyze()).violations.map(({ help }) => help)
 
 layer(Layer.provideMerge(Chrome.layer, site), { excludeTestServices: true })("path rules in the dashboard", (it) => {
-  it.effect("the dashboard asks for confirmation if a retry could break a rule about the workflow's paths", () =>
-    Effect.gen(function* () {
-      yield* Durable.start(Order, "Refund", { id: "o" })
-      yield* Effect.flip(Durable.wait(Order, "o"))
-      const page = yield* HttpServer.addressFormattedWith((url) => open(url))
-      yield* Effect.promise(async () => {
-        await page.goto("/runs/Order")
-        expect(await page.getByRole("region", { name: "Rules" }).getByRole("listitem").count()).toBe(3)
-        expect(await accessibilityProblems(page)).toEqual([])
+  it.effect(
+    "the dashboard asks for confirmation before a retry that could take a run through a forbidden sequence of states",
+    () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Refund", { id: "o" })
+        yield* Effect.flip(Durable.wait(Order, "o"))
+        const page = yield* HttpServer.addressFormattedWith((url) => open(url))
+        yield* Effect.promise(async () => {
+          await page.goto("/runs/Order")
+          expect(await page.getByRole("region", { name: "Rules" }).getByRole("listitem").count()).toBe(3)
+          expect(await accessibilityProblems(page)).toEqual([])
 
-        await page.goto("/runs/Order/o")
-        await page.getByText("Retry with another payload", { exact: true }).click()
-        // If Enter submitted this amount, the run would end with it.
-        await page.getByLabel("cents").fill("1")
-        await page.getByLabel("cents").press("Enter")
-        await page.getByLabel("cents").fill("5")
-        await page.getByRole("button", { name: "Retry with this…" }).click()
-        expect(await page.getByRole("dialog").textContent()).toContain(
-          "This may break a rule. 'Refund' can be reached after 'Refund': Refund → Refund"
-        )
-        expect(await accessibilityProblems(page)).toEqual([])
-        await page.getByRole("button", { name: "Retry anyway" }).click()
-        await page.locator("#standing", { hasText: "Done at Refunded" }).waitFor()
+          await page.goto("/runs/Order/o")
+          await page.getByText("Retry with another payload", { exact: true }).click()
+          // If Enter submitted this amount, the run would end with it.
+          await page.getByLabel("cents").fill("1")
+          await page.getByLabel("cents").press("Enter")
+          await page.getByLabel("cents").fill("5")
+          await page.getByRole("button", { name: "Retry with this…" }).click()
+          expect(await page.getByRole("dialog").textContent()).toContain(
+            "This may break a rule. 'Refund' can be reached after 'Refund': Refund → Refund"
+          )
+          expect(await accessibilityProblems(page)).toEqual([])
+          await page.getByRole("button", { name: "Retry anyway" }).click()
+          await page.locator("#standing", { hasText: "Done at Refunded" }).waitFor()
+        })
+        expect((yield* Durable.history(Order, "o")).at(-2)).toMatchObject({ payload: { cents: 5 } })
       })
-      expect((yield* Durable.history(Order, "o")).at(-2)).toMatchObject({ payload: { cents: 5 } })
-    })
   )
 })

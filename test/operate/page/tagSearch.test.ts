@@ -42,7 +42,7 @@ it("clicking a tag on a workflow's page lists just the runs whose tag has exactl
   for (const link of links) expect(new URL(link, "http://localhost").searchParams.get("search")).not.toMatch(/[\r\n]/)
 })
 
-it("on a workflow's page, the link for a tag value that ends with a space shows the value in quotes", async () => {
+it("the dashboard displays a tag value in quotes if the value ends with a space", async () => {
   expect(unescaped(await request("/runs/Order"))).toContain('>"acme "</a>')
 })
 
@@ -52,7 +52,7 @@ it("the search box ignores spaces around a run id, before a tag's name, and afte
   expect(await listed(search(" o-4 "))).toEqual(["o-4"])
 })
 
-it("'Cancel all' for a tag value with a trailing space does not cancel runs whose value lacks the space", async () => {
+it("the dashboard's 'Cancel all' button treats tag values that differ by a trailing space as different values", async () => {
   const address = search("crm:customer:acme ")
   const fields = (await request(`${address}&do=cancel`)).matchAll(/ name="([^"]+)" value="([^"]*)"/g)
   const body = new URLSearchParams([...fields].map(([, name, value]) => [name!, unescaped(value!)]))

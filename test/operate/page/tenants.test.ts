@@ -109,7 +109,8 @@ it("'Cancel all' acts on exactly the runs that the operator selected", async () 
   await until("new", "waiting")
 })
 
-it("'Cancel all' skips a run listed in its confirmation form if the run has since been deleted or replaced by one with the same id", async () => {
+// A run is replaced when it is deleted and a new run starts with the same id.
+it("the 'Cancel all' button skips runs that were deleted or replaced after the confirmation form was shown", async () => {
   const { ask, documents, start, until } = await service()
   for (const id of ["d-1", "d-2"]) await start(id, id)
   const confirm = await ask("search=d-", "cancel")
@@ -124,7 +125,7 @@ it("'Cancel all' skips a run listed in its confirmation form if the run has sinc
   await until("d-1", "done")
 })
 
-it("the 'Cancel all' confirmation form leaves out runs whose IDs would make the request too large", async () => {
+it("the 'Cancel all' button cancels fewer runs at once if their IDs are too long for one HTTP request", async () => {
   const { ask, show, start } = await service()
   for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
   expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
@@ -146,7 +147,8 @@ it("submitting the 'Retry all' confirmation form twice does not retry a run twic
   expect(await confirm()).toContain("0 runs changed, 1 skipped. Document a: it has changed")
 })
 
-it("the dashboard's 'Delete all' and the `sluice runs retry` command both report which runs they skipped, and why", async () => {
+// Covers the dashboard's 'Delete all' button and the `sluice runs retry` command.
+it("a bulk action lists the runs that it could not change, each with a reason", async () => {
   const { ask, command, documents, start } = await service()
   await documents.wait(await start("a", "big", ["cover"]), { until: "Approve" })
   expect(await (await ask("status=done", "delete"))()).toMatch(
@@ -189,7 +191,7 @@ it("a workflow's dashboard page lists the `Guard.sharedRate` limit and the custo
   )
 })
 
-it("the run list groups child runs under their parent even if the parent belongs on a later page", async () => {
+it("the run list keeps child runs with their parent when sorting would put the parent on a later page", async () => {
   const { documents, show, start } = await service()
   await start("first", "big")
   await start("old", "big", ["cover.png", "back"])
