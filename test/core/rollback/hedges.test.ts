@@ -32,19 +32,25 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
   })
 
 describe("racing two attempts with `.guard`", () => {
+  // Each of the two runs must leave exactly one charge.
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
   ] as const)(
-    "a step's side effect is not duplicated when a second attempt overlaps the first (compensation declared for: %s)",
+    "overlapping attempts of a step share one idempotency key (work that has a compensation: %s)",
     ([undo, warnings]) =>
       Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
   // The workflow runs twice, but the warning is logged once.
-  it.effect("Sluice warns and suggests `.retry` instead if the losing attempt has no compensation", () =>
-    Effect.map(play("completed work"), ({ warnings }) =>
-      expect(warnings).toEqual([expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)])
-    )
+  // The warning suggests using `.retry` instead of the race.
+  it.effect(
+    "Sluice warns if a `.guard` wrapper races two attempts of a step that has no `unfinished` compensation",
+    () =>
+      Effect.map(play("completed work"), ({ warnings }) =>
+        expect(warnings).toEqual([
+          expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)
+        ])
+      )
   )
 })

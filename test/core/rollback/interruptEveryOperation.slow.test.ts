@@ -526,14 +526,13 @@ describe("stopping a run at every point", () => {
       })
   )
 
-  it.effect(
-    "each completed step is compensated once if a run's fiber interrupts itself around a call to a child workflow",
-    () =>
-      Effect.gen(function* () {
-        const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
-        const happening = { what: "interrupts itself", budget: 7 } as const
-        expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
-      })
+  // The run's fiber interrupts itself. The test tries this at each point of the run.
+  it.effect("a run that calls a child workflow compensates each completed step once when the run is interrupted", () =>
+    Effect.gen(function* () {
+      const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
+      const happening = { what: "interrupts itself", budget: 7 } as const
+      expect(problemsOf({ kind, policy, form, onlooker, happening }, yield* onlooker.context)).toEqual([])
+    })
   )
 
   it("this suite stops runs at more than 4,000 different moments", () => {

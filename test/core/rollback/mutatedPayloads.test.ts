@@ -67,7 +67,8 @@ describe("mutating a compensation's payload", () => {
     }
   )
 
-  it("a rollback warns once, listing every changed field, if the join handler mutated a branch's payload and result", async () => {
+  // The join handler mutates both the payload and the result that the branch's compensation receives.
+  it("a rollback logs one warning that lists all the mutated fields that a compensation reads", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
     const label = { id: "l-1" }
     const order = Order.implement({
@@ -106,7 +107,7 @@ describe("store updates that are not awaited", () => {
 })
 
 // The Effect's `Cause` holds both a failure and an interruption, and the state's `catch` recovers from it.
-it("compensations are still called when a step's error is combined with an interruption", async () => {
+it("a step is compensated when it fails and is interrupted at the same time", async () => {
   const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
   const undone: Array<string> = []
   const undo = (what: string) => () => void undone.push(what)
@@ -127,8 +128,9 @@ it("compensations are still called when a step's error is combined with an inter
 })
 
 // The child workflow is retried. Its `payout` branch has no compensation, so it is repeated without being undone.
+// There is no warning if the handler never reads the key.
 it.each([true, false])(
-  "Sluice warns if a retried branch uses the same idempotency key with a different payload (branch uses its key: %s)",
+  "Sluice warns if a repeated branch reuses an idempotency key for a different payload (handler reads the key: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

@@ -189,7 +189,8 @@ describe("the `compensationTimeout` option", () => {
     })
   )
 
-  it.effect("the timeout also limits how long the successful branches' compensations may take after a join fails", () =>
+  // Here a failed join triggers the compensations.
+  it.effect("a branch's compensation is interrupted when it exceeds the timeout", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()

@@ -52,7 +52,8 @@ const interruptedAt = <A, E>(millis: number, run: Effect.Effect<A, E>, after: Ef
   })
 
 describe("interrupting a running compensation", () => {
-  it.effect("interrupting a run waits for its compensations to finish instead of stopping them", () =>
+  // The call that interrupts the run returns after the last compensation.
+  it.effect("compensations continue to the end if the run is interrupted during a rollback", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -87,7 +88,8 @@ describe("interrupting a running compensation", () => {
     })
   )
 
-  it.effect("both `handle.interrupt` and closing the scope of a forked run wait for the compensations", () =>
+  // Covers both ways to stop the run: `handle.interrupt`, and closing the run's scope.
+  it.effect("stopping a forked run does not return until the run's compensations have finished", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = { hotel: () => time.track("hotel", Effect.sleep(100)), flight: () => Effect.void }
@@ -153,7 +155,7 @@ describe("the `uninterruptible` option of `.compensate`", () => {
     })
   )
 
-  it.effect("with the option, a step that exceeds its own timeout still finishes and is undone exactly once", () =>
+  it.effect("with the option, a step that times out is allowed to finish and is then compensated once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = steps(ledger)[0]!
@@ -302,21 +304,19 @@ describe("compensating a retried step", () => {
     })
   )
 
-  it.effect(
-    "an attempt is undone if its handler succeeds but the `.guard` wrapper around it then returns an error",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        let asked = 0
-        const reluctant: Guard<string, never> = (effect) =>
-          Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
-        const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
-          .guard(reluctant)
-          .retry({ times: 5 })
-        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-        expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
-      })
+  it.effect("a successful attempt is compensated if the step's `.guard` wrapper then fails", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      let asked = 0
+      const reluctant: Guard<string, never> = (effect) =>
+        Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
+      const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
+        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+        .guard(reluctant)
+        .retry({ times: 5 })
+      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+      expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
+    })
   )
 
   it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>

@@ -53,7 +53,7 @@ const Ship = Order.task("Ship", ({ to }) => to.Shipped())
 const FailingShip = Order.task("Ship", ({ to }) => Effect.as(Effect.fail("lost"), to.Shipped()))
 
 describe("compensating a step with `.undo`", () => {
-  it.effect("`.undo` refunds a completed step when a later step fails", () =>
+  it.effect("a completed step is compensated when a later step fails", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const order = Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship: FailingShip })
@@ -104,7 +104,7 @@ describe("compensating a step with `.undo`", () => {
       })
   )
 
-  it.effect("the undo function receives the same context properties whether the step succeeded or failed", () =>
+  it.effect("the undo function's argument has the same property names whether the step succeeded or failed", () =>
     Effect.gen(function* () {
       const seen: Array<string> = []
       const undo = (context: object) => void seen.push(Object.keys(context).sort().join(" "))
@@ -147,7 +147,8 @@ describe("compensating a step with `.undo`", () => {
     })
   )
 
-  it("`.undo` throws if it is in the wrong position, is used twice, or has an invalid `grace`", () => {
+  // Covers `.undo` after `.catch` or `.join`, `.undo` used twice, and invalid arguments.
+  it("defining a workflow throws an error if `.undo` is used incorrectly", () => {
     const bank = makeBank()
     const task = charging(bank, 0)
     const split = Order.split("Charge", { card: () => 1 })
@@ -169,7 +170,7 @@ describe("`.undo` on an Effect handler", () => {
   const refundedAfterCharge = ["10s charge o/0", "10s refund o/0 as o/0/refund"]
 
   it.effect.each(["an interruption", "the run's timeout", "the state's timeout", "a signal", "a timer"] as const)(
-    "a stopped step lets its handler finish before the undo function is called (stopped by: %s)",
+    "the undo function waits for an interrupted handler to finish (interrupted by: %s)",
     (disturbance) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -188,7 +189,7 @@ describe("`.undo` on an Effect handler", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "a branch is allowed to finish before being compensated when it loses a `Join.any` race (kind of branch: %s)",
+    "the loser of a `Join.any` race finishes its work first and is then compensated (kind of loser: %s)",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -252,16 +253,18 @@ describe("`.undo` on an Effect handler", () => {
       })
   )
 
-  it.effect("unlike `.undo`, `.compensate` does not wait for interrupted work to finish", () =>
-    Effect.gen(function* () {
-      const bank = makeBank()
-      const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-      yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
-      expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
-    })
+  it.effect(
+    "a compensation declared with `.compensate` instead of `.undo` starts without waiting for the interrupted handler",
+    () =>
+      Effect.gen(function* () {
+        const bank = makeBank()
+        const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+        yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
+        expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
+      })
   )
 
-  it.effect("`.undo` lets a fiber that the handler forks keep running until the run ends", () =>
+  it.effect("a fiber forked by the handler stays alive until the run ends", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", function* ({ payload, to }) {
@@ -276,7 +279,7 @@ describe("`.undo` on an Effect handler", () => {
   )
 
   it.effect(
-    "`Testing.run` gives an interrupted stub the `grace` period to finish before calling the undo function",
+    "under `Testing.run`, a step's compensation waits for an interrupted stub until the `grace` period expires",
     () =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -340,7 +343,7 @@ describe("`.undo` on an async handler", () => {
       warning: "waits for the Promise"
     }
   ])(
-    "the undo function waits until an interrupted handler finishes or is aborted (seconds of work: $seconds, uses `abortSignal`: $obeys, `grace`: $grace)",
+    "compensation waits for an interrupted handler to end (work: $seconds s, abortable: $obeys, `grace`: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

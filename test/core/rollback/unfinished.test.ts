@@ -137,7 +137,7 @@ describe("the `unfinished` option of `.compensate`", () => {
       })
   )
 
-  it.effect("the run fails with `CompensationFailed` if the compensation itself fails", () =>
+  it.effect("a run fails with `CompensationFailed` if the compensation for an unfinished step fails", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => failing)
@@ -167,7 +167,7 @@ describe("the `unfinished` option of `.compensate`", () => {
   )
 })
 
-describe("the `unfinished` option on branches", () => {
+describe("branches with an `unfinished` compensation", () => {
   const racing = (log: Array<string>) =>
     Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),
@@ -183,7 +183,7 @@ describe("the `unfinished` option on branches", () => {
       { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
     )
 
-  it.effect("`Join.any` undoes the losing branches, but not the winner, before the join handler runs", () =>
+  it.effect("the losers of a `Join.any` race are compensated before the join handler is called", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log).join(Join.any, ({ results, to }) => {
@@ -195,7 +195,7 @@ describe("the `unfinished` option on branches", () => {
     })
   )
 
-  it.effect("failed and interrupted branches are undone when the join fails or times out", () =>
+  it.effect("failed and interrupted branches are compensated when the join fails or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = racing(log)
@@ -234,7 +234,7 @@ describe("the `unfinished` option on branches", () => {
     })
   )
 
-  it.effect("a timed-out branch is undone before it is retried or its catch handler runs", () =>
+  it.effect("a timed-out branch is compensated before it is retried or its catch handler is called", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { tool: (): Effect.Effect<string> => Effect.never })
@@ -255,7 +255,7 @@ describe("the `unfinished` option on branches", () => {
     })
   )
 
-  it.effect("a branch is compensated even if it ends with a defect instead of an ordinary error", () =>
+  it.effect("a branch is compensated if it ends with a defect", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { one: () => Effect.die("no") })

@@ -150,11 +150,15 @@ describe("invalid arguments to a join rule", () => {
     ["within is less than zero: -5", (within) => Join.allSettled({ within } as never), -5]
   ]
 
-  it.each(cases)("an invalid constant argument makes `implement` throw (problem: %s)", (problem, make, value) => {
-    expect(() => joinedBy(make(value as never))).toThrow(
-      new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
-    )
-  })
+  // The value is a constant. A value that a function computes is checked during the run instead.
+  it.each(cases)(
+    "implementing a workflow throws if a join rule is given an invalid value (problem: %s)",
+    (problem, make, value) => {
+      expect(() => joinedBy(make(value as never))).toThrow(
+        new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
+      )
+    }
+  )
 
   it.effect.each(cases)(
     "a run dies with `InvalidLimit` if it computes an invalid argument for `Join.atLeast` or `Join.allSettled` (problem: %s)",

@@ -95,7 +95,8 @@ describe("branches that complete synchronously", () => {
     })
   )
 
-  it.effect("a join collects results in the order that the branches were declared, until the join rule is met", () =>
+  // The join stops collecting results once its rule is met.
+  it.effect("a join sees synchronous branches finish in the order that they were declared", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", {
         a: () => 1,

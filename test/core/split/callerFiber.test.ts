@@ -20,7 +20,7 @@ const failing = Quote.split("Ask", { a: () => Effect.andThen(Effect.yieldNow, Ef
 const book = ({ to }: Context) => to.Book()
 
 describe.each(["join", "catch", "catch of a join that fails later"] as const)(
-  "join and catch handlers returning Effects (handler: %s)",
+  "a split's handlers returning Effects (handler: %s)",
   (place) => {
     const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
       const then = ({ to }: Context) => Effect.as(effect, to.Book())
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("`Cause.pretty` does not repeat the state's name when printing a handler's defect", () =>
+    it.effect("the printed trace of a handler's defect names the state exactly once", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))
@@ -58,7 +58,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
   }
 )
 
-it.effect("a branch's logs are annotated with the state name, but logs after the run are not", () =>
+it.effect("the state's name is attached to a branch's log messages, but not to the caller's later messages", () =>
   Effect.gen(function* () {
     const states: Array<unknown> = []
     const logger = Logger.make(({ fiber }) => {

@@ -36,7 +36,7 @@ describe("retrying a `forEach`", () => {
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
   ])(
-    "a retry warns if the first attempt used up the source of items, or fails for a Node stream (source: %s)",
+    "Sluice reports a problem if the first attempt used up an iterator or stream of items (source: %s)",
     async (kind, open) => {
       const reading = (items: () => Items) =>
         Job.implement({
@@ -54,7 +54,8 @@ describe("retrying a `forEach`", () => {
     }
   )
 
-  it("a retry warns under `Join.all`, but not under `Join.any`, if the first attempt used up the iterator of items", async () => {
+  // The first attempt reads from the iterator, and the retry gets the same iterator.
+  it("a used-up iterator of items causes a warning with `Join.all` but not with `Join.any`", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -102,18 +103,21 @@ describe("retrying a `forEach`", () => {
   })
 
   // The warning is logged even though no handler reads an idempotency key.
-  it.each(["up", "down"])("a retry warns if an item has disappeared from the list (item: '%s')", async (gone) => {
-    const Work = Job.forEach(
-      "Work",
-      ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
-      ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
-    )
-      .join(Join.allSettled({ failures: 0 }), done)
-      .retry({ times: 1 })
-    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
-  })
+  it.each(["up", "down"])(
+    "Sluice warns if an item from the first attempt is missing in the second (missing item: '%s')",
+    async (gone) => {
+      const Work = Job.forEach(
+        "Work",
+        ({ attempt }) => ["up", "down"].filter((host) => attempt === 1 || host !== gone),
+        ({ attempt, item }) => (attempt === 1 && item === "down" ? Effect.fail("busy") : Effect.succeed(item))
+      )
+        .join(Join.allSettled({ failures: 0 }), done)
+        .retry({ times: 1 })
+      expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+    }
+  )
 
-  describe.each(["by itself", "by its parent"])("items in the second attempt (the step is retried: %s)", (by) => {
+  describe.each(["by itself", "by its parent"])("comparing items between attempts (retried %s)", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -128,7 +132,7 @@ describe("retrying a `forEach`", () => {
         .warnings
     }
 
-    it("a retry warns about skipped work if the items come from a generator that the first attempt used up", async () => {
+    it("Sluice warns about skipped work if the first attempt used up the generator of items", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -136,14 +140,14 @@ describe("retrying a `forEach`", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("a retry warns if its items lack one that the first attempt completed (missing item: %j)", async (...rows) => {
+    ])("Sluice warns if a completed item is missing from the second attempt (missing item: %j)", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("a retry warns if the first attempt had two equal items and the second has just one of them", async () => {
+    it("Sluice warns if one of two equal items is missing from the second attempt", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -154,7 +158,7 @@ describe("retrying a `forEach`", () => {
     })
 
     // One item succeeds in the first attempt, and the other in the second.
-    it("two equal items never share an idempotency key, even if they succeed in different attempts", async () => {
+    it("two equal items get different idempotency keys", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -170,7 +174,8 @@ describe("retrying a `forEach`", () => {
       expect(new Set(keys).size).toBe(2)
     })
 
-    it("a retry warns if the items' contents have changed and no `name` option identifies the items", async () => {
+    // There is no warning if the `name` option identifies the items, or if the contents stay the same.
+    it("Sluice warns if an item gets a new idempotency key after its contents change", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
@@ -210,7 +215,7 @@ describe("an async generator as the source of a `forEach`", () => {
   })
 
   it.each([true, false])(
-    "the generator's `abortSignal` fires only if the join closes the generator early (closed early: %s)",
+    "the `abortSignal` passed to the generator fires if the `forEach` stops reading early (stops early: %s)",
     async (hangs) => {
       let signal: AbortSignal | undefined
       const Work = Job.forEach(

@@ -254,7 +254,7 @@ describe("`Join.quorum`", () => {
 })
 
 describe("`Join.percentage`", () => {
-  it.effect("the join continues once the given fraction of branches, rounded up, has succeeded", () =>
+  it.effect("the join succeeds once the given fraction of branches, rounded up, has succeeded", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.split("Work", {
@@ -587,7 +587,7 @@ describe("`Join.partialTimeout`", () => {
       })
   )
 
-  it.effect("the join continues before the deadline if every branch has already settled", () =>
+  it.effect("the join handler is called before the deadline if every branch has already finished", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = implement(

@@ -405,7 +405,7 @@ describe("errors while producing `forEach` items", () => {
   )
 })
 
-describe("the source of a `forEach`", () => {
+describe("reading the items of a `forEach`", () => {
   class Rate extends Context.Service<Rate, number>()("test/items/Rate") {}
 
   it.effect("a source Stream releases its resources before the join handler runs", () =>
@@ -426,7 +426,7 @@ describe("the source of a `forEach`", () => {
     })
   )
 
-  it.effect("results stay correct if an item completes while the next item is being read", () =>
+  it.effect("an item's result is not lost if it arrives while the next item is being read", () =>
     Effect.gen(function* () {
       let gate = Deferred.makeUnsafe<number>()
       let begun: Array<number> = []

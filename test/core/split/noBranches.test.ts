@@ -73,7 +73,8 @@ describe("a `forEach` with fewer items than the quorum", () => {
 })
 
 describe("a split with no branches", () => {
-  it.effect("the join continues with empty results unless its rule needs at least one branch", () =>
+  // `Join.any` and `Join.partialTimeout` require one, so they fail.
+  it.effect("a join succeeds with empty results if it does not require a branch to finish", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", {})
       expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual({})

@@ -50,7 +50,7 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
   }
 )
 
-it("an item keeps its idempotency key on a retry even if its handler mutated the item", async () => {
+it("mutating a `forEach` item does not change the item's idempotency key on a retry", async () => {
   const keys = new Set<string>()
   const Work = Job.forEach(
     "Work",

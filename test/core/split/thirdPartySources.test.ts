@@ -43,6 +43,7 @@ it("a durable `forEach` misses no lines from `readline`, even if `Join.allSettle
 })
 
 // Each letter is one item. The first attempt's items are 'abc'.
+// The items are equal apart from the `Redacted` field.
 it.each([
   ["abc", "abc"],
   ["cab", "abc"],
@@ -51,7 +52,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "a retry keeps each `forEach` item's own idempotency key, even if the items differ just in a `Redacted` field (items on retry: '%s')",
+  "`forEach` items with different `Redacted` values keep distinct idempotency keys across a retry (list in the second attempt: '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

@@ -28,8 +28,9 @@ it.each(["in memory", "durable"])(
   }
 )
 
+// The item handler is an async function that resolves at once.
 it.each(["generator", "async generator"])(
-  "a `forEach` of async handlers yields to the event loop while it reads a long %s",
+  "a `forEach` does not block the event loop while reading many items (source of items: %s)",
   async (source) => {
     let hasTurned = false
     function* numbers() {
@@ -49,7 +50,7 @@ it.each(["generator", "async generator"])(
   }
 )
 
-it("returning an array of Promises from a branch fails with a hint about `Promise.all`", async () => {
+it("a run fails with a hint to use `Promise.all` if a branch returns an array of Promises", async () => {
   const Work = Job.split("Work", { pay: (): unknown => [Promise.resolve(), Promise.reject("declined")] }).join(
     Join.all,
     done

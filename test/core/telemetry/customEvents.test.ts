@@ -102,7 +102,7 @@ it.effect("a custom event is dropped if it is emitted after its step or its run 
   })
 )
 
-it.effect("`Observer.of` ignores custom events from another definition with the same name", () =>
+it.effect("an observer of one workflow ignores custom events from a different workflow that has the same name", () =>
   Effect.gen(function* () {
     class Namesake extends Workflow.define("Writer")
       .event("Token", Schema.String)

@@ -100,7 +100,7 @@ describe("observing or tracing a run", () => {
   const cases = Object.entries(runs).flatMap(([what, run]) => somebody.map((watcher) => ({ what, run, ...watcher })))
 
   it.effect.each(cases)(
-    "watching a run changes neither its result nor its timing ($what, watched by $who)",
+    "watching a run changes neither its result nor its timing (scenario: $what, watched by: $who)",
     ({ context, run }) =>
       Effect.gen(function* () {
         const unwatched = yield* endOf(run)
@@ -128,7 +128,8 @@ describe("observing or tracing a long loop", () => {
       })
   )
 
-  it.effect("a forked run's handle uses bounded memory for its events over 50,000 transitions", () =>
+  // The handle that `fork` returns buffers the run's events. Nothing reads them here.
+  it.effect("a forked run does not accumulate events in memory over 50,000 transitions", () =>
     Effect.gen(function* () {
       const last = 50_000
       const held: Array<number> = []

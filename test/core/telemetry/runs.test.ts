@@ -77,7 +77,8 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("without an observer, a run's handle omits the events of child workflows", () =>
+  // No observer is installed in this test.
+  it.effect("the event stream of a forked run omits the events of child workflows", () =>
     Effect.gen(function* () {
       const call = Trial.task(
         "Work",
@@ -189,7 +190,7 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect("concurrent attempts of a step have different attempt numbers", () =>
+  it.effect("two attempts get different attempt numbers when a `.guard` wrapper races them", () =>
     Effect.gen(function* () {
       const hedged = Trial.task("Work", ({ attempt, to }) =>
         succeedAfter(attempt === 1 ? 100 : 10, to.Next(attempt))
@@ -215,37 +216,36 @@ describe("the events of a run", () => {
     })
   )
 
-  it.effect(
-    "a `Signalled` event gives an exit as its state if the signal arrives during a rollback that the exit triggered",
-    () =>
-      Effect.gen(function* () {
-        class Off extends Workflow.define("Off")
-          .signal("Go", Schema.Void)
-          .state("Work", Schema.Void, ["Off"])
-          .exit("Off", Schema.Void, { rollback: true })
-          .start("Work") {}
-        const off = Off.implement({
-          Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
-        })
-        const events = yield* eventsOf(
-          Effect.gen(function* () {
-            const handle = yield* off.fork()
-            yield* Effect.sleep(5)
-            yield* handle.signal("Go")
-            yield* Fiber.await(handle.fiber)
-          }).pipe(Effect.scoped)
-        )
-        expect(events.map(told).slice(-4)).toEqual([
-          "0 Work Compensating Work with nothing",
-          "5 Off Signalled Go with nothing",
-          "10 Work Compensated Work after 10",
-          "10 Off RunFinished well after 10"
-        ])
-        expect(problemsOf(events)).toEqual([])
+  // The exit is declared with `rollback: true`, so reaching it starts the compensations.
+  it.effect("a `Signalled` event names the run's exit state if the signal arrives during the final rollback", () =>
+    Effect.gen(function* () {
+      class Off extends Workflow.define("Off")
+        .signal("Go", Schema.Void)
+        .state("Work", Schema.Void, ["Off"])
+        .exit("Off", Schema.Void, { rollback: true })
+        .start("Work") {}
+      const off = Off.implement({
+        Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
       })
+      const events = yield* eventsOf(
+        Effect.gen(function* () {
+          const handle = yield* off.fork()
+          yield* Effect.sleep(5)
+          yield* handle.signal("Go")
+          yield* Fiber.await(handle.fiber)
+        }).pipe(Effect.scoped)
+      )
+      expect(events.map(told).slice(-4)).toEqual([
+        "0 Work Compensating Work with nothing",
+        "5 Off Signalled Go with nothing",
+        "10 Work Compensated Work after 10",
+        "10 Off RunFinished well after 10"
+      ])
+      expect(problemsOf(events)).toEqual([])
+    })
   )
 
-  it.effect("an ending run emits `Signalled` for a last-moment signal only if sending the signal succeeded", () =>
+  it.effect("a signal sent as a run finishes produces a `Signalled` event exactly when the send succeeds", () =>
     Effect.gen(function* () {
       const endings = new Set<boolean>()
       for (const turns of Array.from({ length: 60 }, (_, index) => index)) {

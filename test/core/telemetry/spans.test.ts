@@ -174,7 +174,8 @@ describe("the tracing spans of a run", () => {
     })
   )
 
-  it.effect("a forked run's spans nest under the span that forked it, separately from other runs", () =>
+  // Two runs are forked, and their spans must not mix.
+  it.effect("a run's spans nest under the span that was active when `fork` started the run", () =>
     Effect.gen(function* () {
       const fork = (id: string) => Effect.withSpan(trialOf(both).fork("x", { id }), `fork ${id}`)
       const forks = Effect.gen(function* () {
@@ -234,7 +235,7 @@ describe("the tracing spans of a rollback", () => {
     })
   )
 
-  it.effect("after a failed join, the spans of branch compensations nest under the attempt's span", () =>
+  it.effect("a branch's compensation span nests under the span of the split's failed attempt", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: () => 1, b: () => failAfter(10, "b") })
         .compensate({ a: () => Effect.sleep(3) })

@@ -175,7 +175,7 @@ describe("the journal's entry in browser storage", () => {
     }).pipe(Effect.scoped)
   )
 
-  it.effect("runs stored in format 2 resume with their streams and pending signals intact", () =>
+  it.effect("runs saved in an older storage format resume with their streams and pending signals intact", () =>
     Effect.gen(function* () {
       const { Chat, live } = chats
       const browser = new Browser()
@@ -355,7 +355,7 @@ describe("running out of browser storage", () => {
 
   // The cancellation completes once space is freed, or once it is repeated with `compensate: false`.
   it.effect.each(["room", "no compensation"])(
-    "a cancellation can still complete after a step's result is too large to store (unblocked by: %s)",
+    "a run stuck on a result too large to store can be cancelled (remedy: %s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

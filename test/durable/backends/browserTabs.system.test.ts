@@ -147,10 +147,12 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("another tab takes over the runs when the executing tab crashes", () =>
     takeOver(({ page, session }) => Promise.any([page.waitForEvent("crash"), session.send("Page.crash")]))
   )
-  it.effect("with `sessionStorage`, runs continue with their latest data after the user presses Back", () =>
+  // The browser restores the page from its back/forward cache.
+  it.effect("a page restored by the Back button sees the latest run data in `sessionStorage`", () =>
     goBack({ query: "?session" })
   )
-  it.effect("without Web Locks, a page sees the latest run data after the user navigates back", () =>
+  // The browser restores the page from its back/forward cache.
+  it.effect("a page restored by the Back button sees the latest run data in a browser without Web Locks", () =>
     goBack({ host: "tabs.test" })
   )
   it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>

@@ -107,236 +107,231 @@ const journals = {
   SQLite: inSqlite
 } satisfies Record<string, Effect.Effect<Layer.Layer<Journal | SqlClient.SqlClient, unknown>, never, Scope.Scope>>
 
-describe.each(["PostgreSQL", "SQLite"] as const)(
-  "signalling and cancelling in application transactions (database: %s)",
-  (kind) => {
-    /** `restart` replaces the worker with a new one. A worker executes one run at a time. */
-    const withShop = <E>(
-      test: (
-        shop: Shop,
-        restart: Effect.Effect<void>
-      ) => Effect.Effect<void, E, Layer.Success<typeof client> | SqlClient.SqlClient>
-    ) =>
-      Effect.gen(function* () {
-        const shop = yield* makeShop
-        const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
-        const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, shutdownTimeout: 0 }))
-        yield* Effect.gen(function* () {
-          const [first, services] = [
-            yield* Scope.fork(yield* Effect.scope),
-            yield* Effect.context<Journal | Scope.Scope>()
-          ]
-          yield* Layer.buildWithScope(worker, first)
-          const restart = Effect.andThen(Scope.close(first, Exit.void), Effect.orDie(Layer.build(worker)))
-          yield* test(shop, Effect.asVoid(Effect.provideContext(restart, services)))
-        }).pipe(
-          Effect.scoped,
-          Effect.provide(Layer.provideMerge(client, below)),
-          Effect.provideService(Clock.Clock, shop.clock)
-        )
-      }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
-    const client = Durable.client(Order)
+describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application transactions (database: %s)", (kind) => {
+  /** `restart` replaces the worker with a new one. A worker executes one run at a time. */
+  const withShop = <E>(
+    test: (
+      shop: Shop,
+      restart: Effect.Effect<void>
+    ) => Effect.Effect<void, E, Layer.Success<typeof client> | SqlClient.SqlClient>
+  ) =>
+    Effect.gen(function* () {
+      const shop = yield* makeShop
+      const below: Layer.Layer<Journal | SqlClient.SqlClient, unknown> = yield* journals[kind]
+      const worker = Layer.fresh(Durable.layer(shop.order, { concurrency: 1, shutdownTimeout: 0 }))
+      yield* Effect.gen(function* () {
+        const [first, services] = [
+          yield* Scope.fork(yield* Effect.scope),
+          yield* Effect.context<Journal | Scope.Scope>()
+        ]
+        yield* Layer.buildWithScope(worker, first)
+        const restart = Effect.andThen(Scope.close(first, Exit.void), Effect.orDie(Layer.build(worker)))
+        yield* test(shop, Effect.asVoid(Effect.provideContext(restart, services)))
+      }).pipe(
+        Effect.scoped,
+        Effect.provide(Layer.provideMerge(client, below)),
+        Effect.provideService(Clock.Clock, shop.clock)
+      )
+    }).pipe(Effect.provide(Logger.layer([])), Effect.scoped)
+  const client = Durable.client(Order)
 
-    /**
-     * Gives the run time to start waiting for the transaction. On PostgreSQL, also checks that another run can finish in
-     * the meantime.
-     */
-    const meanwhile =
-      kind === "SQLite"
-        ? Effect.sleep(100)
-        : Effect.gen(function* () {
-            yield* Durable.start(Order, "Await", { id: "other" })
-            yield* Order.signal("other", "Paid")
-            expect((yield* ended("other")).state).toBe("Shipped")
-          })
+  /**
+   * Gives the run time to start waiting for the transaction. On PostgreSQL, also checks that another run can finish in
+   * the meantime.
+   */
+  const meanwhile =
+    kind === "SQLite"
+      ? Effect.sleep(100)
+      : Effect.gen(function* () {
+          yield* Durable.start(Order, "Await", { id: "other" })
+          yield* Order.signal("other", "Paid")
+          expect((yield* ended("other")).state).toBe("Shipped")
+        })
 
-    it.live.each([
-      { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
-      { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
-      { way: "Charge", end: "rollback", status: "done", balance: 1 }
-    ] as const)(
-      "a run cannot end until a transaction that cancels it commits or rolls back (run state: $way, transaction: $end)",
-      ({ balance, end, status, way }) =>
-        withShop((shop) =>
-          Effect.gen(function* () {
-            yield* Durable.start(Order, way, { id: "o" })
-            yield* shop.charging.await
-            const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
-            yield* Effect.andThen(shop.charged.open, meanwhile)
-            yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
-            expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
-          })
-        )
-    )
-
-    it.live("a run does not end while a transaction that signalled it is still open", () =>
+  it.live.each([
+    { way: "Charge", end: "commit", status: "cancelled", balance: 0 },
+    { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
+    { way: "Charge", end: "rollback", status: "done", balance: 1 }
+  ] as const)(
+    "an uncommitted cancellation keeps a run from ending (state: $way, transaction outcome: $end)",
+    ({ balance, end, status, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
-          yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* Durable.start(Order, way, { id: "o" })
           yield* shop.charging.await
-          const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+          const transaction = yield* leaveOpen(Durable.cancel(Order, "o"))
           yield* Effect.andThen(shop.charged.open, meanwhile)
-          expect((yield* Durable.get(Order, "o")).status).toBe("running")
-          yield* commit
-          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+          yield* Effect.asVoid<unknown, unknown, never>(transaction[end])
+          expect([(yield* ended("o")).status, shop.balance]).toEqual([status, balance])
         })
       )
-    )
+  )
 
-    it.live.each(["Await", "Pack"] as const)(
-      "a signal beats a timer if sent before the deadline, even if its transaction commits afterwards (run state: %s)",
-      (way) =>
-        withShop((shop) =>
-          Effect.gen(function* () {
-            yield* Durable.start(Order, way, { id: "o" })
-            yield* way === "Pack"
-              ? shop.charging.await
-              : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
-            const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
-            shop.ahead = 2 * 3_600_000
-            yield* Effect.andThen(meanwhile, commit)
-            expect((yield* ended("o")).state).toBe("Shipped")
-          })
-        )
-    )
-
-    if (kind !== "PostgreSQL") return
-
-    /** Keeps sending a signal that no state handles. Each transaction begins before the previous one commits. */
-    const keepBusy = Effect.gen(function* () {
-      const send = leaveOpen(Order.signal("o", "Noted"))
-      let last = yield* send
-      const next = Effect.flatMap(send, (transaction) => {
-        const { commit } = last
-        last = transaction
-        return Effect.andThen(commit, Effect.sleep(20))
+  it.live("a run does not end while a transaction that signalled it is still open", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        expect((yield* Durable.get(Order, "o")).status).toBe("running")
+        yield* commit
+        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
       })
-      yield* Effect.forkScoped(Effect.forever(next))
-    })
-
-    it.live.each([
-      { way: "Await", by: "a signal", state: "Shipped" },
-      { way: "Await", by: "its deadline", state: "Expired" },
-      { way: "Pack", by: "its deadline", state: "Expired" },
-      { way: "Seal", by: "its work", state: "Shipped" }
-    ] as const)(
-      "a run still finishes while overlapping transactions keep sending it signals (run state: $way, ended by: $by)",
-      ({ by, state, way }) =>
-        withShop((shop) =>
-          Effect.gen(function* () {
-            yield* Durable.start(Order, way, { id: "o" })
-            yield* way === "Await"
-              ? until(Durable.get(Order, "o"), (run) => run.status === "waiting")
-              : shop.charging.await
-            yield* keepBusy
-            if (by === "a signal") yield* Order.signal("o", "Paid")
-            else if (by === "its work") yield* shop.charged.open
-            else shop.ahead = 2 * 3_600_000
-            expect((yield* ended("o")).state).toBe(state)
-          }).pipe(Effect.scoped)
-        )
     )
+  )
 
-    // The run has finished its work, and a second transaction cancels it before the first one commits.
-    it.live("a run can be cancelled while an open transaction that signalled it is delaying its end", () =>
+  it.live.each(["Await", "Pack"] as const)(
+    "a signal sent in time prevents a timeout despite a late commit (state: %s)",
+    (way) =>
       withShop((shop) =>
         Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* way === "Pack"
+            ? shop.charging.await
+            : until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+          const { commit } = yield* leaveOpen(Order.signal("o", "Paid"))
+          shop.ahead = 2 * 3_600_000
+          yield* Effect.andThen(meanwhile, commit)
+          expect((yield* ended("o")).state).toBe("Shipped")
+        })
+      )
+  )
+
+  if (kind !== "PostgreSQL") return
+
+  /** Keeps sending a signal that no state handles. Each transaction begins before the previous one commits. */
+  const keepBusy = Effect.gen(function* () {
+    const send = leaveOpen(Order.signal("o", "Noted"))
+    let last = yield* send
+    const next = Effect.flatMap(send, (transaction) => {
+      const { commit } = last
+      last = transaction
+      return Effect.andThen(commit, Effect.sleep(20))
+    })
+    yield* Effect.forkScoped(Effect.forever(next))
+  })
+
+  it.live.each([
+    { way: "Await", by: "a signal", state: "Shipped" },
+    { way: "Await", by: "its deadline", state: "Expired" },
+    { way: "Pack", by: "its deadline", state: "Expired" },
+    { way: "Seal", by: "its work", state: "Shipped" }
+  ] as const)(
+    "a constant flow of uncommitted signals cannot stall a run (state: $way, advanced by: $by)",
+    ({ by, state, way }) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
+          yield* way === "Await"
+            ? until(Durable.get(Order, "o"), (run) => run.status === "waiting")
+            : shop.charging.await
+          yield* keepBusy
+          if (by === "a signal") yield* Order.signal("o", "Paid")
+          else if (by === "its work") yield* shop.charged.open
+          else shop.ahead = 2 * 3_600_000
+          expect((yield* ended("o")).state).toBe(state)
+        }).pipe(Effect.scoped)
+      )
+  )
+
+  // The run has finished its work, and a second transaction cancels it before the first one commits.
+  it.live("a run can be cancelled while it waits for a signal's transaction to commit", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const first = yield* leaveOpen(Order.signal("o", "Paid"))
+        yield* Effect.andThen(shop.charged.open, meanwhile)
+        const second = yield* leaveOpen(Durable.cancel(Order, "o"))
+        yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+        expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
+      })
+    )
+  )
+
+  const strict = [
+    { isolation: "repeatable read", message: "cancellation" },
+    { isolation: "serializable", message: "signal" }
+  ] as const
+
+  // The error is `JournalUnavailable`. A new transaction sees that the run has ended.
+  it.live.each(strict)(
+    "a transaction fails if it writes to a run that ended after the transaction began (write: $message, isolation: $isolation)",
+    (given) =>
+      withShop((shop) =>
+        Effect.gen(function* () {
+          const sql = yield* SqlClient.SqlClient
+          const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+          const send =
+            given.message === "signal"
+              ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
+              : Durable.cancel(Order, "o")
+          const begin = Effect.andThen(sql.unsafe(`set transaction isolation level ${given.isolation}`), sql`select 1`)
           yield* Durable.start(Order, "Charge", { id: "o" })
+          yield* Effect.andThen(shop.charging.await, keepBusy)
+          const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
+          yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
+          expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
+          expect(
+            yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))
+          ).toMatchObject({
+            _tag: "RunNotFound"
+          })
+          expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
+        }).pipe(Effect.scoped)
+      )
+  )
+
+  it.live("a repeatable read transaction can cancel a run that changed state after the transaction began", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+        const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
+        // The worker has room for one run, so the second one begins after the snapshot.
+        yield* Durable.start(Order, "Charge", { id: "first" })
+        yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
+        yield* keepBusy
+        const late = yield* Effect.forkChild(
+          sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
+        )
+        yield* Effect.all([begun.await, shop.charged.open])
+        yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
+        yield* Effect.andThen(moved.open, Fiber.join(late))
+        expect((yield* ended("o")).status).toBe("cancelled")
+      }).pipe(Effect.scoped)
+    )
+  )
+
+  // The waiting duplicate must not block the journal's other writes.
+  it.live("sending a signal twice does not deadlock a run when the first send is still uncommitted", () =>
+    withShop((shop) =>
+      Effect.gen(function* () {
+        const sql = yield* SqlClient.SqlClient
+        const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
+        yield* Durable.start(Order, "Charge", { id: "o" })
+        yield* shop.charging.await
+        const { commit } = yield* leaveOpen(webhook)
+        const second = yield* Effect.forkChild(webhook)
+        yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
+        yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
+        expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
+      })
+    )
+  )
+
+  it.live.each(["Charge", "Seal"] as const)(
+    "a cancellation takes effect if the worker restarts before the transaction commits (run state: %s)",
+    (way) =>
+      withShop((shop, restart) =>
+        Effect.gen(function* () {
+          yield* Durable.start(Order, way, { id: "o" })
           yield* shop.charging.await
-          const first = yield* leaveOpen(Order.signal("o", "Paid"))
-          yield* Effect.andThen(shop.charged.open, meanwhile)
-          const second = yield* leaveOpen(Durable.cancel(Order, "o"))
-          yield* Effect.all([first.commit, Effect.sleep(1000), second.commit])
+          const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
+          yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
           expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
         })
       )
-    )
-
-    const strict = [
-      { isolation: "repeatable read", message: "cancellation" },
-      { isolation: "serializable", message: "signal" }
-    ] as const
-
-    it.live.each(strict)(
-      "sending a $message fails with `JournalUnavailable` if the run ended during the transaction ($isolation isolation)",
-      (given) =>
-        withShop((shop) =>
-          Effect.gen(function* () {
-            const sql = yield* SqlClient.SqlClient
-            const [begun, over] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-            const send =
-              given.message === "signal"
-                ? Durable.signal(Order, "o", { signal: "Paid", payload: undefined })
-                : Durable.cancel(Order, "o")
-            const begin = Effect.andThen(
-              sql.unsafe(`set transaction isolation level ${given.isolation}`),
-              sql`select 1`
-            )
-            yield* Durable.start(Order, "Charge", { id: "o" })
-            yield* Effect.andThen(shop.charging.await, keepBusy)
-            const late = yield* Effect.forkChild(sql.withTransaction(Effect.all([begin, begun.open, over.await, send])))
-            yield* Effect.all([begun.await, shop.charged.open, ended("o"), over.open])
-            expect(yield* Effect.flip(Fiber.join(late))).toMatchObject({ _tag: "JournalUnavailable" })
-            expect(
-              yield* Effect.flip(sql.withTransaction(Effect.andThen(begin, Order.signal("o", "Paid"))))
-            ).toMatchObject({
-              _tag: "RunNotFound"
-            })
-            expect([(yield* ended("o")).status, shop.balance]).toEqual(["done", 1])
-          }).pipe(Effect.scoped)
-        )
-    )
-
-    it.live("under repeatable read isolation, a transaction can cancel a run that has since changed state", () =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          const sql = yield* SqlClient.SqlClient
-          const [begun, moved] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-          const begin = Effect.andThen(sql`set transaction isolation level repeatable read`, sql`select 1`)
-          // The worker has room for one run, so the second one begins after the snapshot.
-          yield* Durable.start(Order, "Charge", { id: "first" })
-          yield* Effect.andThen(shop.charging.await, Durable.start(Order, "Pack", { id: "o" }))
-          yield* keepBusy
-          const late = yield* Effect.forkChild(
-            sql.withTransaction(Effect.all([begin, begun.open, moved.await, Durable.cancel(Order, "o")]))
-          )
-          yield* Effect.all([begun.await, shop.charged.open])
-          yield* until(Durable.get(Order, "o"), ({ state }) => state === "Pack")
-          yield* Effect.andThen(moved.open, Fiber.join(late))
-          expect((yield* ended("o")).status).toBe("cancelled")
-        }).pipe(Effect.scoped)
-      )
-    )
-
-    // The waiting duplicate must not block the journal's other writes.
-    it.live("a run still finishes while a duplicate signal waits for the original signal's transaction to commit", () =>
-      withShop((shop) =>
-        Effect.gen(function* () {
-          const sql = yield* SqlClient.SqlClient
-          const webhook = Durable.signal(Order, "o", { signal: "Paid", payload: undefined, id: "event-1" })
-          yield* Durable.start(Order, "Charge", { id: "o" })
-          yield* shop.charging.await
-          const { commit } = yield* leaveOpen(webhook)
-          const second = yield* Effect.forkChild(webhook)
-          yield* until(sql`select from pg_locks where not granted`, ({ length }) => length > 0)
-          yield* Effect.all([shop.charged.open, meanwhile, commit, Fiber.join(second)])
-          expect(yield* ended("o")).toMatchObject({ status: "done", leftOver: [{ signal: "Paid" }] })
-        })
-      )
-    )
-
-    it.live.each(["Charge", "Seal"] as const)(
-      "an uncommitted cancellation survives a worker restart (run state: %s)",
-      (way) =>
-        withShop((shop, restart) =>
-          Effect.gen(function* () {
-            yield* Durable.start(Order, way, { id: "o" })
-            yield* shop.charging.await
-            const { commit } = yield* leaveOpen(Durable.cancel(Order, "o"))
-            yield* Effect.all([shop.charged.open, meanwhile, restart, commit])
-            expect([(yield* ended("o")).status, shop.balance]).toEqual(["cancelled", 0])
-          })
-        )
-    )
-  }
-)
+  )
+})

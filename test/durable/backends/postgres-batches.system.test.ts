@@ -80,7 +80,7 @@ it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 
     })
 )
 
-it.live("a signal notifies all workers only if it wakes a waiting run", () =>
+it.live("a signal notifies every worker if it wakes a waiting run, and otherwise at most the run's owner", () =>
   Effect.gen(function* () {
     const [owner, sender, other] = yield* Effect.replicateEffect(yield* inServer, 3)
     const notifications: Array<Array<number | undefined>> = [[], [], []]
@@ -112,11 +112,12 @@ it.live("a signal notifies all workers only if it wakes a waiting run", () =>
 )
 
 // Concurrent transitions are written in one batch.
+// One transition is out of date, so the journal rejects it and saves nothing for that run.
 it.live.each([
   ["only transitions", {}],
   ["a change of the store", { total: "7" }]
 ] as const)(
-  "concurrent transitions each save their own join results, unless the journal rejects the transition as out of date (writes: %s)",
+  "each run keeps its own join results when several runs are saved in one batch (batch contains: %s)",
   ([, store]) =>
     Effect.gen(function* () {
       const journal = yield* owning

@@ -157,7 +157,7 @@ describe("failover to a replica", () => {
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
     it.live(
-      `every replicated run finishes correctly (connection: ${route}, replica: ${isBehind ? "was behind" : "has everything"}, old primary: ${fate})`,
+      `runs that reached the replica finish correctly (connection: ${route}, replica: ${isBehind ? "was behind" : "has everything"}, old primary server: ${fate})`,
       () => failOver(route, fate, isBehind)
     )
 })
@@ -191,7 +191,7 @@ if (isLong)
 describe("a database server losing recent writes", () => {
   // The worker has not noticed the loss yet, so the rollback is the first operation to report it.
   it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
-    "the journal refuses to roll back a child run if the server has lost this worker's recent writes (operation: %s)",
+    "a worker cannot start compensating a child run once the worker's earlier writes are lost (operation: %s)",
     (how) =>
       Effect.gen(function* () {
         const primary = yield* started(() => startServer())
@@ -231,9 +231,10 @@ long.describe("restoring a backup while workers are running", () => {
   const all = [true, false].flatMap((isPooled) =>
     (["a copy of the files", "a dump"] as const).map((kind) => [kind, isPooled] as const)
   )
+  // The runs must use the data and the idempotency keys that the backup holds.
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs continue with the correct data and idempotency keys from the backup (backup: ${kind}, workers connect: ${isPooled ? "through a pooler" : "directly"})`,
+      `runs continue correctly after the database is restored from a backup (backup: ${kind}, workers connect: ${isPooled ? "through a pooler" : "directly"})`,
       () =>
         Effect.gen(function* () {
           const server = yield* started(() => startServer())

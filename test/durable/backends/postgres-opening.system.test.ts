@@ -44,7 +44,7 @@ describe("replacing a killed process", () => {
     return { key, journal: yield* openIn(url, { schema }) }
   })
 
-  it.live("a new process can take over the killed process's runs as soon as `journal.own` returns", () =>
+  it.live("a new process can claim the killed process's runs immediately after registering as a worker", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       yield* journal.own(() => {})
@@ -53,23 +53,21 @@ describe("replacing a killed process", () => {
   )
 
   // For such a process, `own` does not wait for the runs of dead processes to be released.
-  it.live(
-    "the journal notifies a new process marked `IsLongLived` when the killed process's runs can be taken over",
-    () =>
-      Effect.gen(function* () {
-        const { journal, key } = yield* afterKill
-        const changed = Latch.makeUnsafe(true)
-        yield* Effect.provideService(
-          journal.own(() => changed.openUnsafe()),
-          IsLongLived,
-          true
-        )
-        const takeWhenNotified = changed.await.pipe(
-          Effect.andThen(changed.close),
-          Effect.andThen(journal.take({ Order: [1] }, 9000, 9))
-        )
-        expect(yield* until(takeWhenNotified, ({ length }) => length > 0)).toMatchObject([{ key }])
-      })
+  it.live("a long-lived process is notified once it can claim the killed process's runs", () =>
+    Effect.gen(function* () {
+      const { journal, key } = yield* afterKill
+      const changed = Latch.makeUnsafe(true)
+      yield* Effect.provideService(
+        journal.own(() => changed.openUnsafe()),
+        IsLongLived,
+        true
+      )
+      const takeWhenNotified = changed.await.pipe(
+        Effect.andThen(changed.close),
+        Effect.andThen(journal.take({ Order: [1] }, 9000, 9))
+      )
+      expect(yield* until(takeWhenNotified, ({ length }) => length > 0)).toMatchObject([{ key }])
+    })
   )
 })
 
@@ -242,7 +240,7 @@ describe("a PostgreSQL role with short timeouts", () => {
     })
   )
 
-  it.live("the timeouts neither disconnect idle processes nor cause errors in the server log", () =>
+  it.live("an idle worker stays connected to the database and causes no errors in the server log", () =>
     Effect.gen(function* () {
       const { client, role, url } = yield* newRole({
         statement_timeout: "500ms",

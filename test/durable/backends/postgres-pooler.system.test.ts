@@ -143,24 +143,26 @@ describe("running behind a connection pooler", () => {
     })
   )
 
-  it.live("a start or signal inside an application transaction takes effect only if the transaction commits", () =>
-    Effect.gen(function* () {
-      const options = { schema: newSchema() }
-      const partner = new Partner()
-      yield* worker(partner, pooler.url, options)
-      // The application's own statements need this option behind a pooler.
-      const { run } = yield* program(Durable.client(Parcel), pooler.url, { ...options, prepare: false })
-      const within = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
-        PgClient.PgClient.use((sql) => sql.withTransaction(effect))
-      yield* run(Effect.flip(within(Effect.andThen(start("regretted"), Effect.fail("no")))))
-      yield* run(within(start("wanted")))
-      yield* run(parked("wanted"))
-      yield* run(Effect.flip(within(Effect.andThen(Parcel.signal("wanted", "Go", "wrong"), Effect.fail("no")))))
-      yield* run(within(go("wanted")))
-      expect(yield* run(Effect.timeout(outcome("wanted"), "1 minute"))).toBe(outcomeOf("wanted"))
-      expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "wanted" }])
-      expect(partner.count("pack regretted")).toBe(0)
-    })
+  it.live(
+    "starting or signalling a run inside an application transaction takes effect only if the transaction commits",
+    () =>
+      Effect.gen(function* () {
+        const options = { schema: newSchema() }
+        const partner = new Partner()
+        yield* worker(partner, pooler.url, options)
+        // The application's own statements need this option behind a pooler.
+        const { run } = yield* program(Durable.client(Parcel), pooler.url, { ...options, prepare: false })
+        const within = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+          PgClient.PgClient.use((sql) => sql.withTransaction(effect))
+        yield* run(Effect.flip(within(Effect.andThen(start("regretted"), Effect.fail("no")))))
+        yield* run(within(start("wanted")))
+        yield* run(parked("wanted"))
+        yield* run(Effect.flip(within(Effect.andThen(Parcel.signal("wanted", "Go", "wrong"), Effect.fail("no")))))
+        yield* run(within(go("wanted")))
+        expect(yield* run(Effect.timeout(outcome("wanted"), "1 minute"))).toBe(outcomeOf("wanted"))
+        expect(yield* run(Durable.list(Parcel))).toMatchObject([{ id: "wanted" }])
+        expect(partner.count("pack regretted")).toBe(0)
+      })
   )
 
   long.it.live.each(["pooled", "direct"] as const)(
@@ -193,13 +195,15 @@ describe("running behind a connection pooler", () => {
 })
 
 describe("the `sessions` option", () => {
+  // The lock is an advisory lock. Without the option, the journal takes it on direct connections but not through a
+  // pooler.
   it.live.each([
     ["direct", undefined, true],
     ["direct", false, false],
     ["in session mode", undefined, false],
     ["in session mode", true, true]
   ] as const)(
-    "the option overrides the automatic choice of whether to use advisory locks (connection: %s, sessions: %s)",
+    "the option decides whether a worker holds a PostgreSQL session lock (connection: %s, `sessions`: %s)",
     ([route, sessions, hasLocks]) =>
       Effect.gen(function* () {
         const settings = { pool_mode: "session", default_pool_size: 20 }

@@ -117,7 +117,8 @@ describe.each(["directly", "through a pooler"] as const)(
         })
     )
 
-    it.live("a run starts even if an idle timeout ends the journal's transaction during setup", () =>
+    // The network delays the statement that configures the transaction, so the idle timeout expires.
+    it.live("starting a run succeeds although the server ends one of the journal's transactions for being idle", () =>
       Effect.gen(function* () {
         const { url } = yield* database([...settings["tiny limits for idle sessions"], ...settings["few digits"]])
         const network = yield* forgetfulNetwork(url)
@@ -169,7 +170,7 @@ describe.each(["directly", "through a pooler"] as const)(
       })
     )
 
-    it.live("a read-only database can list runs, but starting a run fails with `JournalUnavailable`", () =>
+    it.live("a client can list runs in a read-only database but cannot start one", () =>
       Effect.gen(function* () {
         const { direct, name, url } = yield* database([])
         yield* Effect.scoped(Effect.flatMap(client(direct), ({ run }) => run(start("early"))))

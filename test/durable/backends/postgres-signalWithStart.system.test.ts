@@ -27,7 +27,7 @@ long.describe("with a codec", () => {
   )
 })
 
-describe("a signal's `start` option in transactions", () => {
+describe("starting runs by signal in transactions", () => {
   const begun = Effect.gen(function* () {
     const sql = yield* connect(server().url)
     const journal = yield* openWith(sql, { schema: newSchema() })
@@ -52,11 +52,12 @@ describe("a signal's `start` option in transactions", () => {
     return { journal, key, send, leaveOpen, end, next, someoneWaits }
   })
 
+  // The signals have the `start` option. One sender's transaction is still open when the old run ends.
   it.live.each([
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "a new run receives the pending signals if the old run ends while a sender's transaction is open (transaction outcome: %s)",
+    "a signal starts a new run if its target ends before handling it (transaction outcome: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -70,13 +71,14 @@ describe("a signal's `start` option in transactions", () => {
   )
 
   // The competing signal also has the `start` option, and is sent from outside the transaction.
+  // The second signal waits for the transaction of the first.
   it.live.each([
     ["o", "commit", "1: 1,2"],
     ["o", "rollback", "2: 2"],
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "a second signal waits if an open transaction is starting a run with the same id (run id: '%s', transaction outcome: %s)",
+    "concurrent signals start just one run per id (id: '%s', first signal's transaction: %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -95,7 +97,7 @@ describe("a signal's `start` option in transactions", () => {
       })
   )
 
-  it.live("a signal is rejected immediately if it would start a run whose id is too long for PostgreSQL", () =>
+  it.live("a signal is rejected if it would start a run whose id is too long for PostgreSQL", () =>
     Effect.gen(function* () {
       const { send } = yield* begun
       expect(Cause.pretty(yield* Effect.flip(Effect.sandbox(send(1, "x".repeat(2501)))))).toContain("id has 2501 bytes")

@@ -275,7 +275,7 @@ describe.each(setups)(
       await expect(runs.wait("own")).rejects.toThrow("was cancelled")
     })
 
-    it("rolling the transaction back discards its starts, signals and cancellations", async () => {
+    it("a rolled-back transaction does not start, signal or cancel a run", async () => {
       const id = await runs.start("shelf")
       const rolledBack = driver.transact(async (transaction) => {
         const within = runs.with({ transaction })
@@ -445,7 +445,7 @@ describe("the `transaction` option", () => {
   )
 
   // The journal has its own connections, so it does not take part in that transaction.
-  it.live("Sluice warns once if runs are started inside an unrelated `PgClient` transaction", () =>
+  it.live("Sluice warns once if runs are started inside a transaction that the journal cannot take part in", () =>
     Effect.gen(function* () {
       const { url } = server()
       const client = Layer.provide(Durable.client(Sale), PostgresJournal.layer({ url, schema }))

@@ -224,7 +224,8 @@ describe("run ownership between processes", () => {
     })
   )
 
-  it.live("after a server restart, processes keep their runs and are notified of each other's writes again", () =>
+  // They are also notified of each other's writes again.
+  it.live("processes still own their runs after the PostgreSQL server restarts", () =>
     Effect.gen(function* () {
       const { journal, key, next, other } = yield* twoProcesses("1 hour")
       const own = yield* journal.create(newRun("o-2"))
@@ -480,7 +481,8 @@ describe("tables upgraded by a newer release", () => {
   )
 
   // The step is not repeated.
-  it.live("an older worker holds a step's result in memory until the tables allow writes from its release again", () =>
+  // The worker holds the result in memory until it may write again.
+  it.live("an older worker does not lose a step's result while the tables are temporarily incompatible", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
@@ -511,7 +513,7 @@ describe("tables upgraded by a newer release", () => {
   )
 })
 
-it.live("a worker from Sluice's first release claims no new runs while a newer worker is running", () =>
+it.live("the journal withholds new runs from a worker on Sluice's first release while a newer worker is running", () =>
   Effect.gen(function* () {
     const client = yield* connect(server().url)
     const schema = newSchema()
@@ -613,26 +615,25 @@ describe("sharing connections with the application", () => {
     })
   )
 
-  it.live(
-    "the journal stays readable while many `journal.create` calls wait for an open transaction that created the same runs",
-    () =>
-      Effect.gen(function* () {
-        const client = yield* connect(server().url)
-        const journal = yield* openWith(client, { schema: newSchema() })
-        const runs = Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`))
-        const [isOpen, isOver] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-        const creating = Effect.forEach(runs, (run) => journal.create(run))
-        const transaction = Effect.andThen(Effect.andThen(creating, isOpen.open), isOver.await)
-        const open = yield* Effect.forkChild(client.withTransaction(transaction))
-        yield* isOpen.await
-        const others = yield* Effect.forEach(runs, (run) => Effect.forkChild(journal.create(run)))
-        const waiting = client`select from pg_stat_activity where wait_event_type = 'Lock' and query like '%sluice_create%'`
-        yield* until(waiting, ({ length }) => length > 1)
-        expect(yield* Effect.timeout(journal.find("Order", "o-1"), "1 minute")).toBeUndefined()
-        yield* isOver.open
-        yield* Fiber.join(open)
-        expect(yield* Effect.forEach(others, Fiber.join)).toMatchObject(runs.map(() => ({ isNew: false })))
-      })
+  // The writes try to create runs that an open application transaction has already created.
+  it.live("the journal stays readable while many of its writes are waiting for database locks", () =>
+    Effect.gen(function* () {
+      const client = yield* connect(server().url)
+      const journal = yield* openWith(client, { schema: newSchema() })
+      const runs = Array.from({ length: 10 }, (_, n) => newRun(`o-${n}`))
+      const [isOpen, isOver] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+      const creating = Effect.forEach(runs, (run) => journal.create(run))
+      const transaction = Effect.andThen(Effect.andThen(creating, isOpen.open), isOver.await)
+      const open = yield* Effect.forkChild(client.withTransaction(transaction))
+      yield* isOpen.await
+      const others = yield* Effect.forEach(runs, (run) => Effect.forkChild(journal.create(run)))
+      const waiting = client`select from pg_stat_activity where wait_event_type = 'Lock' and query like '%sluice_create%'`
+      yield* until(waiting, ({ length }) => length > 1)
+      expect(yield* Effect.timeout(journal.find("Order", "o-1"), "1 minute")).toBeUndefined()
+      yield* isOver.open
+      yield* Fiber.join(open)
+      expect(yield* Effect.forEach(others, Fiber.join)).toMatchObject(runs.map(() => ({ isNew: false })))
+    })
   )
 
   it.live("the journal falls back to the application's pool if it cannot open connections of its own", () =>
@@ -694,7 +695,7 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a child run can end while the transaction holds a lock on its parent", () =>
+  it.live("a child run can end while the parent run's database row is locked", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) =>
@@ -710,7 +711,8 @@ describe("while an application transaction is open", () => {
     })
   )
 
-  it.live("a run can end even if the transaction has locked the next run in the same concurrency queue", () =>
+  // Both runs are in the same concurrency queue.
+  it.live("a run can end while the database row of the run queued behind it is locked", () =>
     Effect.gen(function* () {
       const { next } = yield* during(
         (worker) =>

@@ -141,7 +141,7 @@ describe("several processes sharing a SQLite file", () => {
   )
 
   // The first process is frozen during the takeover. It can claim the run again once the second process lets go.
-  it.effect("a process cannot write after another process takes over the journal", () =>
+  it.effect("the journal's previous owner cannot write after another process takes over", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       // The long lease stops this process from taking ownership back if the other process is slow.
@@ -234,7 +234,8 @@ describe("several processes sharing a SQLite file", () => {
     })
   )
 
-  it.effect("a read is retried if the file is temporarily locked, as happens while another process recovers it", () =>
+  // This happens while another process recovers the database after a crash.
+  it.effect("a read is retried if the file is temporarily locked", () =>
     Effect.gen(function* () {
       const filename = yield* newFile
       const database = yield* Database.open(
@@ -341,32 +342,34 @@ describe("the journal's SQLite file", () => {
     })
   )
 
-  it.effect("a file upgraded by a newer release stays usable unless it is marked as incompatible", () =>
-    Effect.gen(function* () {
-      const filename = yield* newFile
-      const journal = yield* open({ filename })
-      yield* journal.own(() => {})
-      const { key } = yield* journal.create(newRun("o-1"))
-      const other = yield* connect(filename)
-      const release = "insert or replace into sluice_note values ('oldest format that may write', ?)"
-      other.exec("update sluice_journal set version = 99")
-      // The newer format is still compatible with this release.
-      expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
-      other.exec("update sluice_journal set version = 100")
-      other.prepare(release).run("99")
-      const refused = /^The journal has table format 100, and this release of Sluice supports up to \d+: upgrade/
-      for (const asked of [
-        journal.create(newRun("o-2")),
-        journal.commit({ run: key, seq: 1, next: to("Charge") }),
-        journal.find("Order", "o-1"),
-        Layer.build(Layer.fresh(SqliteJournal.layer({ filename })))
-      ])
-        expect(
-          (yield* Effect.flip(Effect.scoped(asked as Effect.Effect<unknown, Durable.JournalUnavailable>))).reason
-        ).toMatch(refused)
-      other.exec("update sluice_journal set version = 2")
-      expect(yield* journal.commit({ run: key, seq: 1, next: to("Charge") })).toBe("Written")
-    })
+  it.effect(
+    "an older release can keep using the file after a compatible upgrade, but not after an incompatible one",
+    () =>
+      Effect.gen(function* () {
+        const filename = yield* newFile
+        const journal = yield* open({ filename })
+        yield* journal.own(() => {})
+        const { key } = yield* journal.create(newRun("o-1"))
+        const other = yield* connect(filename)
+        const release = "insert or replace into sluice_note values ('oldest format that may write', ?)"
+        other.exec("update sluice_journal set version = 99")
+        // The newer format is still compatible with this release.
+        expect(yield* journal.commit({ run: key, seq: 0, next: to("Charge") })).toBe("Written")
+        other.exec("update sluice_journal set version = 100")
+        other.prepare(release).run("99")
+        const refused = /^The journal has table format 100, and this release of Sluice supports up to \d+: upgrade/
+        for (const asked of [
+          journal.create(newRun("o-2")),
+          journal.commit({ run: key, seq: 1, next: to("Charge") }),
+          journal.find("Order", "o-1"),
+          Layer.build(Layer.fresh(SqliteJournal.layer({ filename })))
+        ])
+          expect(
+            (yield* Effect.flip(Effect.scoped(asked as Effect.Effect<unknown, Durable.JournalUnavailable>))).reason
+          ).toMatch(refused)
+        other.exec("update sluice_journal set version = 2")
+        expect(yield* journal.commit({ run: key, seq: 1, next: to("Charge") })).toBe("Written")
+      })
   )
 
   it.effect("the file can also contain the application's own tables, even with names like `run` and `step`", () =>

@@ -49,7 +49,7 @@ describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
   // The order of an array does matter.
-  it.live("a second start counts as having the same input even if object keys or set members are reordered", () =>
+  it.live("a second start succeeds if it just reorders the input's object keys or set members", () =>
     Effect.gen(function* () {
       const client = Layer.provide(Durable.client(Cart), yield* open)
       const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
@@ -63,21 +63,20 @@ describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_
     })
   )
 
-  it.live(
-    "a second start counts as having the same input if it passes the original input migrated to a newer version",
-    () =>
-      Effect.gen(function* () {
-        const journal = yield* open
-        const old = (euros: number) =>
-          Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
-        const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
-        const answers = Effect.all([old(5), current(500), old(6), current(5)])
-        yield* old(5)
-        yield* Effect.gen(function* () {
-          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-          yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
-          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-        }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
-      })
+  // A migration converts the original input from euros to cents before the comparison.
+  it.live("a second start succeeds if it passes the same input in a newer version's format", () =>
+    Effect.gen(function* () {
+      const journal = yield* open
+      const old = (euros: number) =>
+        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+      const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+      const answers = Effect.all([old(5), current(500), old(6), current(5)])
+      yield* old(5)
+      yield* Effect.gen(function* () {
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+    })
   )
 })

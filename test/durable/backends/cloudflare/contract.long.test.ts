@@ -34,7 +34,7 @@ describe("the journal of a Durable Object", () => {
   for (const [n, name] of names.entries())
     if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
 
-  it("the lists of skipped and adapted tests name contract tests that still exist", () => {
+  it("this file's lists of exceptions refer to tests that still exist in the shared journal suite", () => {
     expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
   })
 })

@@ -34,7 +34,8 @@ it("a Durable Object accepts stored data and Worker calls from an earlier releas
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
 })
 
-it("a Durable Object still supports storage format 7 and Worker protocol 2", async () => {
+// The fixtures use storage format 7 and Worker protocol 2.
+it("a Durable Object understands the stored data and the requests of an earlier Sluice release", async () => {
   await using shop = await startShop({ entry: join(import.meta.dirname, "chats.ts"), objects: { CHATS: "Chats" } })
   const { call } = shop
   await call("query", read("format-7.sql"))

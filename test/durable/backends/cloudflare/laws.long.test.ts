@@ -23,7 +23,7 @@ afterAll(workerd.stop)
 
 describe(`engine invariants in a Durable Object (${cells.length} scenarios, seed ${seed})`, () => {
   it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))(
-    "the engine obeys the rules in `test/laws` in every generated scenario (batch of scenarios: %$)",
+    "generated scenarios obey the rules in `test/laws` (batch: %$)",
     async ({ cells }) => {
       const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
       const response = await workerd.fetch("/", { method: "POST", body })

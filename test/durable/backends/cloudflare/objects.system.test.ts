@@ -10,7 +10,7 @@ const hour = 3_600_000
 const eventually = { timeout: 120_000, interval: 200 }
 
 describe("workflows in a Durable Object", () => {
-  it("a Worker needs no `nodejs_compat` flag to start and signal runs", async () => {
+  it("a Cloudflare Worker can start and signal runs without the `nodejs_compat` flag", async () => {
     await using shop = await startShop()
     const { call, keys, workerd } = shop
     const id = await call("Order/start", lamp)
@@ -45,7 +45,8 @@ if (isLong)
     })
 
     // Each run ends after one signal, so the next signal has to start a new run.
-    it("concurrent signals each start a new run under the same id if they have the `start` option", async () => {
+    // The first three signals are sent concurrently.
+    it("signals with the `start` option start a new run whenever the previous run with that id has ended", async () => {
       await using shop = await startShop()
       const send = (payload: boolean) => shop.call("Order/signal", "o", { ...decide(payload), start: { input: lamp } })
       await Promise.all([send(true), send(true), send(true)])
@@ -115,7 +116,8 @@ if (isLong)
       expect(keys("poison")).toHaveLength(8)
     })
 
-    it("the object enforces concurrency limits per tag and rolls back child workflows", async () => {
+    // The runs share a tag with a concurrency limit. The rollback also compensates a child workflow.
+    it("a queued run starts once the run ahead of it has rolled back", async () => {
       await using shop = await startShop()
       const { call, keys } = shop
       const [first, second] = [await call("Trip/start", "ada"), await call("Trip/start", "ada")]
@@ -157,7 +159,8 @@ if (isLong)
       expect(await call("Order2/get", other)).toMatchObject({ version: 2 })
     })
 
-    it("an alarm deletes an ended run after its retention period, even if the journal uses a codec", async () => {
+    // The journal uses a codec here, so the test also checks that the stored input is encoded.
+    it("the object wakes up to delete an ended run after the retention period", async () => {
       await using shop = await startShop({ variables: { CODEC: "reversed", KEEP: String(2 * hour) } })
       const { call } = shop
       const id = await call("Order/start", lamp)
@@ -175,7 +178,8 @@ if (isLong)
       await expect.poll(() => call("object/nextAlarm"), eventually).toBeNull()
     })
 
-    it("after failures stop a scheduled job, no alarm is set until `reset` is called", async () => {
+    // Calling `reset` starts the job again.
+    it("a scheduled job stops waking the object after too many failures", async () => {
       await using shop = await startShop({ variables: { FRAGILE: "true" } })
       const { call, heard, keys } = shop
       const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)

@@ -35,7 +35,8 @@ const withReaders = async (headers: Record<string, string> = {}) => {
   return { ask, finish, seen, workerd }
 }
 
-it("idle stream readers in a Worker let the Durable Object hibernate, and still receive later events", async () => {
+// The readers must still receive the events that follow.
+it("a Cloudflare Durable Object can hibernate while idle clients are reading a run's stream", async () => {
   const { ask, finish, workerd } = await withReaders()
   // workerd evicts an object after ten seconds without work.
   const wakesAsNewInstance = async () => {

@@ -48,7 +48,7 @@ it("a Worker's cached client for a Durable Object serves concurrent requests, an
 if (isLong)
   describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "a run gets the status `blocked` after its infinite loop forces the object to restart twice (run input: '%s')",
+      "a run is blocked after its infinite loop forces two restarts (run input: '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -122,7 +122,8 @@ if (isLong)
       }
     )
 
-    it("scheduled jobs and handlers can read the object's name, even if only an alarm woke the object", async () => {
+    // The tenant is the object's name. After the restart, an alarm wakes the object without any request.
+    it("a scheduled job knows which tenant it belongs to after a restart", async () => {
       await using shop = await start()
       const { call, heard, keys, workerd } = shop
       await call("ticking/list")
@@ -133,7 +134,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "a running step writes nothing more after the tenant's storage is deleted (step behaviour: '%s')",
+      "a tenant's storage stays empty if it is deleted while a step is running (the step's work: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop
