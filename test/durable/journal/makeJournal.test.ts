@@ -34,7 +34,8 @@ it.effect("`makeJournal` prefers a backend's own implementation of an optional m
   })
 )
 
-it.effect("the default `counts` and `firstVisit` methods look beyond the first page of results", () =>
+// The methods are `counts` and `firstVisit`. They read from the backend one page at a time.
+it.effect("`makeJournal` supplies fallback methods that can search more than one page of runs or history", () =>
   Effect.gen(function* () {
     const journal = makeJournal(yield* ownedCore)
     const { key } = yield* journal.create(newRun("long"))

@@ -70,7 +70,7 @@ describe.each(["SQLite", "PostgreSQL"])("stored replies in %s", (kind) => {
   )
 })
 
-it.live("SQLite looks up a request and its reply by full index keys instead of scanning", () =>
+it.live("SQLite finds a signal and its reply through indexes instead of scanning tables", () =>
   Effect.map(inFile, ({ db }) => {
     const plan = db
       .prepare(`explain query plan ${statements.asked}`)
@@ -82,7 +82,8 @@ it.live("SQLite looks up a request and its reply by full index keys instead of s
   })
 )
 
-it("a stored reply fits the journal's 32-bit columns, even with the largest sequence number", () => {
+// The reply's position is derived from that number, and must fit the journal's 32-bit columns.
+it("a journal can store a reply to a signal whose serial number exceeds 32 bits", () => {
   const name = String(Number.MAX_SAFE_INTEGER)
   const { n, seq } = toStoredPart({ seq: 0, n: 0, state: "Open", kind: "reply", name, value: "7", undo: false })
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
@@ -107,7 +108,7 @@ const account = Account.implement({
 })
 
 // A reply is kept only for a signal with an id, so that a repeat of the signal gets the same reply.
-it.live("browser storage does not keep growing as a run replies to signals that have no id for deduplication", () => {
+it.live("a journal in browser storage does not accumulate replies to signals that were sent without an id", () => {
   let text: string | null = null
   const storage = {
     getItem: () => text,

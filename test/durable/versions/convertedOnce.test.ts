@@ -125,7 +125,7 @@ it.effect.each([
 it.effect.each(
   (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
 )(
-  "retrying a migrated run does not apply the migration to its input again (retried by: $by, made a transition since migrating: $hasLeft)",
+  "a retry does not migrate a run's input twice (retried by: $by, run changed state after migrating: $hasLeft)",
   ({ by, hasLeft }) =>
     Effect.gen(function* () {
       const processes = yield* deploy(Item, toCents)
@@ -139,7 +139,7 @@ it.effect.each(
     })
 )
 
-it.effect("a worker with an older workflow version preserves data that a newer version saved under a new key", () =>
+it.effect("a worker with an older workflow version preserves a field that a newer version added to a run's store", () =>
   Effect.gen(function* () {
     const { old, present, seen } = yield* deploy(Item, {})
     yield* present((Cart) => Durable.signal(Cart, "c", { signal: "Coupon", payload: "half" }))
@@ -186,15 +186,13 @@ it.effect("a step cannot be compensated while the migration that converts its pa
   })
 )
 
-it.effect(
-  "a step from an older version can be compensated without its migration, if that migration changed no payloads",
-  () =>
-    Effect.gen(function* () {
-      const { present, seen, withoutMigration } = yield* deploy(Item, {})
-      yield* present(go)
-      yield* withoutMigration(cancel)
-      expect(seen.refunded).toBe(12)
-    })
+it.effect("a worker can compensate an older version's step without a migration if the payloads have not changed", () =>
+  Effect.gen(function* () {
+    const { present, seen, withoutMigration } = yield* deploy(Item, {})
+    yield* present(go)
+    yield* withoutMigration(cancel)
+    expect(seen.refunded).toBe(12)
+  })
 )
 
 // The migration has no conversion function, and has only the stored form of the old schema.
@@ -207,7 +205,7 @@ it.each<[string, unknown, unknown]>([
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
 ])(
-  "a migration preserves a value even if it knows the old schema's stored format but not its decoder (schema with %s)",
+  "a migration preserves a value when the old schema is rebuilt from a stored description (schema with %s)",
   (_, given, value) => {
     const schema = untyped<Schema.Top>(toEffectSchema(given))
     const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
@@ -220,6 +218,7 @@ const Cents = Schema.Finite.pipe(Schema.decodeTo(Schema.Finite, SchemaTransforma
 const Ruled = Schema.Finite.check(Schema.makeFilter((sum) => sum !== 0))
 const publish = (schema: Schema.Top) => Schema.make<Schema.Top>(storedForm(astOf(schema)))
 
+// The application works in cents in both versions, so the decoded value must stay the same.
 it.each<[string, Schema.Top]>([
   ["a built-in refinement", Schema.Struct({ sum: Schema.Int, tax: Schema.Int })],
   ["a custom refinement", Schema.Struct({ sum: Ruled, tax: Ruled })],
@@ -228,7 +227,7 @@ it.each<[string, Schema.Top]>([
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
 ])(
-  "a migration preserves a number's decoded value if the new schema stores it in another unit (old schema's validation: %s)",
+  "a migration converts cents to euros if the new schema stores amounts in euros (old schema's validation: %s)",
   (_, old) => {
     const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
     expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
@@ -244,7 +243,7 @@ it.each<[string, unknown]>([
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
 ])(
-  "a migration throws if it cannot tell which unit, such as euros or cents, a number was stored in (schema: %s)",
+  "a migration throws rather than guess whether a schema's codec has already scaled a stored number (schema: %s)",
   (_, given) => {
     const schema = untyped<Schema.Top>(toEffectSchema(given))
     const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]

@@ -242,7 +242,7 @@ const deploy = (table: Table, version: number, cases: object | undefined, isCanc
 const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 
 describe.each(Object.entries(changes))(
-  "deploying while runs are in progress (change: %s)",
+  "deploys during active runs (change: %s)",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
     it.effect("without a new version number, incompatible runs wait until the old code is restored", () =>
       Effect.gen(function* () {
@@ -253,7 +253,7 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("a new version leaves existing runs to workers of the old version if it has no migration", () =>
+    it.effect("without a migration, existing runs wait for a worker of the old version", () =>
       Effect.gen(function* () {
         const { after, atLast, problems } = yield* deploy({ ...before, ...table }, 2, undefined)
         expect(problems).toEqual(
@@ -283,15 +283,13 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect(
-      "a new version finishes compensating runs that were cancelled before the deploy, if it has a migration",
-      () =>
-        Effect.gen(function* () {
-          const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
-          expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
-          // The run that was still in its first step has nothing to compensate.
-          expect(undone).toEqual([1, 1, 1])
-        })
+    it.effect("a migration lets a new version compensate runs that were cancelled before the deploy", () =>
+      Effect.gen(function* () {
+        const { after } = yield* deploy({ ...before, ...table }, 2, cases, true)
+        expect(after).toEqual(Object.fromEntries(stands.map((stand) => [stand, "interrupted"])))
+        // The run that was still in its first step has nothing to compensate.
+        expect(undone).toEqual([1, 1, 1])
+      })
     )
   }
 )

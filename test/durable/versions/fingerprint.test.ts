@@ -60,31 +60,29 @@ describe("the fingerprint of a definition", () => {
     ])
   })
 
-  // Earlier releases did not record the option.
-  it("`describeChanges` reports no change if a stored fingerprint predates the `early` option that a signal uses", () => {
+  it("`describeChanges` ignores a signal's `early` option if an older Sluice release did not record it", () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
     expect(describeChanges(storedFingerprint({ graph: older }), fingerprint(graph))).toEqual([])
   })
 
-  it.effect(
-    "a client can validate payloads without the workflow's source code, using the schemas in the stored fingerprint",
-    () =>
-      Effect.gen(function* () {
-        const { graph } = Workflow.define("Stock")
-          .signal("Count", Schema.Record(Schema.NonEmptyString, Schema.Int))
-          .state("Open", Schema.Struct({ by: Schema.String }), ["Pay"])
-          .state("Pay", Schema.Struct({ card: Schema.Redacted(Schema.String) }), ["Closed"])
-          .exit("Closed")
-          .start("Open")
-        const journal = make(new MemoryDatabase())
-        yield* journal.note(fingerprintNoteName("Stock", 1), JSON.stringify(fingerprint(graph)))
-        const { codecs } = yield* Effect.provide(storedClient("Stock"), Layer.succeed(Durable.Journal, journal))
-        expect(codecs.signal("Count").decode('{"lamp":1}')).toEqual({ lamp: 1 })
-        expect(codecs.payload("Open").decode('{"by":"Ada"}')).toEqual({ by: "Ada" })
-        expect(() => codecs.payload("Open").decode('{"bye":"Ada"}')).toThrow("Missing key")
-        expect(Redacted.isRedacted(codecs.payload("Pay").decode('{"card":"4711"}'))).toBe(true)
-      })
+  // That description is the fingerprint, which includes the schemas. The client lacks the workflow's source code.
+  it.effect("a client can validate payloads using just the journal's description of a workflow", () =>
+    Effect.gen(function* () {
+      const { graph } = Workflow.define("Stock")
+        .signal("Count", Schema.Record(Schema.NonEmptyString, Schema.Int))
+        .state("Open", Schema.Struct({ by: Schema.String }), ["Pay"])
+        .state("Pay", Schema.Struct({ card: Schema.Redacted(Schema.String) }), ["Closed"])
+        .exit("Closed")
+        .start("Open")
+      const journal = make(new MemoryDatabase())
+      yield* journal.note(fingerprintNoteName("Stock", 1), JSON.stringify(fingerprint(graph)))
+      const { codecs } = yield* Effect.provide(storedClient("Stock"), Layer.succeed(Durable.Journal, journal))
+      expect(codecs.signal("Count").decode('{"lamp":1}')).toEqual({ lamp: 1 })
+      expect(codecs.payload("Open").decode('{"by":"Ada"}')).toEqual({ by: "Ada" })
+      expect(() => codecs.payload("Open").decode('{"bye":"Ada"}')).toThrow("Missing key")
+      expect(Redacted.isRedacted(codecs.payload("Pay").decode('{"card":"4711"}'))).toBe(true)
+    })
   )
 
   it.effect("`loadStoredGraphs` returns the latest version that has a stored fingerprint", () =>
@@ -100,7 +98,8 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it("`describeChanges` compares only the branch result schemas that both fingerprints include", () => {
+  // A schema is compared only if both the old and the new fingerprint include it.
+  it("`describeChanges` reports a change to the schema of a branch's result", () => {
     class Trip extends Workflow.define("Trip")
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])

@@ -37,7 +37,7 @@ it.effect.each([
     { status: "blocked" }
   ]
 ] as const)(
-  "a migration handles a stored value that started as the old version's default (expected: %s)",
+  "a migration checks a store field's old initial value against the new schema (expected: %s)",
   ([, least, input, expected]) =>
     Effect.gen(function* () {
       const Next = Workflow.define("Job", { version: 2 })

@@ -156,7 +156,7 @@ describe("migrating a step that was completed in an older version", () => {
   const step = { seq: 1, n: 0, kind: "target", undo: true } as const
   const visitIn = (version: number) => ({ seq: 1, place: "Charge", payload: "{}", at: 0, version })
 
-  it("a migration converts the step's next state and payload to the current version", () => {
+  it("a migration updates the target state and payload of the transition that the step took", () => {
     const paid = { ...step, state: "Pay", name: "Pack", value: JSON.stringify(at) }
     expect(migrations.migrateStep(paid, visitIn(2))).toEqual({ ...paid, name: "Wrap", value: JSON.stringify({ at }) })
   })
@@ -207,7 +207,7 @@ describe("compensating branches after migrations", () => {
 
   // The branch completed in version 1, and version 3 removed its state. The payload is converted for version 2.
   it.each(["Book", "Rent"])(
-    "a branch's compensation receives a removed state's payload in the format of the last version with that state (state: %s)",
+    "a branch's compensation receives a migrated payload after the branch's state has been removed (state: %s)",
     (state) => {
       const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
       const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }

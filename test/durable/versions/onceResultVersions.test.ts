@@ -129,11 +129,12 @@ it.effect.each([1, 2])(
     }).pipe(database)
 )
 
+// An earlier workflow version saved the result. A retry with a working migration unblocks the run.
 it.effect.each([
   ["is deleted", []],
   ["throws", [migrating(() => JSON.parse("?"))]]
 ] as const)(
-  "a run is blocked until a working migration can convert the `Durable.once` result that an earlier workflow version stored (problem: the migration %s)",
+  "a run is blocked if its saved `Durable.once` result cannot be migrated (cause: the migration %s)",
   ([, broken]) =>
     Effect.gen(function* () {
       const { booked, process } = shop()

@@ -42,7 +42,7 @@ it.effect.each([
   ],
   ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
 ] as const)(
-  "a waiting run keeps its deadline unless a single deploy changes several timeouts of its state (change: %s)",
+  "changing one timeout preserves a waiting run's deadline, but changing several resets it (change: %s)",
   ([, before, after, exit, seconds]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

@@ -145,8 +145,8 @@ describe.each([
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
-] as const)("the lifetime of a step's resources (running %s)", (_, run) => {
-  it.live.each(programs)("a resource lives as long as its scope: %s", ([, expected, make]) =>
+] as const)("a step's resources (workflow executed: %s)", (_, run) => {
+  it.live.each(programs)("a resource is released when its scope closes (example: %s)", ([, expected, make]) =>
     Effect.gen(function* () {
       const log: Log = []
       yield* passing<unknown, unknown, never>(run(make(log)))

@@ -116,14 +116,14 @@ describe.each<[string, Work, string?]>([
       Workflow.call(Child, () => undefined, { Paid: (c) => count(c) })
     )
   ]
-])("a blocked run under repeated crashes (step: %s)", (_, Work, signal) => {
+])("runs blocked by a failed step (step: %s)", (_, Work, signal) => {
   const signals = signal === undefined ? [] : [signal]
 
   it.live("retrying the run completes it without repeating a side effect or a store change", () =>
     Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
   )
 
-  it.live("cancelling a run compensates the failed step that blocked it", () =>
+  it.live("cancelling the run compensates the side effect that the failed step left behind", () =>
     Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
   )
 })
@@ -169,7 +169,7 @@ it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string
     ["good"]
   ]
 ])(
-  "an operator can unblock a run by retrying with `skipSignal` if handling a signal failed (signal received by %s)",
+  "retrying with `skipSignal` lets a run continue past a signal that it failed to handle (kind of handler: %s)",
   ([, Work, before, expected]) =>
     Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
 )

@@ -38,7 +38,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(ends).toEqual(["Discarded", "Discarded", "Kept"])
   })
 
-  it("reading a run's stream with the `unlessBlocked` option throws while a failed step blocks the run", async () => {
+  it("reading a run's stream with the `unlessBlocked` option throws if the run's status is `blocked`", async () => {
     const { carrier, orders } = await blocked()
     const tags: Array<string> = []
     const read = async (after?: number) => {
@@ -56,9 +56,9 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(tags).toEqual(["Emitted", "Kept"])
   })
 
-  // Only blocked runs with the same tag value count. Here 'a' is queued, and 'b' proceeds.
-  // The last of these runs to be retried does not wait for the limit.
-  it("a retried run obeys its rate limit again while other runs under the same limit are still blocked", async () => {
+  // A retried run is queued while other runs with the same tag value are still blocked. Here 'a' is queued. The last
+  // run to be retried, 'b', does not wait for the limit.
+  it("retrying several failed runs at once is subject to their shared rate limit", async () => {
     class Payment extends Workflow.define("Payment")
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
@@ -105,7 +105,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(await orders.get("o")).toMatchObject({ status: "blocked" })
   })
 
-  it("`retry` with `skipSignal` drops only the signal that blocked the run", async () => {
+  it("retrying with `skipSignal` drops a signal whose handler failed, and the run still handles later signals", async () => {
     const { calls, carrier, orders } = await blocked()
     const poison = { signal: "Tip", payload: -1, id: "t-1" } as const
     await orders.signal("o", poison)
@@ -123,7 +123,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
     expect(calls.slice(3)).toEqual(["tip 2", "tip 2", "tip signal"])
   })
 
-  it("a worker does not execute a run that a failure has blocked until a client retries or cancels the run", async () => {
+  it("after a step fails, workers leave the run alone until a client retries or cancels it", async () => {
     const { calls, order } = makeShop()
     const journal = newJournal()
     await using orders = await open.client(Order, { journal })

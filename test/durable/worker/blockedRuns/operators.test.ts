@@ -49,7 +49,8 @@ class Bank {
   readonly recover = Effect.sync(() => this.down.clear())
 }
 
-describe("retrying a blocked run with `from`", () => {
+// An operator calls `retry` with `from`, which names the state to continue in.
+describe("skipping steps in blocked runs", () => {
   class Sale extends Workflow.define("Sale")
     .failure(Failure)
     .state("Charge", Schema.Void, ["Ship", "Downloaded", "Declined", "Void"])
@@ -67,7 +68,7 @@ describe("retrying a blocked run with `from`", () => {
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "skipping a failed step logs a warning if its side effects might never be compensated (skipped to: $to, service fault: $trouble, warns: $warns)",
+    "skipping a failed step warns if its work may stay uncompensated (target: $to, failure mode: $trouble, warns: $warns)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -88,34 +89,32 @@ describe("retrying a blocked run with `from`", () => {
   )
 
   // `from` names the state to continue in: the next state skips the step, and the step's own state is rejected.
-  it.live.each([1, 2])(
-    "an operator can skip a failed step inside a loop, but cannot start it over from scratch (failing iteration: %i)",
-    (month) =>
-      Effect.gen(function* () {
-        class Plan extends Workflow.define("Plan")
-          .failure(Failure)
-          .state("Charge", Schema.Int, ["Active"])
-          .state("Active", Schema.Int, ["Charge"], { final: true })
-          .start("Charge") {}
-        const bank = new Bank()
-        const Charge = Plan.task("Charge", (context) =>
-          Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
-        ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
-        const Active = Plan.wait("Active", {}).after(
-          ({ payload }) => (payload < month ? 10 : "365 days"),
-          ({ payload, to }) => to.Charge(payload + 1)
-        )
-        bank.losing.add(`month ${month}`)
-        const run = yield* bank.play(
-          Durable.layer(Plan.implement({ Charge, Active }, block)),
-          Durable.start(Plan, 1, { id: "p" }),
-          Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
-          Durable.retry(Plan, "p", { from: { Active: month } }),
-          Durable.get(Plan, "p")
-        )
-        expect(run).toMatchObject({ status: "waiting", state: "Active" })
-        expect(bank.kept).toHaveLength(month)
-      })
+  it.live.each([1, 2])("an operator can skip a failed step inside a loop (failing iteration: %i)", (month) =>
+    Effect.gen(function* () {
+      class Plan extends Workflow.define("Plan")
+        .failure(Failure)
+        .state("Charge", Schema.Int, ["Active"])
+        .state("Active", Schema.Int, ["Charge"], { final: true })
+        .start("Charge") {}
+      const bank = new Bank()
+      const Charge = Plan.task("Charge", (context) =>
+        Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
+      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+      const Active = Plan.wait("Active", {}).after(
+        ({ payload }) => (payload < month ? 10 : "365 days"),
+        ({ payload, to }) => to.Charge(payload + 1)
+      )
+      bank.losing.add(`month ${month}`)
+      const run = yield* bank.play(
+        Durable.layer(Plan.implement({ Charge, Active }, block)),
+        Durable.start(Plan, 1, { id: "p" }),
+        Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
+        Durable.retry(Plan, "p", { from: { Active: month } }),
+        Durable.get(Plan, "p")
+      )
+      expect(run).toMatchObject({ status: "waiting", state: "Active" })
+      expect(bank.kept).toHaveLength(month)
+    })
   )
 })
 
@@ -197,7 +196,8 @@ describe("a blocked parent whose children have failed", () => {
     })
   )
 
-  it.live("retrying the parent does not rerun a child that has passed a `final` state", () =>
+  // The child has passed a state marked `final`, so its earlier steps can no longer be compensated.
+  it.live("retrying the parent does not rerun a child whose work is irreversible", () =>
     Effect.gen(function* () {
       const { attempts, bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)
@@ -238,7 +238,7 @@ describe("a blocked parent whose children have failed", () => {
   )
 })
 
-it.live("retrying or signalling a timed-out run fails with an error that suggests calling `resolve`", () =>
+it.live("a timed-out run rejects retries and signals, telling the operator to close it with `Durable.resolve`", () =>
   Effect.gen(function* () {
     class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
     const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)

@@ -59,7 +59,8 @@ it.effect("a blocked run is logged once with a stack trace, and metrics count it
   }).pipe(Effect.provide(layer), Effect.provideService(Metric.MetricRegistry, new Map()))
 })
 
-it.effect("the SQL of a `Durable.once` step is committed only once after the run is blocked and retried twice", () =>
+// Two attempts fail and block the run. An operator retries the run each time.
+it.effect("a `Durable.once` step commits the SQL of its successful attempt and discards that of failed attempts", () =>
   Effect.gen(function* () {
     let calls = 0
     const book = Durable.once(function* ({ to }: Workflow.Context<typeof Bill, "Pay">) {
@@ -86,7 +87,7 @@ it.effect("the SQL of a `Durable.once` step is committed only once after the run
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a failed step keeps its idempotency key when its blocked run is migrated (run unblocked by: `%s`)",
+  "a failed step uses the same idempotency key before and after a migration (operator's last action: `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })

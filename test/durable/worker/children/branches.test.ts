@@ -110,7 +110,7 @@ it.effect(
     })
 )
 
-it.effect("cancelling a parent after a restart undoes both its completed and its waiting children", () =>
+it.effect("cancelling a parent compensates both completed and waiting children after the worker restarts", () =>
   Effect.gen(function* () {
     const { live, log } = processes(all)
     yield* Effect.gen(function* () {

@@ -124,7 +124,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
 ]
 
 describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)", (host) => {
-  it.effect.each(cases)("the parent sees one failed call: %s", ([, pay, result, kept]) =>
+  it.effect.each(cases)("a parent treats a cancelled child as failed (expected: %s)", ([, pay, result, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
       assert.deepStrictEqual(yield* cancelling(host, bank, pay), result)
@@ -132,8 +132,9 @@ describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)"
     })
   )
 
+  // Either the operator skips the compensation, or the compensation fails. The work of all children stays in effect.
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "cancelling a child without successfully compensating it leaves its siblings' work in effect (compensation skipped or refused: %o)",
+    "a parent can complete when its cancelled child is left uncompensated (cause: %o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

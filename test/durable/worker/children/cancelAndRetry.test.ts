@@ -193,18 +193,20 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
   )
 ]
 
-describe.each(durableHosts)("retries after cancelling a child workflow (workflows run in: %s)", (host) => {
-  it.effect.each(stories)("the outcome depends on what failed: %s", ([, story, status, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const [run] = (yield* play(host, bank, story))!
-      bank.check(...kept)
-      assert.strictEqual(run.status, status)
-    })
+describe.each(durableHosts)("retries after a child's cancellation (host: %s)", (host) => {
+  it.effect.each(stories)(
+    "rerunning a cancelled child requires an operator to retry a failure that the cancellation caused (expected: %s)",
+    ([, story, status, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const [run] = (yield* play(host, bank, story))!
+        bank.check(...kept)
+        assert.strictEqual(run.status, status)
+      })
   )
 
   // An operator retries the grandparent, which then passes the parent a different input than the first time.
-  it.effect("a parent is blocked from calling its cancelled child again if a retry changed the parent's input", () =>
+  it.effect("a parent becomes blocked if it is rerun with a different input", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

@@ -60,31 +60,25 @@ const terminatedAfter = (
   }).pipe(passing)
 
 // An operator cancels the child, and then terminates the parent before the child has been rolled back.
-describe("cancelled children of terminated parents", () => {
-  it.effect("retrying a terminated parent executes the child's compensation that the termination prevented", () =>
+describe("parents terminated during a child's rollback", () => {
+  it.effect("retrying the parent finishes rolling back the child", () =>
     terminatedAfter(2, (id) => Durable.retry(Batch, id))
   )
 
-  // The earlier attempt is made when an operator retries the parent.
-  it.effect(
-    "calling `undoAgain` on a terminated parent finishes compensating its child if an earlier attempt failed",
-    () =>
-      terminatedAfter(2, (id, _, partner) =>
-        Effect.gen(function* () {
-          partner.isRefusing = true
-          yield* Durable.retry(Batch, id)
-          yield* minute
-          partner.isRefusing = false
-          yield* Durable.undoAgain(Batch, id)
-        })
-      )
+  // The compensation first fails when an operator retries the parent.
+  it.effect("calling `undoAgain` on the parent retries the child's failed compensation", () =>
+    terminatedAfter(2, (id, _, partner) =>
+      Effect.gen(function* () {
+        partner.isRefusing = true
+        yield* Durable.retry(Batch, id)
+        yield* minute
+        partner.isRefusing = false
+        yield* Durable.undoAgain(Batch, id)
+      })
+    )
   )
 
-  it.effect(
-    "retrying a terminated parent ends in `RunCancelled` if an operator has already compensated its cancelled child",
-    () =>
-      terminatedAfter(12, (id, child) =>
-        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
-      )
+  it.effect("a retried parent fails with `RunCancelled` after an operator has finished rolling back the child", () =>
+    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
   )
 })

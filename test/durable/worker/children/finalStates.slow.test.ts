@@ -128,37 +128,34 @@ describe.each([
   ["join", "succeeds", 1, rejection],
   ["join", "exits", 1, /down/],
   ["branch", "fails", 1, rejection]
-] as const)(
-  "retrying a child's irreversible work (parent's step: %s, child's behavior: %s)",
-  (place, way, charges, end) => {
-    // The child's work must not be repeated under a new idempotency key.
-    it.effect("a non-durable parent never causes a child's side effect to happen twice", () =>
+] as const)("irreversible children (called via: %s, child's outcome: %s)", (place, way, charges, end) => {
+  // The child's work must not be repeated under a new idempotency key.
+  it.effect("a non-durable parent's retry policy does not duplicate its child's side effect", () =>
+    Effect.gen(function* () {
+      const { inMemory, keys } = setUp()
+      const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
+      assert.match(textOf(exit)!, end)
+      assert.strictEqual(keys.size, charges)
+    })
+  )
+
+  // The child's work must not be repeated under a new idempotency key.
+  it.effect.each([false, true])(
+    "a durable parent's retry policy does not duplicate its child's side effect (with crashes: %s)",
+    (hasCrashes) =>
       Effect.gen(function* () {
-        const { inMemory, keys } = setUp()
-        const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
+        const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+        const exit = yield* Effect.gen(function* () {
+          yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
+          yield* Durable.start(Order, [place, way], { id: "o" })
+          yield* Effect.sleep("10 days")
+          return yield* Effect.exit(Durable.wait(Order, "o"))
+        }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
         assert.match(textOf(exit)!, end)
         assert.strictEqual(keys.size, charges)
       })
-    )
-
-    // The child's work must not be repeated under a new idempotency key.
-    it.effect.each([false, true])(
-      "a durable parent never causes a child's side effect to happen twice (with crashes: %s)",
-      (hasCrashes) =>
-        Effect.gen(function* () {
-          const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-          const exit = yield* Effect.gen(function* () {
-            yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
-            yield* Durable.start(Order, [place, way], { id: "o" })
-            yield* Effect.sleep("10 days")
-            return yield* Effect.exit(Durable.wait(Order, "o"))
-          }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
-          assert.match(textOf(exit)!, end)
-          assert.strictEqual(keys.size, charges)
-        })
-    )
-  }
-)
+  )
+})
 
 it.effect.each([
   ["ship", "exits", false],
@@ -186,11 +183,12 @@ it.effect.each([
 )
 
 // The child has ended at an exit marked `final`, so its work cannot be compensated.
+// The operator rewinds the parent with the `visit` option of `retry`.
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
 ] as const)(
-  "a retry does not repeat a child's irreversible work, unless the `visit` option rewinds the parent (journal: %s)",
+  "an operator must explicitly rewind a parent to repeat its child's irreversible work (journal: %s)",
   ([, kind]) =>
     Effect.gen(function* () {
       const { durable, keys } = setUp()

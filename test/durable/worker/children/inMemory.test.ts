@@ -82,7 +82,7 @@ const killed = <E>(
 }
 
 // The parent is durable. Its process stops while the child is running.
-describe("restarts during a non-durable child workflow", () => {
+describe("worker restarts with non-durable children", () => {
   const charging = ({ charge, refund }: ReturnType<typeof partner>, isFinal = false) =>
     Payment.implement({
       Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context, isFinal))).compensate({
@@ -111,33 +111,31 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("resuming the parent neither repeats nor refunds the child's payment", () =>
-    Effect.gen(function* () {
-      for (const provide of [Workflow.layer, Durable.layer]) {
-        const bank = partner()
-        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-        const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
-        expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
-        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
-      }
-    })
-  )
-
   it.effect(
-    "a rollback compensates a child's work from before a restart, even if a deploy has made the child durable",
+    "resuming a parent neither duplicates nor compensates a side effect that its child had already completed",
     () =>
       Effect.gen(function* () {
-        const bank = partner()
-        const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
-        const free = charging({ ...bank, charge: () => Effect.die("sold out") })
-        expect(
-          yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))
-        ).toMatchObject({
-          status: "failed",
-          left: 0
-        })
-        expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+        for (const provide of [Workflow.layer, Durable.layer]) {
+          const bank = partner()
+          const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+          const next = Layer.provide(Durable.layer(order), (provide as typeof Durable.layer)(charging(bank)))
+          expect(yield* killed(first, "continue", next)).toMatchObject({ status: "done", left: 0 })
+          expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+        }
       })
+  )
+
+  it.effect("a parent can compensate its child's earlier work after a deploy makes the child durable", () =>
+    Effect.gen(function* () {
+      const bank = partner()
+      const first = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank)))
+      const free = charging({ ...bank, charge: () => Effect.die("sold out") })
+      expect(yield* killed(first, "continue", Layer.provide(Durable.layer(order), Durable.layer(free)))).toMatchObject({
+        status: "failed",
+        left: 0
+      })
+      expect([bank.charges.size, bank.refunds.length]).toEqual([0, 1])
+    })
   )
 
   // After the restart, the parent either completes or is terminated.
@@ -170,7 +168,7 @@ describe("restarts during a non-durable child workflow", () => {
   )
 
   // The `forEach` belongs to a non-durable grandchild, which starts from the beginning after the restart.
-  it.effect("a `forEach` item is compensated if it is missing from the list that is computed after a restart", () =>
+  it.effect("a completed `forEach` item is compensated if the restarted workflow no longer includes it", () =>
     Effect.gen(function* () {
       const { charge, charges, refund } = partner()
       const lists = [
@@ -204,7 +202,7 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect("cancelling the parent also undoes a durable grandchild", () =>
+  it.effect("cancelling a parent after a crash compensates the steps of its durable grandchild", () =>
     Effect.gen(function* () {
       const bank = partner()
       const checkout = Checkout.implement({
@@ -221,21 +219,20 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect(
-    "a rollback fails and asks for manual compensation if a child's branch returned a result that could not be stored",
-    () =>
-      Effect.gen(function* () {
-        const { charge, charges } = partner()
-        const payment = Payment.implement({
-          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-            .compensate({ card: ({ value }) => value.cancel() })
-            .join(Join.all, (context) => next(context)),
-          ...slowly
-        })
-        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-        expect(ended).toMatchObject({ status: "failed", left: 1 })
-        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+  // The result holds a function, so it could not be stored. Cancelling the parent then fails the run.
+  it.effect("a child's branch needs manual compensation if its result was lost in a crash", () =>
+    Effect.gen(function* () {
+      const { charge, charges } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+          .compensate({ card: ({ value }) => value.cancel() })
+          .join(Join.all, (context) => next(context)),
+        ...slowly
       })
+      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+      expect(ended).toMatchObject({ status: "failed", left: 1 })
+      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
+    })
   )
 
   it.effect("compensations never reuse an idempotency key from before the crash", () =>
@@ -256,27 +253,25 @@ describe("restarts during a non-durable child workflow", () => {
     })
   )
 
-  it.effect(
-    "a parent is blocked if its worker crashes too often, even if its child completes steps between the crashes",
-    () => {
-      const { charge, refund } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
-          { Confirm: refund },
-          { unfinished: refund }
-        ),
-        ...slowly
+  // The parent is blocked once the count exceeds `maxRecoveries`.
+  it.effect("a child's progress does not reset its parent's crash count", () => {
+    const { charge, refund } = partner()
+    const payment = Payment.implement({
+      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+        { Confirm: refund },
+        { unfinished: refund }
+      ),
+      ...slowly
+    })
+    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+    return beside(Durable.client(Order), layer, (up) =>
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
       })
-      const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
-      return beside(Durable.client(Order), layer, (up) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
-          expect((yield* Durable.get(Order, id)).status).toBe("blocked")
-        })
-      )
-    }
-  )
+    )
+  })
 })
 
 describe.each([
@@ -296,7 +291,7 @@ describe.each([
       Effect.never
     ]
   ] as const)(
-    "calling `undoAgain` on a failed parent retries its child's compensation (parent's rollback followed: %s)",
+    "calling `undoAgain` on a parent retries its child's compensation (compensation first triggered by: %s)",
     ([, Pay, confirm]) =>
       Effect.gen(function* () {
         const { charge, charges, refund } = partner()

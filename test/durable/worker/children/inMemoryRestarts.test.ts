@@ -69,9 +69,10 @@ const restarted = (
   })
 
 // The parent is durable, so a new process reruns the child from the start.
-describe.each(["state", "item"] as const)("restarting a non-durable child workflow (called from: %s)", (callSite) => {
+describe.each(["state", "item"] as const)("non-durable children across restarts (called from: %s)", (callSite) => {
+  // The parent also warns about each such item.
   it.effect.each(ends)(
-    "a completed `forEach` item is compensated, with a warning, if the restarted child's list omits it (previous process ended by: %s)",
+    "a completed `forEach` item is compensated if the restarted child skips it (worker ended by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -82,7 +83,7 @@ describe.each(["state", "item"] as const)("restarting a non-durable child workfl
   )
 
   it.effect.each(ends)(
-    "a restart neither duplicates nor compensates work if the child passes the same items to `forEach` again (previous process ended by: %s)",
+    "a `forEach` item takes effect once if the restarted child repeats it (worker ended by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -93,7 +94,7 @@ describe.each(["state", "item"] as const)("restarting a non-durable child workfl
 })
 
 // A durable grandparent starts the parent again after a crash.
-it.effect("a durable child is compensated if its non-durable parent starts over and does not call it again", () =>
+it.effect("a durable child is compensated if its non-durable parent no longer calls it after a crash", () =>
   Effect.gen(function* () {
     const office = new Office()
     const payroll = Payroll.implement({

@@ -80,7 +80,7 @@ class Bill extends Workflow.define("Bill")
 
 // The parent's transition leads to a state marked `final`.
 it.live(
-  "a completed non-durable child is not compensated when its parent pauses for a delay before the next state",
+  "a parent's delayed transition does not accidentally trigger the compensation of a completed non-durable child",
   () =>
     Effect.gen(function* () {
       let refunds = 0

@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a non-durable child may get a different payload after a process restart if it never read an idempotency key (step: %s)",
+  "a non-durable child can be restarted with a different input if it used no idempotency key (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0
@@ -74,7 +74,7 @@ it.effect.each(Object.entries(calls))(
 
 // The parent is durable, and the child is not.
 it.effect.each(Object.entries(calls))(
-  "a parent is blocked if its restarted child would reuse an idempotency key for another payload (step: %s)",
+  "a parent stops rather than let a restarted child reuse an idempotency key with a different input (step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -85,7 +85,7 @@ it.effect.each(Object.entries(calls))(
 )
 
 // The items belong to a non-durable child, and their handler has no access to an idempotency key.
-it.effect("the engine does not read the properties of `forEach` items that need no idempotency key", () =>
+it.effect("a `forEach` does not trigger its items' getters when its handler uses no idempotency key", () =>
   Effect.gen(function* () {
     let reads = 0
     const item = {

@@ -25,9 +25,10 @@ class Plan extends Workflow.define("Plan")
   .failure(CompensationFailed)
   .start("Reserve") {}
 
-// The parent calls the child from a loop, and an operator retries the parent.
+// An operator retries the parent, which then passes the child a different input. The child is blocked instead of
+// repeating the side effect under a new idempotency key.
 it.live.each([0, 1, 2])(
-  "a child is blocked if retrying its parent would repeat the child's side effect with different input (loop iteration with the side effect: %i)",
+  "retrying a parent that calls a child in a loop does not duplicate the child's side effect (iteration: %i)",
   (paidMonth) => {
     const keys: Array<string> = []
     let holds = 0

@@ -56,16 +56,11 @@ it.effect("a migration cannot end a parent run while its child is still running"
 
 // The migration moves the parent to an exit while the child is still running.
 // The timeout belongs to the old version's state that called the child.
-it.effect(
-  "a run is blocked if a migration would end it, but its child is still running after the original timeout",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* office.process(first("5 minutes"), start)
-      assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
-      assert.strictEqual(
-        (yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status,
-        "done"
-      )
-    })
+it.effect("a migrated parent becomes blocked if it times out while waiting for its child", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    yield* office.process(first("5 minutes"), start)
+    assertBlocked(yield* office.process(second, after(12)), /child workflow '.*' of state 'Ask' has not ended/)
+    assert.strictEqual((yield* office.process(second, Effect.andThen(Durable.retry(V2, "o"), after(1)))).status, "done")
+  })
 )

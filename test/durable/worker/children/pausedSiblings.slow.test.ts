@@ -50,7 +50,7 @@ it.live.each([
     outcome: "done: kept wins, shipped wins"
   }
 ])(
-  "a child starts no new step once its parent abandons it, even if the process crashes (abandoned when: $when)",
+  "a crash does not let a child continue after its parent stops needing the result (reason: $when)",
   ({ All, last, outcome }) =>
     Effect.gen(function* () {
       const shop = makeShop()

@@ -55,7 +55,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("a parent with several running children (worker: %s)", (_, host) => {
+describe.each(Object.entries(hosts))("parents with several running children (executed by: %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -66,7 +66,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (wo
     { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
   ])(
-    "a child is compensated and starts no new step once its parent abandons it (abandoned when: $when)",
+    "a parent stops and compensates children that it no longer needs (reason: $when)",
     ({ All, cancels, end, extra, timeout }) =>
       play(function* () {
         const shop = new Shop()
@@ -110,11 +110,12 @@ describe.each(Object.entries(hosts))("a parent with several running children (wo
     )
   }
 
+  // The grandchildren are compensated one at a time.
   it.live.each([
     { when: "are in the middle of a step", seconds: 2, shipped: [] },
     { when: "wait for a signal", seconds: 20, shipped: rows }
   ])(
-    "cancelling a parent compensates its grandchildren one at a time, in reverse order (situation: the grandchildren $when)",
+    "cancelling a parent compensates its grandchildren in reverse order (situation: the grandchildren $when)",
     ({ seconds, shipped }) =>
       play(function* () {
         const shop = new Shop()
@@ -139,40 +140,36 @@ describe.each(Object.entries(hosts))("a parent with several running children (wo
     })
   )
 
-  it.live(
-    "calling `undoAgain` on a parent compensates the children that were left over when its rollback timed out",
-    () =>
-      play(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
-        yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
-        yield* cancelAfter(2)
-        expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
-        yield* Durable.undoAgain(Batch, "batch")
-        yield* endOfBatch
-        expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
-      })
+  it.live("calling `undoAgain` after a rollback times out compensates the remaining children", () =>
+    play(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
+      yield* cancelAfter(2)
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      yield* Durable.undoAgain(Batch, "batch")
+      yield* endOfBatch
+      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+    })
   )
 
   // The parent pauses its children before it undoes them.
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])(
-    "a parent does not leave children paused for compensation if compensating one of them fails (parent's status: $end)",
-    ({ batch, end }) =>
-      play(function* () {
-        const shop = new Shop()
-        shop.unrefundable.add("d")
-        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-        yield* host(shop.layerOf(batch))
-        expect(yield* endOfBatch).toBe(end)
-        expect(yield* statusesOfOrders).not.toContain("paused")
-        expect([...shop.shipped]).toEqual(["wins"])
-      })
+  ])("no child stays paused after a sibling's compensation fails (parent's status: $end)", ({ batch, end }) =>
+    play(function* () {
+      const shop = new Shop()
+      shop.unrefundable.add("d")
+      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+      yield* host(shop.layerOf(batch))
+      expect(yield* endOfBatch).toBe(end)
+      expect(yield* statusesOfOrders).not.toContain("paused")
+      expect([...shop.shipped]).toEqual(["wins"])
+    })
   )
 
-  it.live("a failed child's siblings continue if the parent's `rollback` option returns false", () =>
+  it.live("a failed child's siblings continue if the parent is configured to skip its rollback", () =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
@@ -223,7 +220,7 @@ describe.each(Object.entries(hosts))("a parent with several running children (wo
     ["its compensation", true],
     ["its current step", false]
   ] as const)(
-    "cancelling a parent compensates every child even if the children share a lock (a child needs the lock for: %s)",
+    "cancelling a parent does not deadlock children that share a lock (part of a child needing the lock: %s)",
     ([, refundNeedsLock]) =>
       play(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)

@@ -134,16 +134,14 @@ const play = ({ input = () => 1, kind, place, trouble }: Case) => {
 
 const once = (n: number) => ["mail", "hold", "fee", "tip", "send"].map((name) => `${name} ${n}`)
 
-describe.each(kinds)("idempotency keys of a retried child (execution mode: %s)", (kind) => {
+describe.each(kinds)("children's idempotency keys (execution mode: %s)", (kind) => {
   describe.each(kind === "deaths" ? (["state", "branch"] as const) : places)(
-    "calling a child (called from: %s)",
+    "retries (child called from: %s)",
     (place) => {
-      it.effect.each(troubles)(
-        "each side effect happens exactly once when a failed call is retried (failure: %s)",
-        (trouble) =>
-          Effect.map(play({ kind, place, trouble }), (bank) =>
-            bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
-          )
+      it.effect.each(troubles)("retrying a child duplicates no side effect (failure: %s)", (trouble) =>
+        Effect.map(play({ kind, place, trouble }), (bank) =>
+          bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
+        )
       )
     }
   )
@@ -152,7 +150,7 @@ describe.each(kinds)("idempotency keys of a retried child (execution mode: %s)",
 
   // After an operator's retry, a different input would block the run.
   if (!kind.startsWith("retry"))
-    it.effect("repeated calls share idempotency keys only if they have the same input", () => {
+    it.effect("a retried child reuses idempotency keys for the same input, but not for a different input", () => {
       const inputs = [1, 2, 1]
       // A parked parent computes the child's input again when it resumes.
       const callSite = kind === "journal" ? "branch" : "state"
@@ -164,7 +162,7 @@ describe.each(kinds)("idempotency keys of a retried child (execution mode: %s)",
     })
 
   // The parent undoes the call with its `unfinished` compensation before retrying.
-  it.effect("a retried child gets new idempotency keys if its parent has compensated the failed first attempt", () =>
+  it.effect("a child gets new idempotency keys after its parent compensates a failed attempt", () =>
     Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
@@ -173,7 +171,7 @@ describe.each(kinds)("idempotency keys of a retried child (execution mode: %s)",
 })
 
 // The `unfinished` option of `.compensate` supplies the compensation for a step that failed.
-it.effect("a parent compensates its own partial work if it fails while handling a child's result", () => {
+it.effect("a parent compensates the side effects of a handler that fails while processing a child's result", () => {
   const bank = new Bank()
   let calls = 0
   const Flaky = define("Flaky").state("Try", Schema.Void, ["Tried"]).exit("Tried").start("Try")
@@ -195,8 +193,9 @@ it.effect("a parent compensates its own partial work if it fails while handling 
   return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
 })
 
+// The child handles a different signal in each of the three attempts.
 it.effect(
-  "when a parent's retries call a non-durable child three times, the child's signal handler gets a new idempotency key each time",
+  "a non-durable child's signal handler gets a new idempotency key each time the parent retries the child",
   () =>
     Effect.gen(function* () {
       const bank = new Bank()

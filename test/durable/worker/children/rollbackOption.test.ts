@@ -102,23 +102,27 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept:
 const ending = Effect.map(Effect.exit(Order.run()), (exit) => (Exit.isSuccess(exit) ? exit.value._tag : "failed"))
 
 // The child fails, and its `rollback` option returns false.
-it.effect.each(cases)("an in-memory parent decides whether to compensate a failed child: %s", ([, Pay, exit, kept]) =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
-    assert.strictEqual(yield* passing(Effect.provide(ending, live)), exit)
-    bank.check(...kept)
-  })
+it.effect.each(cases)(
+  "an in-memory parent compensates a child when it handles the child's failure (expected: %s)",
+  ([, Pay, exit, kept]) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const live = Layer.provide(Workflow.layer(Order.implement({ Pay })), Workflow.layer(cardOf(bank)))
+      assert.strictEqual(yield* passing(Effect.provide(ending, live)), exit)
+      bank.check(...kept)
+    })
 )
 
 // The parent is durable. The child fails, and its `rollback` option returns false.
-describe.each(durableHosts)("a failed child without automatic rollback (workflows run in: %s)", (host) => {
-  it.effect.each(cases)("a durable parent decides whether to compensate the child: %s", ([, pay, exit, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* durably(host, "durable", bank, [pay], ending), exit)
-      bank.check(...kept)
-    })
+describe.each(durableHosts)("failed children without automatic rollback (host: %s)", (host) => {
+  it.effect.each(cases)(
+    "a durable parent compensates a child when it handles the child's failure (expected: %s)",
+    ([, pay, exit, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual(yield* durably(host, "durable", bank, [pay], ending), exit)
+        bank.check(...kept)
+      })
   )
 })
 
@@ -151,15 +155,15 @@ const actions = {
 }
 
 // The child takes a payment and then fails without rolling back, which makes the parent fail.
-describe.each(children)("uncompensated steps of a failed child (child: %s)", (child) => {
-  describe.each([undefined, never])("the parent's rollback setting (options: %o)", (options) => {
+describe.each(children)("failed, uncompensated children (child: %s)", (child) => {
+  describe.each([undefined, never])("failed parents (rollback option: %o)", (options) => {
     it.effect.each([
       ["retry", "done", ["card"]],
       ["undoAgain", "failed", []],
       ["from", "RunNotReady", ["card"]],
       ["visit", "RunNotReady", ["card"]]
     ] as const)(
-      "an operator cannot duplicate the child's side effects by repairing the parent (repair: `%s`)",
+      "an operator's intervention does not duplicate the child's side effects (action: `%s`)",
       ([action, result, kept]) =>
         Effect.gen(function* () {
           const bank = new Bank()

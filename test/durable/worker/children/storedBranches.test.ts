@@ -124,17 +124,19 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
 ]
 
 // The process restarts after the parent has stored the result of a branch that called a child workflow.
-describe.each(["durable", "in memory"] as const)("process restarts after a child completes (child: %s)", (child) => {
-  it.effect.each(cases)("the parent stays responsible for the child: %s", ([, book, exit, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* booked(child, bank, book), exit)
-      bank.check(...kept)
-    })
+describe.each(["durable", "in memory"] as const)("completed children across worker restarts (child: %s)", (child) => {
+  it.effect.each(cases)(
+    "a parent keeps a child's work if it uses the result, and otherwise compensates it (expected: %s)",
+    ([, book, exit, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual(yield* booked(child, bank, book), exit)
+        bank.check(...kept)
+      })
   )
 
-  // An exit marked `final` is a point of no return.
-  it.effect("a rollback compensates a completed child, unless the child's exit is a point of no return", () =>
+  // A child that ends at an exit marked `final` can no longer be compensated.
+  it.effect("a parent's rollback compensates the completed children whose work is still reversible", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const book = Trip.split("Book", {
@@ -148,10 +150,12 @@ describe.each(["durable", "in memory"] as const)("process restarts after a child
   )
 })
 
-it.effect("a step is compensated if a non-durable child completed it before a restart and skips it afterwards", () =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
-    bank.check()
-  })
+it.effect(
+  "a completed step is compensated if a non-durable child takes a path without it after the worker restarts",
+  () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
+      bank.check()
+    })
 )

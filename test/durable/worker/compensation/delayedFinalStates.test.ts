@@ -67,7 +67,7 @@ const cases = [
 describe.each(["memory", ...durableHosts] as const)(
   "delayed transitions to a `final` state (workflow runs in: %s)",
   (host) => {
-    it.effect.each(cases)("steps stay reversible until the delay ends: %s", ([, act, kept]) =>
+    it.effect.each(cases)("earlier steps become irreversible when the delay ends (expected: %s)", ([, act, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
         const scenario = Effect.gen(function* () {
@@ -93,7 +93,7 @@ it.effect.each([
   ["a signal after", after(15, cancel()), ["charge"]],
   ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "cancelling compensates earlier steps during the delay before a point of no return, but not afterwards (request and timing: %s the delay)",
+  "earlier steps stay reversible while a transition to a `final` state is delayed (stopped by %s the delay)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -131,14 +131,14 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("long delays before a `final` state (variant: the state %s)", (_, implement) => {
+] as const)("long delays before `final` states (the `final` state %s)", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
     ["cancellation", 15, ["charge"]],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
   ] as const)(
-    "stopping a run compensates earlier steps during a 14-day delay, but not afterwards (stopped by: %s, on day: %d)",
+    "earlier steps become irreversible after a 14-day delay (run stopped by: %s, on day: %d)",
     ([end, day, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -49,14 +49,13 @@ const cancel = (id = "b") => Effect.andThen(Durable.cancel(Billing, id), reaches
 
 const toUndo = Effect.map(Durable.toUndo(Billing, "b"), (steps) => steps.map(({ seq }) => seq))
 
-// A state marked `final` is a point of no return: the steps before it are never undone.
 // A state or exit marked `final` is a point of no return: the steps before it can no longer be compensated.
 describe.each([
   ["memory", memoryJournal],
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("points of no return (journal: %s)", (_, kind) => {
+] as const)("`final` states as rollback boundaries (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -102,74 +101,68 @@ describe.each([
     })
   )
 
-  it.live(
-    "a cancellation still compensates earlier steps if it arrives just before the run reaches a point of no return",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, journal, undone } = yield* setUp
-        const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
-        const commit = (change: Change) =>
-          change.next?.place === "Active"
-            ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
-            : journal.commit(change)
-        yield* Effect.gen(function* () {
-          yield* settle(0)
-          yield* Billing.signal("b", "Settle")
-          assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
-        }).pipe(deployed(true, { ...journal, commit }))
-        assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
-      })
+  it.live("a run is still rolled back if it is cancelled just before entering a `final` state", () =>
+    Effect.gen(function* () {
+      const { deployed, journal, undone } = yield* setUp
+      const message = { kind: "cancel", name: "", payload: "null", at: Date.now() } as const
+      const commit = (change: Change) =>
+        change.next?.place === "Active"
+          ? Effect.andThen(journal.send({ workflow: "Billing", id: "b" }, message), journal.commit(change))
+          : journal.commit(change)
+      yield* Effect.gen(function* () {
+        yield* settle(0)
+        yield* Billing.signal("b", "Settle")
+        assert.deepInclude(yield* reaches("cancelled"), { state: "Pending" })
+      }).pipe(deployed(true, { ...journal, commit }))
+      assert.deepStrictEqual(undone, ["unsettle 1", ...refundsOf(1)])
+    })
   )
 
   // The deploy marks the state `final`. That does apply to runs that are still in the state.
-  it.live(
-    "a run can still compensate earlier steps if it left a state before a deploy made that state irreversible",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, undone } = yield* setUp
-        yield* Effect.gen(function* () {
-          for (const id of ["b", "renewed"]) {
-            yield* settle(1, id, Before)
-            yield* Before.signal(id, "Settle")
-            yield* reaches("waiting", 5, id, Before)
-          }
-          yield* settle(1, "pending", Before)
-          assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
-        }).pipe(deployed(false))
-        yield* Effect.gen(function* () {
-          assert.deepStrictEqual(yield* toUndo, [])
-          yield* cancel()
-          assert.deepStrictEqual(undone, [])
-          yield* Billing.signal("renewed", "Renew")
-          yield* reaches("waiting", 7, "renewed")
-          yield* cancel("renewed")
-          assert.deepStrictEqual(undone.splice(0), refundsOf(3))
-          yield* cancel("pending")
-          assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
-        }).pipe(deployed())
-      })
+  it.live("marking a state `final` does not affect runs that have already left it", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        for (const id of ["b", "renewed"]) {
+          yield* settle(1, id, Before)
+          yield* Before.signal(id, "Settle")
+          yield* reaches("waiting", 5, id, Before)
+        }
+        yield* settle(1, "pending", Before)
+        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+      }).pipe(deployed(false))
+      yield* Effect.gen(function* () {
+        assert.deepStrictEqual(yield* toUndo, [])
+        yield* cancel()
+        assert.deepStrictEqual(undone, [])
+        yield* Billing.signal("renewed", "Renew")
+        yield* reaches("waiting", 7, "renewed")
+        yield* cancel("renewed")
+        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
+        yield* cancel("pending")
+        assert.deepStrictEqual(undone, [...refundsOf(2), "unsettle 1", ...refundsOf(1)])
+      }).pipe(deployed())
+    })
   )
 
-  it.live(
-    "cancelling a copy made by `Durable.fork` compensates just the steps since the copy's latest point of no return",
-    () =>
-      Effect.gen(function* () {
-        const { deployed, undone } = yield* setUp
-        yield* Effect.gen(function* () {
-          yield* settle(2)
-          yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
-          yield* Billing.signal("fork", "Settle")
-          yield* reaches("waiting", 2, "fork")
-          yield* Billing.signal("fork", "Renew")
-          yield* reaches("waiting", 4, "fork")
-          yield* cancel("fork")
-        }).pipe(deployed())
-        assert.deepStrictEqual(undone, refundsOf(4))
-      })
+  it.live("cancelling a forked run rolls it back no further than its latest `final` state", () =>
+    Effect.gen(function* () {
+      const { deployed, undone } = yield* setUp
+      yield* Effect.gen(function* () {
+        yield* settle(2)
+        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+        yield* Billing.signal("fork", "Settle")
+        yield* reaches("waiting", 2, "fork")
+        yield* Billing.signal("fork", "Renew")
+        yield* reaches("waiting", 4, "fork")
+        yield* cancel("fork")
+      }).pipe(deployed())
+      assert.deepStrictEqual(undone, refundsOf(4))
+    })
   )
 
-  // It reads just the steps since the previous point of no return.
-  it.live("a run does not reread its whole history from the journal at each point of no return", () =>
+  // It reads just the steps since the previous `final` state.
+  it.live("a run does not reread its whole history each time it enters a `final` state", () =>
     Effect.gen(function* () {
       const { deployed, journal } = yield* setUp
       const searched: Array<readonly [visits: number, steps: number]> = []
@@ -184,7 +177,7 @@ describe.each([
   )
 
   it.live.each(basketCases)(
-    "a parent does not compensate steps that its child took before a point of no return (child's outcome: %s)",
+    "a parent does not compensate steps that its child has made irreversible (child's outcome: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const { journal, note, over, undone } = yield* setUp
@@ -202,8 +195,8 @@ describe.each([
   )
 })
 
-// The process crashes at every journal write.
-describe("crashes around points of no return", () => {
+// The process crashes at every journal write. A state or exit marked `final` is a rollback boundary.
+describe("rollback boundaries with repeated crashes", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -219,7 +212,7 @@ describe("crashes around points of no return", () => {
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)(
-    "cancelling a run compensates just the steps since its latest point of no return (signals before cancelling: %j)",
+    "cancelling a run rolls it back to its latest `final` state (signals that advanced the run: %j)",
     ([signals, hours, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -238,7 +231,7 @@ describe("crashes around points of no return", () => {
   )
 
   it.effect.each(basketCases)(
-    "a parent does not compensate steps that its child took before a point of no return (child's outcome: %s)",
+    "a parent does not compensate steps that its child has made irreversible (child's outcome: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -260,7 +253,8 @@ describe("crashes around points of no return", () => {
 
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
-it.live("a durable parent does not compensate an in-memory child that ended at a point of no return", () =>
+// The child ends at an exit marked `final`.
+it.live("a durable parent does not compensate an in-memory child that has made its work irreversible", () =>
   Effect.gen(function* () {
     const undone: Array<string> = []
     const note = (what: string) => void undone.push(what)
@@ -271,7 +265,7 @@ it.live("a durable parent does not compensate an in-memory child that ended at a
 )
 
 it.live.each(basketCases)(
-  "an in-memory parent does not compensate steps that its durable child took before a point of no return (child's outcome: %s)",
+  "an in-memory parent does not compensate steps that its durable child has made irreversible (child's outcome: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
@@ -281,7 +275,7 @@ it.live.each(basketCases)(
     })
 )
 
-it.live("cancelling a run compensates no earlier step once a migration has moved the run to a point of no return", () =>
+it.live("a migration makes a run's completed steps irreversible by moving the run to a state marked `final`", () =>
   Effect.gen(function* () {
     const Next = Workflow.define("Billing", { version: 2 })
       .signal("Renew")
@@ -305,7 +299,7 @@ it.live("cancelling a run compensates no earlier step once a migration has moved
   })
 )
 
-it("a definition's fingerprint mentions `final` only for the states and exits that are final", () => {
+it("a workflow's stored description includes a state's `final` option if it is set, and omits it otherwise", () => {
   assert.notInclude(JSON.stringify(fingerprint(Before.graph)), "final")
   assert.deepInclude(fingerprint(Billing.graph).places.Active, { final: true })
 })

@@ -130,21 +130,23 @@ describe.each([
   )
 })
 
-it.live("a compensation added by a deploy still runs if an operator asked to cancel the run before that deploy", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const [before, after] = undone["a task"]![0](shop)
-    yield* shop.process(before, paid)
-    yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
-    shop.bank.isDown = true
-    assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
-    shop.bank.isDown = false
-    assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
-      "failed",
-      0
-    ])
-    assert.deepStrictEqual(shop.seen, [receipt])
-  })
+it.live(
+  "a rollback uses a compensation that was deployed between the cancellation request and the start of the rollback",
+  () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      const [before, after] = undone["a task"]![0](shop)
+      yield* shop.process(before, paid)
+      yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
+      shop.bank.isDown = true
+      assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
+      shop.bank.isDown = false
+      assert.deepStrictEqual(yield* shop.process(after, Effect.andThen(Durable.undoAgain(Order, "o"), ended)), [
+        "failed",
+        0
+      ])
+      assert.deepStrictEqual(shop.seen, [receipt])
+    })
 )
 
 // A `catch`, a timer or an operator moved the run past the task.
@@ -166,28 +168,27 @@ it.live("a newly deployed compensation does not apply to a task that never compl
 
 // The run is cancelled after a deploy has added a compensation to a step that already ran.
 // In each case, the run fails and leaves the step for an operator to undo.
-describe("steps that predate their compensation", () => {
+describe("deploying a compensation for past steps", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live(
-    "a rollback asks for manual compensation if a `forEach` finished before the workflow began storing its items",
-    () =>
-      Effect.gen(function* () {
-        const shop = yield* openShop()
-        yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
-        const Pay = items(shop)
-          .journal(Schema.Void)
-          .compensate((c) => shop.refund(c))
-          .join(Join.all, join)
-        yield* shop.process(layerOf(Pay), asking)
-      })
+  it.live("an operator must compensate a `forEach` by hand if its items were never saved", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop()
+      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+      const Pay = items(shop)
+        .journal(Schema.Void)
+        .compensate((c) => shop.refund(c))
+        .join(Join.all, join)
+      yield* shop.process(layerOf(Pay), asking)
+    })
   )
 
-  it.live("a rollback asks for manual compensation if a step's work was done by a timer handler", () =>
+  // The timer's handler did the work, and the new compensation belongs to the task.
+  it.live("an operator must compensate a step by hand if its timer fired before its task finished", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
@@ -198,7 +199,7 @@ describe("steps that predate their compensation", () => {
     })
   )
 
-  it.live("a rollback asks for manual compensation if a step has been trimmed from the journal", () =>
+  it.live("an operator must compensate a step by hand if its history was deleted from the journal", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
@@ -212,7 +213,7 @@ describe("steps that predate their compensation", () => {
   )
 
   // The task may have succeeded, or its error may have been caught.
-  it.live("a rollback asks for manual compensation if the journal does not show whether a step succeeded", () =>
+  it.live("an operator must compensate a step by hand if the journal does not show whether it succeeded", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task with a catch"]![0](shop)

@@ -62,7 +62,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "a new compensation covers earlier work, but not work from before the latest point of no return (marked `final` before the deploy: %s, work done by: %s, `final` state's handler: %s)",
+  "deploying a compensation leaves irreversible steps alone (state was already `final`: %s, work done by: %s, `final` state's handler: %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -78,7 +78,7 @@ it.effect.each([
 
 // The run is in a delayed transition to a state marked `final`.
 it.effect.each(["signal", "cancellation"])(
-  "a rollback executes a compensation that a deploy added while the run waited to reach a point of no return (rollback caused by: %s)",
+  "a rollback executes a compensation that was deployed during a delayed transition (rollback caused by: %s)",
   (how) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -94,37 +94,36 @@ it.effect.each(["signal", "cancellation"])(
     })
 )
 
-// The state still has a compensation for its other transition, which must not be used instead.
-it.effect(
-  "a rollback fails if a deploy removed the transition that a step took, along with that transition's compensation",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const calls: Array<string> = []
-      const base = Workflow.define("Order")
-        .failure(Failure)
-        .state("Paid", Schema.Void, ["Held"])
-        .state("Held", Schema.Void, ["Done"])
-        .exit("Done")
-      const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
-      const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
-      const Paid = () => void calls.push("refund")
-      const before = Before.implement({
-        Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
-          Paid,
-          Held: () => void calls.push("release")
-        }),
-        Paid: ({ to }) => to.Held(),
-        Held: ({ to }) => to.Done.after("1 day")
-      })
-      const after = After.implement({
-        Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
-        Paid: ({ to }) => to.Held(),
-        Held: ({ to }) => to.Done.after("1 day")
-      })
-      yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
-      const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
-      const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
-      expect([run.status, calls]).toEqual(["failed", []])
+// The deploy removes the transition that the step took, and its compensation. The state still has a compensation for
+// its other transition.
+it.effect("a rollback fails rather than use the wrong compensation when a deploy has removed the right one", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const calls: Array<string> = []
+    const base = Workflow.define("Order")
+      .failure(Failure)
+      .state("Paid", Schema.Void, ["Held"])
+      .state("Held", Schema.Void, ["Done"])
+      .exit("Done")
+    const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
+    const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
+    const Paid = () => void calls.push("refund")
+    const before = Before.implement({
+      Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
+        Paid,
+        Held: () => void calls.push("release")
+      }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
     })
+    const after = After.implement({
+      Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
+      Paid: ({ to }) => to.Held(),
+      Held: ({ to }) => to.Done.after("1 day")
+    })
+    yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
+    const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
+    const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
+    expect([run.status, calls]).toEqual(["failed", []])
+  })
 )

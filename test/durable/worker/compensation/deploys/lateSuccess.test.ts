@@ -28,7 +28,7 @@ class Order extends Workflow.define("Order", { version: 2 })
   .start("Pay") {}
 
 it.effect(
-  "a compensation receives a migrated payload even if its step succeeded while a deploy was stopping the old worker",
+  "a new version migrates a result that arrived during the old worker's shutdown before compensating the step",
   () =>
     Effect.gen(function* () {
       const refunds: Array<unknown> = []

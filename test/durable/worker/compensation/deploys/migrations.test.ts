@@ -34,13 +34,13 @@ const cancelled = Effect.gen(function* () {
 
 // The migration has moved the run to another state.
 describe("rollbacks after a migration", () => {
-  // If there is none, the rollback uses the compensation for the state that the migration chose.
+  // If that transition has no compensation, the rollback uses the one for the state that the migration chose.
   it.live.each([
     [["Approve"], { cents: 5 }],
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a rollback prefers the compensation for the transition that a step actually took before the migration (compensations exist for transitions to: %s)",
+    "a step's original transition selects its compensation whenever possible (compensations exist for transitions to: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

@@ -30,7 +30,7 @@ it.effect.each([
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
 ] as const)(
-  "a rollback can compensate `forEach` items unless they were executed by code that predates their compensation (worker's code: %s, items: %j, final status: %s)",
+  "compensating `forEach` items requires that their worker already had the compensation (worker's code: %s, items: %j, final status: %s)",
   ([code, items, status]) =>
     Effect.gen(function* () {
       const office = new Office()

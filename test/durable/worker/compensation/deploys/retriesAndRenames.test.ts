@@ -58,32 +58,30 @@ const retried = Effect.andThen(Durable.retry(Sale, "s"), owed)
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("retries after a deploy adds compensation (journal: %s)", (_, journal) => {
-  describe.each(kinds)("work from before the deploy (kind: %s)", (kind) => {
+] as const)("retries after deploying a compensation (journal: %s)", (_, journal) => {
+  describe.each(kinds)("past steps (kind: %s)", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
     // `toUndo` lists the work, and further retries are rejected.
-    it.live(
-      "a run asks for manual compensation if its retry fails before repeating a step from before the deploy",
-      () =>
-        Effect.gen(function* () {
-          for (const failing of kind === "unfinished work"
-            ? ["Reserve" as const]
-            : (["Reserve", "before Pay"] as const)) {
-            const shop = yield* openShop(journal)
-            yield* shop.process(sale(shop, kind, false, first), started)
-            const asking = Effect.gen(function* () {
-              assert.deepStrictEqual(yield* retried, ["Pay"])
-              assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
-              assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
-              yield* Durable.resolve(Sale, "s", "refunded by hand")
-            })
-            yield* shop.process(sale(shop, kind, true, failing), asking)
-          }
-        })
+    it.live("a step needs manual compensation if a retry fails without repeating it", () =>
+      Effect.gen(function* () {
+        for (const failing of kind === "unfinished work"
+          ? ["Reserve" as const]
+          : (["Reserve", "before Pay"] as const)) {
+          const shop = yield* openShop(journal)
+          yield* shop.process(sale(shop, kind, false, first), started)
+          const asking = Effect.gen(function* () {
+            assert.deepStrictEqual(yield* retried, ["Pay"])
+            assert.include((yield* Durable.get(Sale, "s")).reason, "State 'Pay' has got a compensation since step 1")
+            assert.strictEqual((yield* Effect.flip(Durable.retry(Sale, "s")))._tag, "RunNotReady")
+            yield* Durable.resolve(Sale, "s", "refunded by hand")
+          })
+          yield* shop.process(sale(shop, kind, true, failing), asking)
+        }
+      })
     )
 
-    it.live("a step is compensated once, however often its run is retried afterwards", () =>
+    it.live("repeated retries never compensate the same work twice", () =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         yield* shop.process(sale(shop, kind, false, first), Effect.andThen(started, retried))
@@ -97,7 +95,7 @@ describe.each([
   })
 })
 
-describe("`forEach` items that were never stored", () => {
+describe("adding a compensation to a `forEach`", () => {
   class Renamed extends Workflow.define("Order", { version: 2 })
     .signal("Approval")
     .store({ total: Schema.Int })
@@ -139,7 +137,7 @@ describe("`forEach` items that were never stored", () => {
     ["added", "renamed"],
     ["stored", "added"]
   ] as const)(
-    "a rollback fails if the items predate their compensation, even after two deploys (first deploy: %s, second deploy: %s)",
+    "a rollback fails if the processed items were never saved (first deploy: %s, second deploy: %s)",
     ([between, last]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

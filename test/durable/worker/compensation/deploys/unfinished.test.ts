@@ -57,7 +57,7 @@ const owed = Effect.gen(function* () {
 const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
 
 // The `unfinished` compensation undoes work that started but gave no result.
-describe.each(kinds)("adding a compensation for unfinished steps (kind of step: %s)", (kind) => {
+describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)", (kind) => {
   /** Ends the first process while payment B is in flight. */
   const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
     office.hanging.add("B")
@@ -72,7 +72,7 @@ describe.each(kinds)("adding a compensation for unfinished steps (kind of step: 
   }
 
   it.effect.each(ends)(
-    "a step needs manual compensation if it was interrupted before the deploy and never resumed (interrupted by: %s)",
+    "a previously interrupted step needs manual compensation if the new code never resumes it (interrupted by: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -83,7 +83,7 @@ describe.each(kinds)("adding a compensation for unfinished steps (kind of step: 
   )
 
   it.effect.each(["B", "Ship"])(
-    "a rollback compensates a step that was interrupted before the deploy and resumed afterwards (step that fails after the deploy: %s)",
+    "a previously interrupted step can be compensated once the new code resumes it (next step to fail: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -95,7 +95,7 @@ describe.each(kinds)("adding a compensation for unfinished steps (kind of step: 
   )
 
   // The work failed before the deploy, and the retried run fails before it reaches that work.
-  it.effect("a step needs manual compensation if it failed before the deploy and has not been executed since", () =>
+  it.effect("a previously failed step needs manual compensation if the new code never retries it", () =>
     Effect.gen(function* () {
       const office = new Office()
       yield* failed(office)
@@ -106,7 +106,7 @@ describe.each(kinds)("adding a compensation for unfinished steps (kind of step: 
   )
 
   it.effect.each(["B", "Ship"])(
-    "a rollback compensates a step that failed before the deploy, if a retry executed the step again afterwards (step that fails after the deploy: %s)",
+    "a previously failed step can be compensated once the new code retries it (next step to fail: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -120,7 +120,7 @@ describe.each(kinds)("adding a compensation for unfinished steps (kind of step: 
       })
   )
 
-  it.effect("a rollback compensates an interrupted or failed step if the step started after the deploy", () =>
+  it.effect("a rollback compensates an interrupted or failed step that the new code started", () =>
     Effect.gen(function* () {
       const [cancelled, behind] = [new Office(), new Office()]
       yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
