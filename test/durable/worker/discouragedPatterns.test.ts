@@ -88,6 +88,7 @@ describe("warnings about the `forEach` option `name`", () => {
       )
     })
 
+  // An in-memory run does not warn.
   it.effect.each([
     ["unnamed objects", over(({ payload }) => payload.rows), "without a `name`", 1],
     [
@@ -108,7 +109,7 @@ describe("warnings about the `forEach` option `name`", () => {
       0
     ]
   ] as const)(
-    "a durable run, unlike an in-memory run, warns if the option does not give each object a unique name (items: %s)",
+    "a durable run warns if the items are objects without unique names (items: %s)",
     ([_, pay, what, remarks]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, reading, [])).toEqual([])
@@ -134,7 +135,8 @@ describe("warnings about the `forEach` option `name`", () => {
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  it("`sluice check` reports a missing `name` option for objects from a payload, but never calls code that fetches items", () => {
+  // The items that need a name are objects taken from the state's payload.
+  it("`sluice check` finds items that need a name, without executing code that fetches data", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -196,7 +198,7 @@ describe("warnings about non-durable child workflows", () => {
   )
 
   // The advice is given because the child's payload type has no schema.
-  it("`sluice check` advises making a child with compensations durable", () => {
+  it("`sluice check` recommends that a child be durable if it has compensations", () => {
     const Local = Workflow.define("Local").state("Act", Workflow.type<number>(), ["Done"]).exit("Done").start("Act")
     const local = Local.implement({
       Act: Local.task("Act", ({ to }) => to.Done()).compensate({ Done: Function.constVoid })
@@ -206,7 +208,7 @@ describe("warnings about non-durable child workflows", () => {
   })
 })
 
-describe("warnings about repetition in `.guard` wrappers", () => {
+describe("warnings about wrappers that repeat work", () => {
   const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
   const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
   const slow = () => Effect.sleep("5 seconds")
@@ -216,6 +218,7 @@ describe("warnings about repetition in `.guard` wrappers", () => {
     .compensate({ charge: Function.constVoid })
     .journal({ charge: Schema.Void })
 
+  // The warning appears both at run time and in `sluice check`.
   it.effect.each([
     ["races two copies of a compensated task", Pay.implement({ Work: paying.guard(hedge) })],
     ["repeats a compensated task", Pay.implement({ Work: paying.guard(again) })],
@@ -231,7 +234,7 @@ describe("warnings about repetition in `.guard` wrappers", () => {
       })
     ]
   ] as const)(
-    "repeating compensable work causes a warning at run time and in `sluice check` (behaviour: the wrapper %s)",
+    "a warning is given if a `.guard` wrapper repeats work that has a compensation (behaviour: the wrapper %s)",
     ([_, pay]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, compensated, [])).toEqual([

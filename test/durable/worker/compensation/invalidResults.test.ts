@@ -90,8 +90,9 @@ describe.each(Object.entries(kinds))("schema-invalid step results (step: %s)", (
       })
   )
 
+  // The first rollback fails, and an operator retries it in a new process.
   it.live.each(Object.entries(invalidReceipts))(
-    "a compensation still receives the invalid result when an operator retries the rollback after a restart (the result violates: %s)",
+    "a compensation still receives the invalid result after a restart (the result violates: %s)",
     ([name, receipt]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
@@ -191,7 +192,7 @@ it.live("retrying a run does not duplicate the side effect of a branch whose res
 )
 
 // After a restart, the compensation receives the copy of the item that is stored in the journal.
-describe("compensating `forEach` items from a `Stream`", () => {
+describe("compensation of streamed `forEach` items", () => {
   class Row {
     readonly id = "a"
     readonly due = new Date(7)
@@ -233,7 +234,7 @@ describe("compensating `forEach` items from a `Stream`", () => {
   )
 
   it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "a compensation can read a property that the `forEach` handler added to the item (original item: %o)",
+    "a compensation can read a property that was added to an item during processing (original item: %o)",
     (row) =>
       Effect.map(
         undoing<object & { note?: string }>(
@@ -245,7 +246,7 @@ describe("compensating `forEach` items from a `Stream`", () => {
   )
 
   // The journal cannot save a getter or a nested class instance.
-  it.live("the rollback fails if the compensation reads a property that the journal could not save", () =>
+  it.live("a compensation fails if it reads a part of the item that the journal could not save", () =>
     Effect.gen(function* () {
       const nested = () => ({ id: "a", row: new Row() })
       assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])

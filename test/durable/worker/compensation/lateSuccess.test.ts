@@ -14,7 +14,8 @@ class Order extends Workflow.define("Order")
   .start("Pay") {}
 
 // The async task succeeds after the run was cancelled, so both compensations are called.
-it.effect("a task's compensations for finished work and for unfinished work get different idempotency keys", () =>
+// A task can have one compensation for finished work and another for unfinished work.
+it.effect("two different compensations of the same task get different idempotency keys", () =>
   Effect.gen(function* () {
     const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
     const requests = new Map<string, string>()

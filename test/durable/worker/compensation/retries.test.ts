@@ -51,7 +51,7 @@ const atApproval = Durable.wait(Order, "o", { until: "Approve" })
 
 describe.each(Object.entries(kinds))("retrying after a failed compensation (step: %s)", (_, kind) => {
   it.live.each([{ from: { Pay: 100 } }, { visit: 0 }])(
-    "a retry from a chosen step is rejected until the compensation has succeeded (options: %o)",
+    "an operator cannot choose a step to restart the run from until the compensation succeeds (retry options: %o)",
     (options) =>
       Effect.gen(function* () {
         const shop = yield* openShop()
@@ -87,41 +87,40 @@ it.live("retrying a failed run does not duplicate a side effect that the rollbac
   })
 )
 
-it.live(
-  "a run becomes `blocked` if a migration would move it to an exit without compensating an interrupted step",
-  () =>
-    Effect.gen(function* () {
-      class Order2 extends Workflow.define("Order", { version: 2 })
-        .state("Pay", Schema.Int, ["Done"])
-        .exit("Done")
-        .failure(CompensationFailed)
-        .start("Pay") {}
-      const shop = yield* openShop()
-      const hasCharged = Latch.makeUnsafe()
-      const hanging = Order.task("Pay", (c) =>
-        Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
-      ).compensate({}, { unfinished: (c) => shop.refund(c) })
-      const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
-      yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+// The run becomes `blocked` instead.
+it.live("a migration cannot end a run that still has an interrupted step to compensate", () =>
+  Effect.gen(function* () {
+    class Order2 extends Workflow.define("Order", { version: 2 })
+      .state("Pay", Schema.Int, ["Done"])
+      .exit("Done")
+      .failure(CompensationFailed)
+      .start("Pay") {}
+    const shop = yield* openShop()
+    const hasCharged = Latch.makeUnsafe()
+    const hanging = Order.task("Pay", (c) =>
+      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+    ).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
 
-      const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
-      const migrations = [
-        Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
-      ]
-      const operating = Effect.gen(function* () {
-        const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
-          until: ({ status }) => status !== "running",
-          schedule: Schedule.spaced(1),
-          times: 5000
-        })
-        assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
-        const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
-        assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
-        yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+    const migrations = [
+      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+    ]
+    const operating = Effect.gen(function* () {
+      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+        until: ({ status }) => status !== "running",
+        schedule: Schedule.spaced(1),
+        times: 5000
       })
-      yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
-      shop.bank.check()
+      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+      const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+      assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
+      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
     })
+    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+    shop.bank.check()
+  })
 )
 
 // Older Sluice releases stored such a run as `cancelled`, which the test simulates.
@@ -148,8 +147,9 @@ it.live(
     })
 )
 
+// `Durable.resolve` records that the runs were compensated by hand.
 it.live(
-  "calling `Durable.resolve` on a parent also marks its failed child as undone, so that both runs can be purged from the journal",
+  "a failed parent and its child can both be purged after an operator calls `Durable.resolve` on the parent",
   () =>
     Effect.gen(function* () {
       const shop = yield* openShop()

@@ -50,18 +50,18 @@ const blocked = (id: string) =>
     until(Durable.get(Sale, id), ({ status }) => status === "blocked")
   )
 
-// The operator passes an exit state as the `from` option.
+// The operator passes an exit state as the `from` option of `Durable.retry`.
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("resuming runs at an exit state (journal: %s)", (_, journal) => {
+] as const)("ending a run by hand (journal: %s)", (_, journal) => {
   // The compensations are called only if that exit has `rollback: true`.
   it.live.each([
     [{ Sold: "by hand" }, "done", 1, ["hold"]],
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
   ] as const)(
-    "a blocked run ends in the exit state that an operator chooses for it (chosen exit: %j)",
+    "an operator can end a blocked run by choosing one of the workflow's exits (chosen exit: %j)",
     ([from, status, steps, kept]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
@@ -79,7 +79,7 @@ describe.each([
       })
   )
 
-  it.live("an operator cannot send a run to an exit state while a failed compensation is unresolved", () =>
+  it.live("an operator cannot end a run that still has a step to compensate", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
@@ -99,25 +99,23 @@ describe.each([
       branch: Order.split("Pay", { sale: child }).join(Join.all, next),
       item: Order.forEach("Pay", () => ["a"], child).join(Join.all, next)
     })
-  )(
-    "a waiting parent continues once an operator sends its blocked child to an exit state (child called from: %s)",
-    ([, Pay]) =>
-      Effect.gen(function* () {
-        const shop = yield* openShop(journal)
-        const operating = Effect.gen(function* () {
-          yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-          yield* Durable.retry(Order, "o")
-          const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
-          const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
-          assert.strictEqual(
-            stalled,
-            `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
-          )
-          yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
-          yield* Durable.wait(Order, "o", { until: "Approve" })
-          assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
-        })
-        yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+  )("a waiting parent continues after an operator ends the blocked child run (child called from: %s)", ([, Pay]) =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      const operating = Effect.gen(function* () {
+        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
+        yield* Durable.retry(Order, "o")
+        const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
+        const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
+        assert.strictEqual(
+          stalled,
+          `its child workflow '${blockedChild!.id}' of 'Sale' is blocked: retry or cancel that run`
+        )
+        yield* Durable.retry(Sale, blockedChild!.id, { from: { Sold: "by hand" } })
+        yield* Durable.wait(Order, "o", { until: "Approve" })
+        assert.isUndefined((yield* Durable.get(Order, "o")).stalled)
       })
+      yield* shop.process(Layer.provideMerge(layerOf(Pay), sale(shop)), operating)
+    })
   )
 })

@@ -141,19 +141,18 @@ const durably = <A, E>(
   )
 
 describe.each(["memory", ...durableHosts] as const)(
-  "workflows with rollback turned off (run hosted in: %s)",
+  "compensation without a final rollback (execution mode: %s)",
   (host) => {
-    it.effect.each(cases)(
-      "a run still compensates the attempts and branches that it discards on the way to completing (event: %s)",
-      ([, pay, kept]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-          bank.check(...kept)
-        })
+    it.effect.each(cases)("a run still compensates work that it retries or abandons (scenario: %s)", ([, pay, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+        bank.check(...kept)
+      })
     )
 
-    it.effect("a run compensates every attempt except the last when all attempts of a step time out", () =>
+    // Every attempt times out. The last one fails the run, so the `rollback` option applies to it.
+    it.effect("a timed-out attempt is compensated only if a retry follows it", () =>
       Effect.gen(function* () {
         const bank = new Bank()
         const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
@@ -162,6 +161,7 @@ describe.each(["memory", ...durableHosts] as const)(
       })
     )
 
+    // Every attempt fails, an hour apart. The last one fails the run, so the `rollback` option applies to it.
     it.effect.each<readonly [what: string, pay: (bank: Bank) => Pay]>([
       ["a split", (bank) => both(bank, down).retry(hourly)],
       ["a task", (bank) => unsureTask(bank, down).retry(hourly)],
@@ -174,14 +174,12 @@ describe.each(["memory", ...durableHosts] as const)(
             .policy({ card: (branch) => branch.retry(hourly) })
             .join(Join.all, done)
       ]
-    ])(
-      "a run that fails after delayed retries compensates every attempt except the last (retried work: %s)",
-      ([, pay]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-          bank.check("card")
-        })
+    ])("a failed attempt is compensated only if a retry follows it (retried work: %s)", ([, pay]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+        bank.check("card")
+      })
     )
   }
 )

@@ -95,7 +95,7 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)("terminating runs with stuck compensations (run hosted in: %s)", (host) => {
+describe.each(durableHosts)("terminating a run during a compensation (execution mode: %s)", (host) => {
   const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
     Effect.gen(function* () {
       const card: Layer.Layer<Card, never, Durable.Journal> =
@@ -108,7 +108,7 @@ describe.each(durableHosts)("terminating runs with stuck compensations (run host
     }).pipe(passing)
 
   it.effect.each(cases)(
-    "an operator can resume a terminated run's compensation by calling `undoAgain` (compensation of: %s)",
+    "an operator can later finish the compensation by calling `Durable.undoAgain` (work being compensated: %s)",
     ([, pay, child]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -123,7 +123,7 @@ describe.each(durableHosts)("terminating runs with stuck compensations (run host
   )
 
   it.effect.each(["fine", "declined"])(
-    "an operator can resume a terminated child's compensation by calling `undoAgain` on the parent (child's input: %s)",
+    "calling `Durable.undoAgain` on a parent finishes the compensation of a child that an operator terminated (child's input: %s)",
     (input) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -165,7 +165,7 @@ describe("terminating runs with no worker online", () => {
     }).pipe(passing)
 
   it.effect.each(cases.filter(([, , child]) => child === undefined))(
-    "an operator can resume a terminated run's stuck compensation once a worker has started again (compensation of: %s)",
+    "a terminated run can still be compensated after a worker comes back online (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -173,8 +173,9 @@ describe("terminating runs with no worker online", () => {
       })
   )
 
+  // There is no permanent worker. `Durable.work` is called every ten minutes instead.
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "an operator can resume a terminated run's stuck compensation when periodic `Durable.work` calls replace a permanent worker (compensation of: %s)",
+    "a terminated run can still be compensated by a worker that starts periodically (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -191,8 +192,9 @@ describe("terminating runs with no worker online", () => {
   )
 
   // The worker with the incompatible version is the one that handles the termination.
+  // The deploy is then reverted, and an operator resumes the compensation.
   it.effect.each(cases.slice(0, 2))(
-    "an operator can resume a terminated run's stuck compensation after an incompatible version is deployed and reverted (compensation of: %s)",
+    "deploying an incompatible workflow version does not lose a terminated run's pending compensations (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

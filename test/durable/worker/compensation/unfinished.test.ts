@@ -72,7 +72,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
   ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
 ])(
-  "every interrupted item is compensated if a `forEach` fails after a restart (list contains: items %s)",
+  "a failed `forEach` compensates every item that an earlier shutdown interrupted (list: items %s)",
   ([, items, options]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -102,7 +102,7 @@ it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { rea
     })
 )
 
-it.effect("a rollback does not treat a completed step as unfinished work to compensate", () =>
+it.effect("a compensation meant for unfinished work is not called for a completed step", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const order = Order.implement({
@@ -163,8 +163,9 @@ class Invoice extends Workflow.define("Invoice")
   .exit("Settled", Schema.Void)
   .start("Send") {}
 
-// Each call gets its own idempotency key.
-it.effect("a waiting step is compensated each time its wait for a signal times out or is cancelled", () =>
+// Each call of the compensation gets its own idempotency key.
+// The first attempt times out, and the second is cancelled.
+it.effect("a step is compensated after each unsuccessful attempt to wait for a signal", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })

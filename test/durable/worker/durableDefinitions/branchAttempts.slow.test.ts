@@ -191,33 +191,37 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
   }
 ]
 
-describe.each(scenarios)("branch attempts with `.undo` (scenario: $name)", ({ answers, calls, chain, paid }) => {
-  // In `calls`, equal numbers mean the same idempotency key.
-  it.effect.each(["item", "branch", "undo first"])(
-    `an in-memory run compensates a branch at most once, however many attempts it makes (expected calls: ${calls}, branch kind: %s)`,
-    (form) =>
-      Effect.gen(function* () {
-        const bank = makeBank(answers)
-        yield* Testing.run(makeOrder(bank, chain, form), undefined)
-        expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
-      }).pipe(quiet)
-  )
+describe.each(scenarios)(
+  "compensating a retried branch with `.undo` (scenario: $name)",
+  ({ answers, calls, chain, paid }) => {
+    // In `calls`, equal numbers mean the same idempotency key.
+    it.effect.each(["item", "branch", "undo first"])(
+      `an in-memory run compensates all attempts of a branch with at most one call (expected calls: ${calls}, branch kind: %s)`,
+      (form) =>
+        Effect.gen(function* () {
+          const bank = makeBank(answers)
+          yield* Testing.run(makeOrder(bank, chain, form), undefined)
+          expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
+        }).pipe(quiet)
+    )
 
-  it.effect.each([0, 2])(
-    "a durable run makes the same calls as an in-memory run, retrying any failed `.undo` (undo failures: %i)",
-    (failingRefunds) =>
-      Effect.gen(function* () {
-        const bank = makeBank(answers, failingRefunds)
-        const id = yield* asClient(Durable.start(Order, undefined))
-        yield* work(makeOrder(bank, chain), 8)
-        const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
-        expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
-        expect((yield* asClient(Durable.get(Order, id))).status).toBe(
-          paid || calls.includes("catch") ? "done" : "failed"
-        )
-      }).pipe(inJournal)
-  )
-})
+    // The durable run also retries the compensation each time it fails.
+    it.effect.each([0, 2])(
+      "a durable run executes and compensates a branch just as an in-memory run does (compensation failures: %i)",
+      (failingRefunds) =>
+        Effect.gen(function* () {
+          const bank = makeBank(answers, failingRefunds)
+          const id = yield* asClient(Durable.start(Order, undefined))
+          yield* work(makeOrder(bank, chain), 8)
+          const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
+          expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
+          expect((yield* asClient(Durable.get(Order, id))).status).toBe(
+            paid || calls.includes("catch") ? "done" : "failed"
+          )
+        }).pipe(inJournal)
+    )
+  }
+)
 
 // The item declares its compensation with `.undo`. `paid` is the number of charges that remain at the end.
 it.effect.each([
@@ -255,7 +259,7 @@ it.effect.each([
     }).pipe(inJournal)
 )
 
-it.effect("cancelling a run undoes a `forEach` item that is waiting for a retry", () =>
+it.effect("cancelling a run compensates the failed attempt of a `forEach` item that is waiting for a retry", () =>
   Effect.gen(function* () {
     const bank = makeBank(["504"])
     const order = makeOrder(bank, retried)
@@ -296,7 +300,7 @@ it.effect.each([
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
 ])(
-  "a waiting run completes after a deploy changes which method, `.compensate` or `.undo`, declares a compensation (before: $before, after: $after)",
+  "a waiting run still completes after a deploy switches between `.compensate` and `.undo` (before: $before, after: $after)",
   ({ after, before, calls }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "ok"])

@@ -49,7 +49,7 @@ describe("run timeouts and their defaults", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("the start options `timeout` and `at` change a run's default deadline", () =>
+  it.effect("a run's deadline takes account of a custom timeout or a delayed start", () =>
     Effect.gen(function* () {
       const starts = [
         {},
@@ -109,7 +109,7 @@ describe("run timeouts and their defaults", () => {
   )
 
   // `Workflow.define` has no default timeout, and the fork does not inherit the one given at the start.
-  it.effect("forking a run warns that its timeout is lost if the workflow has no default timeout", () => {
+  it.effect("a warning is logged when a fork does not inherit the original run's timeout", () => {
     class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
     const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
     const warnings: Array<unknown> = []

@@ -234,7 +234,7 @@ it.effect(
     })
 )
 
-it.effect("retrying a `forEach` state repeats even the items completed before a restart", () =>
+it.effect("retrying a `forEach` state repeats all items, including those that an earlier process completed", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const trip = (ends: ReadonlyArray<Effect.Effect<number, string>>) => {

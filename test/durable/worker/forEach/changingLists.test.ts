@@ -24,7 +24,7 @@ const lists = [
 const cases = lists.flatMap((later, at) => ["park", "stream", "stop"].map((how) => ({ later, how, hasLost: at < 2 })))
 
 it.effect.each(cases)(
-  "a restarted `forEach` warns about lost results exactly when its recomputed list lacks a completed item (variant: $how, new list: $later)",
+  "a `forEach` warns about lost results only if a completed item has left the list after a restart (variant: $how, new list: $later)",
   ({ hasLost, how, later }) => {
     const warnings: Array<string> = []
     let rows = ["a", "b", "c"]
@@ -64,7 +64,7 @@ it.effect.each([
   { how: "rollback", reads: "results", paid: 1 },
   { how: "attempt", reads: "store", paid: 2 }
 ])(
-  "a `forEach` warns if it executes again and its recomputed list lacks a completed item (executed again after: $how)",
+  "a repeated `forEach` warns if an item that it already completed is no longer in the list (repeated after: $how)",
   ({ how, paid, reads }) => {
     const warnings: Array<string> = []
     const unpaid = new Set(["a", "b"])
@@ -102,27 +102,26 @@ it.effect.each([
 )
 
 // The item that made the change has completed and left the list.
-it.effect(
-  "a `forEach` warns that a crash may have lost a completed item's store changes, made through a helper function",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const unpaid = new Set(["a", "b"])
-      let calls = 0
-      const add = (values: Workflow.Context<typeof Batch, "Pay">["store"]) => values.update("paid", (paid) => paid + 1)
-      const Pay = Batch.forEach(
-        "Pay",
-        () => unpaid,
-        function* ({ item, store }) {
-          if (++calls === 2) yield* Effect.never
-          unpaid.delete(item)
-          yield* add(store)
-        },
-        { concurrency: 1 }
-      ).join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid))
-      const layer = Durable.layer(Batch.implement({ Lock: ({ to }) => to.Pay(), Pay }), options)
-      const id = yield* office.process(layer, Durable.start(Batch, undefined), "crash")
-      yield* office.process(layer, Effect.andThen(minute, Durable.wait(Batch, id)))
-      expect(office.warnings).toContainEqual(expect.stringContaining("may have lost"))
-    })
+// The item passes the store to a helper function, which makes the change.
+it.effect("a `forEach` warns after a crash that an item's changes to the store may have been lost", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const unpaid = new Set(["a", "b"])
+    let calls = 0
+    const add = (values: Workflow.Context<typeof Batch, "Pay">["store"]) => values.update("paid", (paid) => paid + 1)
+    const Pay = Batch.forEach(
+      "Pay",
+      () => unpaid,
+      function* ({ item, store }) {
+        if (++calls === 2) yield* Effect.never
+        unpaid.delete(item)
+        yield* add(store)
+      },
+      { concurrency: 1 }
+    ).join(Join.all, ({ store, to }) => Effect.map(store.get("paid"), to.Paid))
+    const layer = Durable.layer(Batch.implement({ Lock: ({ to }) => to.Pay(), Pay }), options)
+    const id = yield* office.process(layer, Durable.start(Batch, undefined), "crash")
+    yield* office.process(layer, Effect.andThen(minute, Durable.wait(Batch, id)))
+    expect(office.warnings).toContainEqual(expect.stringContaining("may have lost"))
+  })
 )

@@ -17,7 +17,7 @@ class Payout extends Workflow.define("Payout")
   .start("Pay") {}
 
 it.effect.each([false, true])(
-  "a run becomes `blocked` if `forEach` items share a name and fewer of them are listed after a restart (results saved: %s)",
+  "a restarted run becomes `blocked` if one of several identically named `forEach` items has left the list (results saved: %s)",
   (isStored) => {
     const bank = new Bank()
     const all = ["may", "june", "july"]
@@ -54,7 +54,7 @@ it.effect.each([
   ["were undone before the run parked", [50, 50, 7], "parked", "done"],
   ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "a `forEach` retry may list fewer copies of an item, unless the dropped copies left uncompensated side effects (history: the copies %s)",
+  "a retried `forEach` accepts a list with fewer duplicates only if the removed items left no side effects (history: the duplicates %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

@@ -265,7 +265,7 @@ describe("`history` with `joins`", () => {
 })
 
 // The journal stores the summary under that same name, so this run has no `lastJoin`.
-it.live("the engine's record of a join's branches does not overwrite a user's store key named \"last join\"", () => {
+it.live("a user's store key is not overwritten when the engine uses the same name for a join summary", () => {
   class Old extends Workflow.define("Old")
     .store({ "last join": Schema.String }, { "last join": "" })
     .state("Ask", Schema.Void, ["Done"])

@@ -93,7 +93,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   "`forEach` lists recomputed after a restart (list type: %s)",
   (source) => {
     describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-      "processed items no longer listed (item kind: %s)",
+      "omitted items (item kind: %s)",
       (work) => {
         const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
         const program = (office: Office): Program => ({
@@ -105,16 +105,18 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         // Without `unfinished`, the journal does not record that B has started.
         const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
-        it.effect.each(ends)("the join still receives those items' saved results (process ended by: %s)", (end) =>
-          Effect.gen(function* () {
-            const office = new Office()
-            const run = yield* restarted(office, program(office), program(office), end)
-            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-            office.bank.check("A", "B", "C", ...fees)
-          })
+        it.effect.each(ends)(
+          "the join receives the saved result of an item that has left the list (process ended by: %s)",
+          (end) =>
+            Effect.gen(function* () {
+              const office = new Office()
+              const run = yield* restarted(office, program(office), program(office), end)
+              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+              office.bank.check("A", "B", "C", ...fees)
+            })
         )
 
-        it.effect("`Join.atLeast` still counts those items as successes", () =>
+        it.effect("`Join.atLeast` counts a successful item that has left the list", () =>
           Effect.gen(function* () {
             const office = new Office()
             const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
@@ -126,7 +128,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         )
 
         // The contents of the items change too, so the engine cannot recognize them that way either.
-        it.effect("a run becomes `blocked` if a deploy changes the `name` option that identifies items", () =>
+        it.effect("a run becomes `blocked` if a deploy changes how items are named", () =>
           Effect.gen(function* () {
             const office = new Office()
             const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
@@ -138,7 +140,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
           })
         )
 
-        it.effect("a rollback still compensates those items if the journal recorded them", () =>
+        it.effect("a rollback compensates a recorded item that has left the list", () =>
           Effect.gen(function* () {
             const office = new Office()
             office.failing.add("book")
@@ -169,7 +171,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 
         // The new items may be the same work under different names.
         it.effect.each(Object.entries(changes))(
-          "a run stays `blocked` until the original items return (change: the new items have %s)",
+          "a run stays `blocked` until the list has its original items again (change: the new items have %s)",
           ([, [before, after]]) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -184,8 +186,9 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
             })
         )
 
+        // The two items have different ids.
         it.effect.each(ends)(
-          "a run completes if an item with a new id replaces a completed item (process ended by: %s)",
+          "a run completes if the new list replaces a completed item with a different one (process ended by: %s)",
           (end) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -199,7 +202,8 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         )
 
         // The properties of each item are reordered too.
-        it.effect("reordering items duplicates no side effects, even without a `name` option", () =>
+        // The `forEach` has no `name` option.
+        it.effect("reordering the items duplicates no side effects", () =>
           Effect.gen(function* () {
             const office = new Office()
             const rows = () => ["D", "C", "B", "A"].map((id) => ({ readAt: 0, id }))
@@ -211,7 +215,8 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
       }
     )
 
-    it.effect("a run completes despite changed item contents if the item handler never uses an idempotency key", () =>
+    // Without keys, a changed item cannot repeat a side effect under a new key.
+    it.effect("items may change without blocking the run if they use no idempotency keys", () =>
       Effect.gen(function* () {
         const office = new Office()
         const program: Program = { rows: abc, source, work: "no key" }
@@ -224,7 +229,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 describe.each(["by itself", "as a child in memory"])(
-  "retrying `forEach` with a changed list (`forEach` executes: %s)",
+  "retrying `forEach` with a changed list (the `forEach` is executed: %s)",
   (how) => {
     class Flush extends Workflow.define("Flush")
       .failure(Failure)
@@ -233,6 +238,7 @@ describe.each(["by itself", "as a child in memory"])(
       .start("Send") {}
     type Ids = Readonly<Record<string, number | string | undefined>>
 
+    // The `forEach` has no `name` option to identify the items.
     it.effect.each<readonly [string, Ids, Ids, string, string]>([
       ["a row with a new id is processed normally", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
       [
@@ -264,40 +270,38 @@ describe.each(["by itself", "as a child in memory"])(
         "AB"
       ],
       ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
-    ])(
-      "a retry duplicates no side effect, even without a `name` option to identify the items (expected: %s)",
-      ([, first, next, status, sent]) =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const rows = () => {
-            const isRetried = office.paid.has("B") && office.failing.delete("B")
-            return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
-          }
-          const flush = Flush.implement({
-            Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
-              Join.all,
-              ({ to }) => to.Sent()
-            )
-          })
-          const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
-            .join(Join.all, ({ to }) => to.Book([]))
-            .retry({ times: 1 })
-          const call = Batch.task(
-            "Pay",
-            Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
-          ).retry({ times: 1 })
-          const batch = Batch.implement({
-            Pay: how === "by itself" ? own : call,
-            Book: ({ payload, to }) => to.Paid(payload)
-          })
-          office.failing.add("B")
-          const run = yield* office.process(
-            Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
-            Effect.andThen(start, later)
+    ])("a retry does not duplicate an item's side effect (scenario: %s)", ([, first, next, status, sent]) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const rows = () => {
+          const isRetried = office.paid.has("B") && office.failing.delete("B")
+          return Object.entries(isRetried ? next : first).map(([to, id]) => ({ to, text: "long".repeat(20), id }))
+        }
+        const flush = Flush.implement({
+          Send: Flush.forEach("Send", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 }).join(
+            Join.all,
+            ({ to }) => to.Sent()
           )
-          assert.strictEqual(run.status, status, run.reason)
-          office.bank.check(...sent)
         })
+        const own = Batch.forEach("Pay", rows, (c) => office.pay(c.item.to, c), { concurrency: 1 })
+          .join(Join.all, ({ to }) => to.Book([]))
+          .retry({ times: 1 })
+        const call = Batch.task(
+          "Pay",
+          Workflow.call(Flush, () => undefined, { Sent: ({ to }) => to.Book([]) })
+        ).retry({ times: 1 })
+        const batch = Batch.implement({
+          Pay: how === "by itself" ? own : call,
+          Book: ({ payload, to }) => to.Paid(payload)
+        })
+        office.failing.add("B")
+        const run = yield* office.process(
+          Layer.provide(Durable.layer(batch), Workflow.layer(flush)),
+          Effect.andThen(start, later)
+        )
+        assert.strictEqual(run.status, status, run.reason)
+        office.bank.check(...sent)
+      })
     )
   }
 )
@@ -343,8 +347,9 @@ it.effect("a workflow migration does not duplicate the side effects of named `fo
 )
 
 // The items are class instances, which the journal cannot restore.
+// The recomputed list no longer contains the item either.
 it.effect.each(["stored", "unfinished"] as const)(
-  "a restarted run becomes `blocked` if its `forEach` no longer lists a started item that the journal cannot rebuild (item kind: %s)",
+  "a run becomes `blocked` if a restart loses a `forEach` item that had already started (item kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -384,8 +389,9 @@ it.effect(
 )
 
 // The contents of the items differ each time the list is read.
+// The results of the items are not saved.
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
-  "`forEach` items without saved results (list type: %s)",
+  "recognizing `forEach` items by name (list type: %s)",
   (source) => {
     const program = (office: Office): Program => ({
       rows: () => abc({ due: new Date(office.paid.size) }),
@@ -395,7 +401,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     const renamed = (office: Office): Program => ({ ...program(office), name: ({ id }) => `row ${id}` })
 
     it.effect.each(ends)(
-      "a run stays `blocked` until a change to the `name` option that identifies items is reverted (process ended by: %s)",
+      "a run stays `blocked` after a deploy renames its items, until the deploy is reverted (process ended by: %s)",
       (end) =>
         Effect.gen(function* () {
           const office = new Office()
@@ -410,19 +416,17 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         })
     )
 
-    it.effect(
-      "a restarted run completes despite changed item contents if the `name` option still returns the same names",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const all = program(office)
-          const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
-          assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
-          office.bank.check("A", "B", "C")
-        })
+    it.effect("a restarted run completes if its items have new contents but the same names", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        const all = program(office)
+        const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
+        assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
+        office.bank.check("A", "B", "C")
+      })
     )
 
-    it.effect("a retried run becomes `blocked` if a deploy has changed the `name` option that identifies items", () =>
+    it.effect("a retried run becomes `blocked` if a deploy has renamed its items", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.failing.add("B")
@@ -436,7 +440,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 // The `forEach` has no `.journal`, so the results of its items are not saved.
-describe("`forEach` lists without already processed items", () => {
+describe("`forEach` lists that omit processed items", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -465,16 +469,15 @@ describe("`forEach` lists without already processed items", () => {
   }
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
-    it.effect(
-      `a restarted run completes unless a deploy has changed the \`name\` option that identifies items (items: ${what})`,
-      () =>
-        Effect.gen(function* () {
-          const [same, changed] = [new Office(), new Office()]
-          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
-          same.bank.check("A", "B", "C")
-          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
-          changed.bank.check("A", "B")
-        })
+    // A deploy that changes the `name` option blocks the run.
+    it.effect(`a restarted run completes only if items are still named in the same way (items: ${what})`, () =>
+      Effect.gen(function* () {
+        const [same, changed] = [new Office(), new Office()]
+        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+        same.bank.check("A", "B", "C")
+        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+        changed.bank.check("A", "B")
+      })
     )
 
   named(
@@ -505,7 +508,7 @@ describe("`forEach` lists without already processed items", () => {
 
 // The engine fingerprints each item in order to recognize it after a restart.
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "recording the identity of `forEach` items (item kind: %s)",
+  "`forEach` items with unusual contents (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -517,7 +520,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("the engine reads just a small part of an item that contains a chain of 100,000 nested objects", () =>
+    it.effect("the engine reads just a small part of a very deeply nested item", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({
@@ -532,7 +535,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the engine does not call `toJSON` on a large byte array inside an item", () =>
+    it.effect("the engine does not serialize a large byte array inside an item", () =>
       Effect.gen(function* () {
         let reads = 0
         class File extends Uint8Array {
@@ -545,7 +548,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the run completes even if `toJSON` throws for a value inside an item", () =>
+    it.effect("a run completes when an item contains a value that cannot be serialized", () =>
       play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
     )
   }

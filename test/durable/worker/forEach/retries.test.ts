@@ -19,13 +19,13 @@ class Order extends Workflow.define("Order")
   .start("Reserve") {}
 
 describe.each(["a catch", "allSettled"] as const)(
-  "`Durable.retry` with new `forEach` items (item failures handled by: %s)",
+  "retrying runs whose `forEach` list changes (item failures handled by: %s)",
   (kind) => {
     it.effect.each([
       ["the new items are paid if all earlier items were refunded", undefined, "done", ["a2", "b2"]],
       ["the run is blocked if an earlier item failed and may still have been paid", "a1", "blocked", ["a1"]]
     ] as const)(
-      "a run continues with new items only if all items from before the retry were compensated (expected: %s)",
+      "a retried run processes a different list only if all the original items were compensated (scenario: %s)",
       ([, lost, status, paid]) => {
         const bank = new Bank()
         let reservations = 0
@@ -59,33 +59,29 @@ describe.each(["a catch", "allSettled"] as const)(
 )
 
 // The state's second attempt no longer lists that item, but the run must still remember it.
-it.effect(
-  "a retried run stops for an operator if a `forEach` item that failed earlier may have left a side effect",
-  () => {
-    const bank = new Bank()
-    let reservations = 0
-    let readings = 0
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
-      Pay: Order.forEach(
-        "Pay",
-        () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
-        ({ item, run }) =>
-          Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
-      )
-        .journal(Schema.Void)
-        .compensate(bank.refund)
-        .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
-        .retry({ times: 1 }),
-      Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
-    })
-    return Effect.gen(function* () {
-      yield* Durable.start(Order, undefined, { id: "o" })
-      yield* TestClock.adjust("1 minute")
-      yield* Durable.retry(Order, "o")
-      yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
-      bank.check("a")
-    }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
-  }
-)
+it.effect("a retried run becomes `blocked` if a failed `forEach` item may have left a side effect", () => {
+  const bank = new Bank()
+  let reservations = 0
+  let readings = 0
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++reservations)).compensate({ Pay: () => Effect.void }),
+    Pay: Order.forEach(
+      "Pay",
+      () => (++readings === 2 ? ["b", "c"] : ["a", "b"]),
+      ({ item, run }) => Effect.andThen(bank.pay(item, { run }), item === "a" ? Effect.fail("no answer") : Effect.void)
+    )
+      .journal(Schema.Void)
+      .compensate(bank.refund)
+      .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
+      .retry({ times: 1 }),
+    Ship: ({ to }) => (reservations === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
+  })
+  return Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "o" })
+    yield* TestClock.adjust("1 minute")
+    yield* Durable.retry(Order, "o")
+    yield* TestClock.adjust("1 minute")
+    expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked" })
+    bank.check("a")
+  }).pipe(Effect.provide(Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+})

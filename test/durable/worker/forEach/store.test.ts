@@ -87,23 +87,22 @@ const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at)
 
 // The results of the items are saved with `.journal`.
 describe("updating the store from `forEach` items", () => {
-  it.effect.each(endings)(
-    "each item updates the store exactly once despite a restart, when items execute one at a time (how and when the process ends: %j)",
-    (ends) =>
-      Effect.gen(function* () {
-        const bill = Bill.implement({
-          Serve: Bill.forEach(
-            "Serve",
-            () => [1, 10, 100, 1000],
-            ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
-            { concurrency: 1 }
-          )
-            .journal(Schema.Void)
-            .join(Join.all, ({ to }) => to.Sum()),
-          Sum
-        })
-        expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
+  // The items execute one at a time.
+  it.effect.each(endings)("a restart neither loses nor repeats an item's update (process ending: %j)", (ends) =>
+    Effect.gen(function* () {
+      const bill = Bill.implement({
+        Serve: Bill.forEach(
+          "Serve",
+          () => [1, 10, 100, 1000],
+          ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
+          { concurrency: 1 }
+        )
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Sum()),
+        Sum
       })
+      expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
+    })
   )
 })
 
@@ -136,8 +135,9 @@ describe("updating the store from `split` branches", () => {
       })
   )
 
+  // One update comes from a branch, and the other from a signal handler.
   it.effect.each(endings)(
-    "a restart neither loses nor repeats an update when a branch and a signal handler change the same key (how and when the process ends: %j)",
+    "a restart neither loses nor repeats concurrent updates to one key (process ending: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -195,7 +195,7 @@ describe("updating the store from `split` branches", () => {
     })
   )
 
-  it.effect("a warning is logged if a branch sets a store key to a value that violates the key's schema", () =>
+  it.effect("a warning is logged if a branch writes an invalid value to the store", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", { a: ({ store }) => store.set("total", 0.5) })

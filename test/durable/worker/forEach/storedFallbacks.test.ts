@@ -104,7 +104,7 @@ it.effect.each([
   ["is async", async () => null, 1],
   ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "retrying a run repeats a branch whose error was caught, unless the `catch` handler may have had side effects (behaviour: the handler %s)",
+  "retrying a run repeats a failed branch only if the branch's `catch` handler is known to have no side effects (behaviour: the handler %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -154,12 +154,13 @@ class Quote extends Workflow.define("Quote")
   .exit("Done")
   .start("Ask") {}
 
+// A handler that reads its idempotency key may have side effects, so retrying the run does not repeat its branch.
 it.effect.each([
   ["a constant", () => "none", 2],
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "retrying a run repeats a branch unless its `catch` handler, created with `Function.prototype.bind`, reads the idempotency key (handler returns: %s)",
+  "the engine detects whether a `catch` handler created with `bind` may have side effects (handler returns: %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

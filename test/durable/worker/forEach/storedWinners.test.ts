@@ -24,7 +24,7 @@ describe.each(["split", "list", "stream", "list with policies"] as const)(
       ["`Join.atLeast(2)`", Join.atLeast(2), ["b", "c"]],
       ["a join with a deadline", Join.allSettled({ within: "1 minute" }), ["b", "c"]]
     ] as const)(
-      "a restarted run skips a failed branch if enough other branches succeeded before the restart (join rule: %s)",
+      "a failed branch is not repeated if enough other branches have already succeeded (join rule: %s)",
       ([, rule, paid]) => {
         const bank = new Bank()
         const pay = (by: string) => (context: Context) =>
@@ -101,7 +101,8 @@ it.effect(
   }
 )
 
-it.effect("after a restart, `Join.any` compensates a failed `forEach` item that may have taken effect", () => {
+// The failed item got no response, so its side effect may have happened.
+it.effect("a restarted run compensates a failed `forEach` item after another item wins a `Join.any` race", () => {
   const bank = new Bank()
   const Pay = Payout.forEach(
     "Pay",

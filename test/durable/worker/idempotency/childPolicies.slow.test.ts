@@ -122,7 +122,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       })
 
     describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-      "retried or concurrent calls (policy on: %s)",
+      "retries and races (applied to: %s)",
       (place) => {
         it.effect.each([
           ["hedge", "succeeds", false, 1, /^done$/],
@@ -136,12 +136,12 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ["retry", "fails", true, 1, /has final steps/],
           ["retry", "early", false, 1, /down/]
         ] as const)(
-          "the child's step keeps one idempotency key (policy: %s, child's outcome: %s, nested: %s)",
+          "a child's step gets the same idempotency key in every call (repeated by: %s, child's outcome: %s, nested: %s)",
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
         )
 
-        // A state is marked as irreversible with `final: true`.
-        it.effect("concurrent calls share an idempotency key when the child has no irreversible state", () =>
+        // The child has no irreversible state, that is, none marked with `final: true`.
+        it.effect("a child's step gets the same idempotency key in two concurrent calls", () =>
           check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
         )
       }
@@ -149,7 +149,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
 
     // The parent fails with the child's error.
     it.effect(
-      "a failing child's step keeps one idempotency key when `Effect.raceFirst` races two calls to the child",
+      "racing two calls with `Effect.raceFirst` does not duplicate the side effect of a child that fails",
       () =>
         kind === "deaths"
           ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
@@ -157,7 +157,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
     )
 
     // No state of the nested child is marked `final`.
-    it.effect("a grandchild's step keeps one idempotency key when a parent races two calls to its child", () =>
+    it.effect("racing two calls does not duplicate the side effect of a workflow nested inside the child", () =>
       check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
     )
 
@@ -169,7 +169,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       ["item", "hedge", true],
       ["join", "retry", true]
     ] as const)(
-      "a parent using `Join.allSettled` completes even if its child fails in an irreversible state (policy on: %s, policy: %s)",
+      "`Join.allSettled` tolerates a child that fails in an irreversible state (repeated part: %s, repeated by: %s)",
       ([place, policy, isNested]) =>
         check(
           { place, policy, way: "fails", isNested, isTolerant: true },
@@ -182,7 +182,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
 )
 
 // A state is marked as irreversible with `final: true`.
-it.effect("the loser is compensated when two attempts of a task race, even in a state marked as irreversible", () =>
+it.effect("racing two attempts of a task in an irreversible state still compensates the slower attempt", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])

@@ -159,10 +159,10 @@ const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
     return yield* Effect.result(run)
   })
 
-describe.each(["ok", "no", "off"])("a crash at each journal write (run input: '%s')", (input) => {
+describe.each(["ok", "no", "off"])("crashing at every journal write (run input: '%s')", (input) => {
   // The expected values come from an in-memory run that never crashes.
   it.effect.each(Object.entries(kinds))(
-    "crashes do not change a run's outcome or side effects (case: the run %s)",
+    "a run has the same outcome and side effects with and without crashes (behaviour: the run %s)",
     ([, Work]) =>
       Effect.gen(function* () {
         const trip = { Plan, Work, Pay }
@@ -187,7 +187,7 @@ describe.each(["ok", "no", "off"])("a crash at each journal write (run input: '%
 })
 
 it.effect.each([1, 3, 1000])(
-  "repeated crashes do not change the final statuses of overlapping runs (concurrency: %i)",
+  "concurrent runs all end with the expected status despite repeated crashes (concurrency: %i)",
   (concurrency) =>
     Effect.gen(function* () {
       const live = Layer.provideMerge(

@@ -63,22 +63,24 @@ const later = Effect.andThen(minute, Durable.get(V2, "o"))
 
 describe("migrations that remove a state", () => {
   // It stays blocked until an operator chooses where it resumes.
-  it.effect.each(ends)("a run is blocked if it was interrupted in the removed state (interrupted by: %s)", (end) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("fee")
-      yield* office.process(first(office), start, end)
-      assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
-      const again = Effect.andThen(Durable.retry(V2, "o"), later)
-      assertBlocked(yield* office.process(second(office), again), /moved it/)
-      const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
-      assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
-      office.bank.check("fee", "seller")
-    })
+  it.effect.each(ends)(
+    "a run becomes `blocked` if a migration removes the state in which the run was interrupted (interrupted by: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("fee")
+        yield* office.process(first(office), start, end)
+        assertBlocked(yield* office.process(second(office), later), /moved it to state 'Pay', but state 'Fee' may have/)
+        const again = Effect.andThen(Durable.retry(V2, "o"), later)
+        assertBlocked(yield* office.process(second(office), again), /moved it/)
+        const chosen = Effect.andThen(Durable.retry(V2, "o", { from: { Pay: undefined } }), later)
+        assert.strictEqual((yield* office.process(second(office), chosen)).status, "done")
+        office.bank.check("fee", "seller")
+      })
   )
 
   // The new state might repeat the removed state's side effect.
-  it.effect("a retried run stops for an operator if it had failed in a state that a migration removed", () =>
+  it.effect("a retried run becomes `blocked` if a migration has removed the state in which the run failed", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("fee")
@@ -108,7 +110,8 @@ describe("migrations that remove a state", () => {
       })
   )
 
-  it.effect("a step keeps its idempotency key when a run is retried after a migration removes an earlier state", () =>
+  // The migration removes the state before that step, and the step must keep its idempotency key.
+  it.effect("retrying a migrated run does not duplicate the side effect of a completed step", () =>
     Effect.gen(function* () {
       const office = new Office()
       office.failing.add("ship")
@@ -147,7 +150,7 @@ it.effect.each([
   ["in memory", "durable", /has begun in memory, and is durable now/],
   ["durable", "in memory", /has begun as a durable run, and is in memory now/]
 ] as const)(
-  "a parent stops for an operator if a deploy switches its running child between durable and in-memory (child started as: %s)",
+  "a parent becomes `blocked` if a deploy changes whether its running child is durable (child started as: %s)",
   ([before, after, why]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -167,7 +170,7 @@ it.effect.each([
 
 describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
-    "a child does not repeat its side effects if the restarted parent computes a different input for it (child: %s)",
+    "a child does not repeat its side effects if a restart changes its input (child's storage: %s)",
     (where) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -183,7 +186,7 @@ describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
 
 // A run is blocked instead.
 it.effect.each(["durable", "in memory"] as const)(
-  "a child workflow does not repeat its side effects if a retried `forEach` computes a different input for it (child: %s)",
+  "a child workflow does not repeat its side effects if a `forEach` retry changes the child's input (child's storage: %s)",
   (where) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -220,7 +223,7 @@ describe("deploys that add or remove `.compensate`", () => {
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
   it.effect.each(cases)(
-    "a timer's handler does not repeat its side effect after a deploy adds or removes the state's compensation (setup: %o)",
+    "a deploy does not make a timer's handler repeat its side effect (setup: %o)",
     ({ isCutOff, isDeadline }) =>
       Effect.gen(function* () {
         const office = new Office()

@@ -49,8 +49,8 @@ it.effect(
   }
 )
 
-// The child's call to that workflow is wrapped with `.guard`.
-it.effect("retrying a child workflow does not duplicate the side effect of a workflow that it calls", () => {
+// The child's call to the grandchild is wrapped with `.guard`.
+it.effect("retrying a child workflow does not duplicate the side effect of a grandchild workflow", () => {
   const [bank, once] = [new Bank(), failingOnce()]
   const charge = Charge.implement({ First: chargeOf(bank), Second: ({ to }) => to.Done() })
   const middle = Middle.implement({
@@ -75,8 +75,9 @@ const settled = Effect.map(Effect.delay(Durable.get(Order, "o"), "1 day"), ({ st
 
 const start = Effect.asVoid(Effect.orDie(Durable.start(Order, "", { id: "o" })))
 
+// The step had already been retried once before it was compensated.
 it.effect(
-  "a child workflow that was retried and then compensated gets a new idempotency key when its parent calls it again",
+  "a compensated step in a nested workflow gets a new idempotency key when the outermost workflow retries",
   () => {
     const [bank, lost, down] = [new Bank(), failingOnce(), failingOnce()]
     const charge = Charge.implement({

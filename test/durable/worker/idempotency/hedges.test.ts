@@ -148,32 +148,35 @@ type Place = keyof typeof places
 
 // A `.guard` wrapper starts the attempts.
 describe.each(["memory", "a journal"] as const)("racing several attempts of one step (run storage: %s)", (kind) => {
-  describe.each(Object.entries(guards))("overlapping attempts (kind of race: %s)", (name, guard: Guard) => {
+  describe.each(Object.entries(guards))("side effects (kind of race: %s)", (name, guard: Guard) => {
     // When a state is compensated, its branches get new keys, so the mail would be sent twice.
     const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    it.effect.each(around)("a side effect happens once and can be rolled back (step: %s)", (place) =>
-      Effect.gen(function* () {
-        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
-        assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
-      })
+    it.effect.each(around)(
+      "overlapping attempts cause a single side effect, which a rollback can compensate (step: %s)",
+      (place) =>
+        Effect.gen(function* () {
+          assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
+          assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+        })
     )
   })
 
-  it.effect("a branch is not compensated when one of a sibling branch's racing attempts times out", () =>
+  it.effect("a timed-out attempt in one branch does not cause another branch to be compensated", () =>
     Effect.map(
       setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
       ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
     )
   )
 
-  // A step can compensate unfinished work if its compensation has the `unfinished` option.
+  // A compensation can handle an interrupted attempt if it has the `unfinished` option.
+  // A step with no compensation at all does get a second attempt.
   it.effect.each([
     ["a task with `unfinished`", ["charge", "charge"]],
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
   ] as const)(
-    "a second attempt starts only if the step can compensate unfinished work or has no compensation at all (step: %s)",
+    "a second attempt does not start if the step's compensation cannot handle an interrupted attempt (step: %s)",
     ([place, expected]) =>
       Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
         assert.deepStrictEqual(requests.sort(), [...expected])

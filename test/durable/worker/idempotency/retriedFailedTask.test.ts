@@ -67,6 +67,7 @@ const afterOutage = Effect.fnUntraced(function* (shop: Shop, Ship?: object) {
   return yield* shop.process(shop.layer(Ship), retried)
 })
 
+// The retry repeats the compensated first step, which passes a new payload to the failed task.
 it.effect.each<[string, number, (shop: Shop) => object]>([
   ["a task", 1, (shop) => shop.ship()],
   [
@@ -95,7 +96,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "retrying a run does not duplicate a failed task's side effect, even if earlier steps produce a different payload (task: %s, expected warnings: %i)",
+  "retrying a run with a changed payload does not duplicate the failed task's side effect (task: %s, number of warnings: %i)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -131,7 +132,7 @@ it.effect("a failed task keeps its idempotency key across several unsuccessful r
 
 // The process ends after `Durable.retry`, before the run reaches the failed task again.
 it.effect.each(ends)(
-  "a failed task keeps its idempotency key if the process restarts while the run is being retried (process ended by: %s)",
+  "a restart during a retry does not change the failed task's idempotency key (process ended by: %s)",
   (end) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -157,7 +158,7 @@ it.effect("the failed task keeps its idempotency key when the run is retried aft
   })
 )
 
-it.effect("a failed task keeps its idempotency key when a parent retries its durable child", () =>
+it.effect("retrying a durable child workflow reuses the idempotency key of the child's failed task", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Cart = Workflow.define("Cart").failure(Failure).state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy")
@@ -179,18 +180,16 @@ it.effect("a failed task keeps its idempotency key when a parent retries its dur
   })
 )
 
-it.effect(
-  "a retried run stops for an operator if it reaches the failed `split` state with a different payload than before",
-  () =>
-    Effect.gen(function* () {
-      const shop = new Shop()
-      const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
-      assertBlocked(yield* afterOutage(shop, Ship), /another payload/)
-      shop.check(0)
-    })
+it.effect("a retried run becomes `blocked` if the `split` state that failed now gets a different payload", () =>
+  Effect.gen(function* () {
+    const shop = new Shop()
+    const Ship = Order.split("Ship", { parcel: (c) => shop.pay("parcel", c) }).join(Join.all, ({ to }) => to.Done())
+    assertBlocked(yield* afterOutage(shop, Ship), /another payload/)
+    shop.check(0)
+  })
 )
 
-it.effect("a retried run stops for an operator if a loop's failed task would get a different payload than before", () =>
+it.effect("a retried run becomes `blocked` if a failed task inside a loop now gets a different payload", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     const Tour = Workflow.define("Tour")

@@ -30,7 +30,7 @@ it.effect.each([
   ],
   ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
 ] as const)(
-  "`Durable.retry` does not duplicate an earlier side effect of a looping run (case: %s)",
+  "retrying a run that loops does not duplicate a side effect from before the failure (scenario: %s)",
   ([, detour, invoice, end]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -74,14 +74,14 @@ const settled = Effect.andThen(minute, Durable.get(Order, "o"))
 const failed = Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.exit(Durable.wait(Order, "o")))
 const retried = Effect.andThen(failed, Effect.andThen(Durable.retry(Order, "o"), settled))
 
-describe.each(Object.entries(uncompensated))("retrying runs with changed step payloads (step: %s)", (_, Pay) => {
+describe.each(Object.entries(uncompensated))("retries that change a step's payload (step: %s)", (_, Pay) => {
   // The step was never compensated. The operator chooses with the `from` option of `Durable.retry`.
   it.effect.each([
     ["a later state skips the payment", { Ship: 2 }, ["seller"]],
     ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
     ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
   ] as const)(
-    "a run waits for an operator to choose where it resumes, rather than risk repeating a side effect (choice: %s)",
+    "a run stays `blocked` until an operator decides whether to repeat an uncompensated step (operator's choice: %s)",
     ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
@@ -99,7 +99,7 @@ describe.each(Object.entries(uncompensated))("retrying runs with changed step pa
 })
 
 it.effect.each(Object.entries(compensated))(
-  "`Durable.retry` can repeat a compensated step with a new payload (step: %s)",
+  "a retried run repeats a compensated step when the previous step produces a different payload (step: %s)",
   ([, Pay]) => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
@@ -127,75 +127,66 @@ it.effect.each([false, true])(
   }
 )
 
-it.effect(
-  "an operator cannot bypass the protection against duplicate side effects by cancelling and retrying a blocked run",
-  () => {
-    const office = new Office()
-    const steps = Effect.gen(function* () {
-      yield* retried
-      yield* Durable.cancel(Order, "o")
-      assert.strictEqual((yield* settled).status, "cancelled")
-      yield* Durable.retry(Order, "o")
-      assertBlocked(yield* settled, /its work in step 1/)
-      office.bank.check("seller")
-    })
-    return office.process(layerOf(office, task(office)), steps)
-  }
-)
+// The run was blocked to prevent that duplicate, and it is blocked again after the retry.
+it.effect("cancelling and then retrying a blocked run does not duplicate a side effect", () => {
+  const office = new Office()
+  const steps = Effect.gen(function* () {
+    yield* retried
+    yield* Durable.cancel(Order, "o")
+    assert.strictEqual((yield* settled).status, "cancelled")
+    yield* Durable.retry(Order, "o")
+    assertBlocked(yield* settled, /its work in step 1/)
+    office.bank.check("seller")
+  })
+  return office.process(layerOf(office, task(office)), steps)
+})
 
-it.effect(
-  "a durable child stops for an operator instead of repeating uncompensated work when its retried parent passes a different input",
-  () => {
-    const office = new Office()
-    const steps = Effect.gen(function* () {
-      assert.strictEqual((yield* retried).status, "waiting")
-      const [child] = yield* Durable.list(Transfer, { status: "blocked" })
-      assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
-      yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
-      assert.strictEqual((yield* settled).status, "done")
-      office.bank.check("fee seller", "seller")
-    })
-    return office.process(layerOf(office, call()), steps)
-  }
-)
+// Otherwise the child would repeat work that was never compensated.
+it.effect("a durable child becomes `blocked` if retrying the parent changes the child's input", () => {
+  const office = new Office()
+  const steps = Effect.gen(function* () {
+    assert.strictEqual((yield* retried).status, "waiting")
+    const [child] = yield* Durable.list(Transfer, { status: "blocked" })
+    assertBlocked(child!, /state 'Fee' is about to get a new idempotency key/)
+    yield* Durable.retry(Transfer, child!.id, { from: { Send: "seller" } })
+    assert.strictEqual((yield* settled).status, "done")
+    office.bank.check("fee seller", "seller")
+  })
+  return office.process(layerOf(office, call()), steps)
+})
 
-it.effect(
-  "a retried parent stops for an operator if its in-memory child would get a different input than before",
-  () => {
-    const office = new Office()
-    return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
-      assertBlocked(run, /is in memory, and has worked for another input or payload/)
-      office.bank.check("fee seller")
-    })
-  }
-)
+it.effect("a retried parent becomes `blocked` if its in-memory child would get a different input than before", () => {
+  const office = new Office()
+  return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
+    assertBlocked(run, /is in memory, and has worked for another input or payload/)
+    office.bank.check("fee seller")
+  })
+})
 
 // The operator skips the first step with `from`, and the run is blocked again at the second.
-it.effect(
-  "a retried run still avoids duplicating a later step's side effect after an operator skips an earlier step",
-  () => {
-    const office = new Office()
-    let holds = 0
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
-      Pay: task(office),
-      Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
-    })
-    office.failing.add("carrier")
-    const steps = Effect.gen(function* () {
-      yield* retried
-      yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
-      assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
-      office.bank.check("seller", "carrier")
-    })
-    return office.process(Durable.layer(order), steps)
-  }
-)
+// Both steps had their side effects before the retry.
+it.effect("skipping one step of a retried run does not let the next step duplicate its side effect", () => {
+  const office = new Office()
+  let holds = 0
+  const order = Order.implement({
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(++holds)).compensate({ Pay: () => Effect.void }),
+    Pay: task(office),
+    Ship: (c) => Effect.as(office.pay("carrier", c), c.to.Done())
+  })
+  office.failing.add("carrier")
+  const steps = Effect.gen(function* () {
+    yield* retried
+    yield* Durable.retry(Order, "o", { from: { Ship: 2 } })
+    assertBlocked(yield* settled, /state 'Ship' is about to get a new idempotency key/)
+    office.bank.check("seller", "carrier")
+  })
+  return office.process(Durable.layer(order), steps)
+})
 
 describe("retrying runs with changed `forEach` lists", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
 
-  it.effect("a retried run processes the new list if the items from before the retry were compensated", () => {
+  it.effect("a retried run processes the changed list if the original items were compensated", () => {
     const office = new Office()
     const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
       .journal(Schema.String)
@@ -205,22 +196,19 @@ describe("retrying runs with changed `forEach` lists", () => {
   })
 
   // The retry lists a different item, which calls the child with the same input.
-  it.effect(
-    "a child workflow stops for an operator instead of repeating uncompensated work that it did before the parent's retry",
-    () => {
-      const office = new Office()
-      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-        office.bank.check("fee seller")
-      })
-    }
-  )
+  it.effect("a child workflow becomes `blocked` rather than repeat a side effect for a new item", () => {
+    const office = new Office()
+    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+      office.bank.check("fee seller")
+    })
+  })
 })
 
 // The run is blocked because it might repeat work that was never compensated.
-it.effect("a deploy cannot unblock a run by adding a compensation to work that was already done without one", () =>
+it.effect("deploying a new compensation does not make an earlier side effect count as compensated", () =>
   Effect.gen(function* () {
     const office = new Office()
     const { refund } = office.bank
