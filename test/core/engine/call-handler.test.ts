@@ -117,7 +117,8 @@ describe("handlers for a child's exit states", () => {
     ])
   })
 
-  it("`implement` rejects a child call with exit handlers when the call is a branch instead of a whole state", () => {
+  // Only a state can handle the exit states of a child that it calls.
+  it("a branch is rejected if it declares handlers for a child workflow's exit states", () => {
     const Pay = Order.split("Pay", { one: paying as never }).join(Join.all, ({ to }) => to.Kept("")) as never
     expect(problems(() => Order.implement({ Pay, Pack }))).toEqual([
       "state 'Pay': branch 'one' handles the exits of its child workflow, which only a state can do"

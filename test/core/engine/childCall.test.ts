@@ -82,36 +82,38 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect("the input function and the exit handlers of a child call receive the usual handler context", () =>
-    Effect.gen(function* () {
-      class Counted extends Workflow.define("Counted")
-        .store({ count: Schema.Number }, { count: 3 })
-        .state("Pay", Schema.String, ["Done"])
-        .exit("Done", Workflow.type<unknown>())
-        .start("Pay") {}
-      const seen: Array<unknown> = []
-      const counted = Counted.implement({
-        Pay: Workflow.call(
-          Payment,
-          ({ attempt, input, payload, run, state }) => {
-            seen.push({ attempt, input, payload, id: run.id, state })
-            return 20
-          },
-          {
-            *Paid({ attempt, input, payload, result, run, state, store, to }) {
-              const count = yield* store.update("count", (n) => n + 1)
-              yield* Effect.sleep(10)
-              return to.Done({ attempt, count, id: run.id, input, payload, result, state })
+  it.effect(
+    "a parent can read its own input, payload and run id when computing a child's input or handling the result",
+    () =>
+      Effect.gen(function* () {
+        class Counted extends Workflow.define("Counted")
+          .store({ count: Schema.Number }, { count: 3 })
+          .state("Pay", Schema.String, ["Done"])
+          .exit("Done", Workflow.type<unknown>())
+          .start("Pay") {}
+        const seen: Array<unknown> = []
+        const counted = Counted.implement({
+          Pay: Workflow.call(
+            Payment,
+            ({ attempt, input, payload, run, state }) => {
+              seen.push({ attempt, input, payload, id: run.id, state })
+              return 20
             },
-            Declined: ({ to }) => Effect.succeed(to.Done("declined"))
-          }
-        )
+            {
+              *Paid({ attempt, input, payload, result, run, state, store, to }) {
+                const count = yield* store.update("count", (n) => n + 1)
+                yield* Effect.sleep(10)
+                return to.Done({ attempt, count, id: run.id, input, payload, result, state })
+              },
+              Declined: ({ to }) => Effect.succeed(to.Done("declined"))
+            }
+          )
+        })
+        const given = { attempt: 1, input: "in", payload: "in", id: "a", state: "Pay" }
+        const outcome = yield* valueOf(Effect.provide(counted.run("in", { id: "a" }), payment))
+        expect(seen).toEqual([given])
+        expect(outcome.payload).toEqual({ ...given, count: 4, result: "20 by a/Pay" })
       })
-      const given = { attempt: 1, input: "in", payload: "in", id: "a", state: "Pay" }
-      const outcome = yield* valueOf(Effect.provide(counted.run("in", { id: "a" }), payment))
-      expect(seen).toEqual([given])
-      expect(outcome.payload).toEqual({ ...given, count: 4, result: "20 by a/Pay" })
-    })
   )
 
   it.effect("the child's implementation comes from a Layer, so a test can replace it", () =>
@@ -184,33 +186,32 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect(
-    "a parent dies on a defect in its child, in computing the child's input or in handling the child's result",
-    () =>
-      Effect.gen(function* () {
-        const bug = new Error("bug")
-        const broken = Workflow.layer(
-          Payment.implement({
-            Check,
-            Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
-          })
-        )
-        expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
-        const cases = {
-          Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
-            if (result !== "") throw bug
-            return to.Shipped("")
-          },
-          Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
-        }
-        const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
-        expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
-        const input = (): number => {
-          throw bug
-        }
-        const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
-        expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
-      })
+  // The defect can come from the child, from computing the child's input or from handling the child's result.
+  it.effect("a defect in a child workflow call makes the parent die", () =>
+    Effect.gen(function* () {
+      const bug = new Error("bug")
+      const broken = Workflow.layer(
+        Payment.implement({
+          Check,
+          Charge: ({ payload, to }) => (payload > 0 ? Effect.die(bug) : to.Paid(""))
+        })
+      )
+      expect(defectsOf(yield* settle(Effect.provide(order.run(cheap), broken)))).toEqual([bug])
+      const cases = {
+        Paid: ({ result, to }: CallContext<typeof Order, "Pay", string>) => {
+          if (result !== "") throw bug
+          return to.Shipped("")
+        },
+        Declined: ({ to }: CallContext<typeof Order, "Pay", number>) => to.Kept("")
+      }
+      const badCase = Order.implement({ Pay: Workflow.call(Payment, () => 20, cases) })
+      expect(defectsOf(yield* settle(Effect.provide(badCase.run(cheap), payment)))).toEqual([bug])
+      const input = (): number => {
+        throw bug
+      }
+      const badInput = Order.implement({ Pay: Workflow.call(Payment, input, cases) })
+      expect(defectsOf(yield* settle(Effect.provide(badInput.run(cheap), payment)))).toEqual([bug])
+    })
   )
 
   it.effect("`workflow.step` can execute a state that calls a child, given the child's Layer", () =>
@@ -223,7 +224,7 @@ describe("calling a child workflow", () => {
     })
   )
 
-  it.effect("the parent's handle does not report the child's states or events", () =>
+  it.effect("observing a forked parent run does not reveal the states or events of its child", () =>
     Effect.gen(function* () {
       const events = Effect.gen(function* () {
         const handle = yield* order.fork(cheap)
@@ -481,7 +482,7 @@ describe("telling parent and child runs apart", () => {
     })
   )
 
-  it.effect("a child keeps running when a second run is refused for reusing the id of the child's parent", () =>
+  it.effect("refusing a duplicate run id does not disturb the child of the original run", () =>
     Effect.gen(function* () {
       class Consent extends Workflow.define("Consent")
         .signal("Yes", Schema.Void)

@@ -172,7 +172,7 @@ describe("the `run` property of a handler's context", () => {
   )
 })
 
-describe("`workflow.step` without the run's input", () => {
+describe("calling `workflow.step` without an input", () => {
   class Two extends Workflow.define("Two")
     .state("Begin", Schema.String, ["End"])
     .state("End", Schema.Void, ["Done"])
@@ -182,7 +182,7 @@ describe("`workflow.step` without the run's input", () => {
     Two.implement({ Begin: ({ to }) => to.End(), End })
 
   // Reading a missing `input` throws, so the copy must not read it.
-  it.effect("a handler can copy its context with `...rest`, even though reading the missing `input` would throw", () =>
+  it.effect("a handler can destructure its context with `...rest` without throwing", () =>
     Effect.gen(function* () {
       const step = yield* two(({ payload, ...rest }) => rest.to.Done(rest.state)).step("End", undefined)
       expect(step).toEqual({ _tag: "Done", payload: "End" })

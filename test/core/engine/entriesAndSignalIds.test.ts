@@ -76,13 +76,15 @@ describe.each(["memory", "journal"] as const)("run and signal options (storage: 
     [{ Done: 1 }, "a run cannot be entered at 'Done': its entries are 'Begin', 'Step'"],
     [{}, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"],
     [{ Begin: "", Step: 1 }, "`from` must name one entry of a run: its entries are 'Begin', 'Step'"]
-  ])("a run dies unless the `from` option names exactly one entry state (`from`: %j)", ([from, problem]) =>
-    running(
-      Effect.gen(function* () {
-        const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))
-        expect(defectsOf(exit)).toEqual([new WorkflowDefinitionError({ workflow: "Import", problems: [problem] })])
-      })
-    )
+  ])(
+    "starting a run dies if the `from` option does not name exactly one allowed starting state (`from`: %j)",
+    ([from, problem]) =>
+      running(
+        Effect.gen(function* () {
+          const exit = yield* Effect.exit(Import.run("a.csv", { from: from as never }))
+          expect(defectsOf(exit)).toEqual([new WorkflowDefinitionError({ workflow: "Import", problems: [problem] })])
+        })
+      )
   )
 
   it.effect("a signal that is sent several times with the same `id` is handled only once", () =>

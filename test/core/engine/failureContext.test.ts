@@ -26,7 +26,7 @@ const contextOf = <A, E>(effect: Effect.Effect<A, E>) =>
 
 const expected = { workflow: "Order", runId: "run-1", state: "Pay", attempt: 1, path: ["Check", "Pay"] }
 
-describe("`Workflow.failureContext`", () => {
+describe("failure reports from `Workflow.failureContext`", () => {
   it.effect("a failure context is the same whether a handler fails, dies or throws", () =>
     Effect.gen(function* () {
       const error = new Boom({ id: "bad" })
@@ -54,7 +54,7 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("a failure context names the failed state even if an earlier step was asynchronous", () =>
+  it.effect("the failure report names the state that failed, not the asynchronous state before it", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ payload, to }) => succeedAfter(10, to.Pay(payload)),
@@ -92,7 +92,7 @@ describe("`Workflow.failureContext`", () => {
   )
 
   it.effect(
-    "a failure context names the failed state for failures in joins, branches, timeouts and catch handlers",
+    "the failure report names the state whose join, branch or catch handler failed, or whose time ran out",
     () =>
       Effect.gen(function* () {
         const Check = ({ payload, to }: Workflow.Context<typeof Order, "Check">) => to.Pay(payload)
@@ -168,12 +168,14 @@ describe("`Workflow.failureContext`", () => {
     })
   )
 
-  it.effect("a failure context lists a single visited state when `workflow.step` executes one state and fails", () =>
-    Effect.gen(function* () {
-      const workflow = paying(() => Effect.fail("bad"))
-      const options = { id: "run-1", input: "book" }
-      expect(yield* contextOf(workflow.step("Pay", "book", options))).toEqual({ ...expected, path: ["Pay"] })
-    })
+  it.effect(
+    "the failure report lists just the failed state as visited when that state was executed alone with `workflow.step`",
+    () =>
+      Effect.gen(function* () {
+        const workflow = paying(() => Effect.fail("bad"))
+        const options = { id: "run-1", input: "book" }
+        expect(yield* contextOf(workflow.step("Pay", "book", options))).toEqual({ ...expected, path: ["Pay"] })
+      })
   )
 
   it.effect("`Cause.pretty` prints the failure's location along with the error itself", () =>
@@ -197,7 +199,7 @@ describe("`Workflow.failureContext`", () => {
   )
 
   it.effect(
-    "a failure context describes the inner run when a handler executes another workflow and that workflow fails",
+    "the failure report describes the inner run when a failure comes from a workflow started inside a handler",
     () =>
       Effect.gen(function* () {
         const inner = paying(() => failAfter(10, "bad"))

@@ -99,19 +99,18 @@ describe("the fiber that executes a run", () => {
     })
   )
 
-  it.effect(
-    "a run inside `Effect.uninterruptible` is interrupted only where a handler uses `Effect.interruptible`",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const sleep = (state: string) => Effect.map(Effect.sleep(10), () => log.push(state))
-        const workflow = Stages.implement({
-          First: ({ to }) => Effect.as(sleep("First"), to.Second()),
-          Second: ({ to }) => Effect.as(Effect.interruptible(sleep("Second")), to.Done())
-        })
-        yield* settle(Effect.timeoutOption(Effect.uninterruptible(workflow.run()), 5))
-        expect(log).toEqual(["First"])
+  // The first handler does not use `Effect.interruptible`, so it finishes despite the timeout.
+  it.effect("a handler can use `Effect.interruptible` to allow interruption inside an uninterruptible run", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const sleep = (state: string) => Effect.map(Effect.sleep(10), () => log.push(state))
+      const workflow = Stages.implement({
+        First: ({ to }) => Effect.as(sleep("First"), to.Second()),
+        Second: ({ to }) => Effect.as(Effect.interruptible(sleep("Second")), to.Done())
       })
+      yield* settle(Effect.timeoutOption(Effect.uninterruptible(workflow.run()), 5))
+      expect(log).toEqual(["First"])
+    })
   )
 
   it.effect.each([1, 2, 256, 257, 258, 1_000])(

@@ -71,7 +71,7 @@ describe("writing and executing handlers", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "a run follows its handlers' transitions to an exit state (handler form: $form)",
+    "a run ends in the exit state that its handlers choose (handlers written as: $form)",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* valueOf(workflow.run(4))).toEqual({ _tag: "Done", payload: "8" })
@@ -307,7 +307,7 @@ describe("fairness during busy loops", () => {
 
   // The loop must also be interruptible.
   it.effect.each(Object.entries(loops).map(([form, loop]) => ({ form, loop })))(
-    "a run lets other fibers take turns while looping through states without waiting (handler form: $form)",
+    "a run does not block other fibers when it is in a busy loop (handler written as: $form)",
     ({ loop }) =>
       Effect.gen(function* () {
         let steps = 0

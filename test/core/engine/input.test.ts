@@ -137,7 +137,7 @@ describe("a definition's `outcome` schema", () => {
     })
   )
 
-  it("`outcome()` throws if an exit's payload has no schema", () => {
+  it("`outcome()` throws if an exit state has no schema for its payload", () => {
     class Upload extends Workflow.define("Upload")
       .state("Send", Schema.Void, ["Sent"])
       .exit("Sent", Workflow.type<{ readonly bytes: number }>())

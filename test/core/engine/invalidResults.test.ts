@@ -83,8 +83,9 @@ const positions: ReadonlyArray<readonly [giver: string, work: (make: () => unkno
 describe("branch results and child inputs", () => {
   const cases = positions.flatMap(([giver, work]) => notValues.map(([what, make]) => ({ giver, what, make, work })))
 
+  // A value is invalid if it has yet to be evaluated, like a nested Promise.
   it.effect.each(cases)(
-    "a run dies with `InvalidResult` if a branch result or child input is unevaluated, like a nested Promise (source: $giver, value: $what)",
+    "a run dies if a branch result or child input is an invalid value (source: $giver, value: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))

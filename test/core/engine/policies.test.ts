@@ -163,7 +163,7 @@ describe("the `retry` policy", () => {
     })
   )
 
-  it.effect("with two nested retries, the attempt number keeps counting across both", () =>
+  it.effect("the attempt number does not reset when a step has two `retry` policies", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(flaky(5, attempts).retry({ times: 2 }).retry({ times: 1 }))
@@ -332,7 +332,7 @@ describe("the `catch` policy", () => {
     })
   )
 
-  it.effect("`.catchTag().timeout()` does not catch the timeout's error", () =>
+  it.effect("`.catchTag()` does not catch the error of a `.timeout()` that comes later in the method chain", () =>
     Effect.gen(function* () {
       const workflow = implement(
         Fan.task("Work", ({ to }) => succeedAfter(200, to.Done("late")))
@@ -354,7 +354,7 @@ describe("the `catch` policy", () => {
     })
   )
 
-  it.effect("a `retry` placed after a catch retries only when the catch handler fails", () =>
+  it.effect("chaining `.retry()` after `.catch()` retries a step until the catch handler succeeds", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const workflow = implement(

@@ -117,7 +117,8 @@ describe("polling in a `poll` state", () => {
     })
   )
 
-  it.effect("repeated calls of a poll's function receive the same payload, input and attempt number", () =>
+  // The state's payload, the run's input and the attempt number all stay the same.
+  it.effect("a polling handler receives the same context each time it is called", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Counted extends Workflow.define("Counted")
@@ -422,7 +423,7 @@ describe("failures of a poll's function", () => {
 })
 
 describe("policies around a poll", () => {
-  it.effect("retrying a poll restarts its schedule and resets the count of how often it has polled", () =>
+  it.effect("retrying a polling state restarts its schedule and its count of checks", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const workflow = Track.implement({

@@ -92,7 +92,7 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   )
 
   // The first attempt was undone, so the retry must get a new idempotency key.
-  it.effect("an attempt is compensated if it completes after its timeout", () =>
+  it.effect("a timed-out step is compensated if its Promise later resolves", () =>
     Effect.gen(function* () {
       const partner = new Partner()
       const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
@@ -151,7 +151,7 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   }
 
   it.each(Object.keys(handlers) as Array<keyof typeof handlers>)(
-    "a step is compensated if its Promise resolves, no matter when the run is interrupted (kind of step: %s)",
+    "interrupting a run at any moment still compensates a step whose Promise resolves (kind of step: %s)",
     async (place) => {
       let charges = 0
       for (let moment = 0; moment < 80; moment++) {

@@ -211,7 +211,7 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("the `input` option defaults to the given payload when `step` executes the start state", () =>
+  it.effect("the run's input defaults to the state's payload when `step` executes the start state", () =>
     Effect.gen(function* () {
       const workflow = Order.implement({
         Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
@@ -223,26 +223,29 @@ describe("`workflow.step`", () => {
     })
   )
 
-  it.effect("`input: undefined` counts as a missing input unless the schema allows `undefined`", () =>
-    Effect.gen(function* () {
-      class Maybe extends Workflow.define("Maybe")
-        .state("Begin", Schema.UndefinedOr(Schema.String), ["End"])
-        .state("End", Schema.Void, ["Done"])
-        .exit("Done", Schema.UndefinedOr(Schema.String))
-        .start("Begin") {}
-      const maybe = Maybe.implement({ Begin: ({ to }) => to.End(), End: ({ input, to }) => to.Done(input) })
-      expect(yield* maybe.step("End", undefined, { input: undefined })).toEqual({ _tag: "Done", payload: undefined })
-      expect(yield* maybe.step("End", undefined, { input: "" })).toEqual({ _tag: "Done", payload: "" })
+  // If the schema allows `undefined`, the handler receives it as the run's input.
+  it.effect(
+    "passing `input: undefined` is the same as omitting `input` when the workflow's input schema rejects `undefined`",
+    () =>
+      Effect.gen(function* () {
+        class Maybe extends Workflow.define("Maybe")
+          .state("Begin", Schema.UndefinedOr(Schema.String), ["End"])
+          .state("End", Schema.Void, ["Done"])
+          .exit("Done", Schema.UndefinedOr(Schema.String))
+          .start("Begin") {}
+        const maybe = Maybe.implement({ Begin: ({ to }) => to.End(), End: ({ input, to }) => to.Done(input) })
+        expect(yield* maybe.step("End", undefined, { input: undefined })).toEqual({ _tag: "Done", payload: undefined })
+        expect(yield* maybe.step("End", undefined, { input: "" })).toEqual({ _tag: "Done", payload: "" })
 
-      const workflow = Order.implement({
-        Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
-        Pay: ({ input, payload, to }) => (payload < 0 ? to.Refused() : to.Done({ input, paid: 1, notes: [] }))
+        const workflow = Order.implement({
+          Check: ({ input, payload, to }) => (payload === "" ? to.Refused() : to.Pay(input.length)),
+          Pay: ({ input, payload, to }) => (payload < 0 ? to.Refused() : to.Done({ input, paid: 1, notes: [] }))
+        })
+        // Mimics a test helper that forwards its own optional input.
+        const none = { input: undefined as unknown as string }
+        expect(yield* workflow.step("Check", "book", none)).toEqual({ _tag: "Pay", payload: 4 })
+        expect(defectsOf(yield* settle(workflow.step("Pay", 1, none)))).toMatchObject([{ _tag: "InputNotGiven" }])
       })
-      // Mimics a test helper that forwards its own optional input.
-      const none = { input: undefined as unknown as string }
-      expect(yield* workflow.step("Check", "book", none)).toEqual({ _tag: "Pay", payload: 4 })
-      expect(defectsOf(yield* settle(workflow.step("Pay", 1, none)))).toMatchObject([{ _tag: "InputNotGiven" }])
-    })
   )
 
   it.effect("a handler that reads `input` dies with `InputNotGiven` if `step` was given no input", () =>

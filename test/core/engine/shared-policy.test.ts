@@ -184,7 +184,7 @@ describe("a workflow-wide policy", () => {
     })
   )
 
-  it.effect("a handler's own `catch` takes precedence over the policy", () =>
+  it.effect("a state's own `catch` takes precedence over a workflow-wide `retry` and `catch`", () =>
     Effect.gen(function* () {
       let attempts = 0
       const job = Job.implement(
@@ -379,8 +379,8 @@ describe("a workflow-wide policy", () => {
   )
 })
 
-describe("fallback states for workflow-wide error handling", () => {
-  it.effect("a workflow-wide `catch` handler receives the full context of whichever state failed", () =>
+describe("workflow-wide error handling", () => {
+  it.effect("a workflow-wide `catch` handler receives the name, payload and error of the state that failed", () =>
     Effect.gen(function* () {
       class Recorded extends Workflow.define("Noted")
         .store({ notes: Schema.Array(Schema.String) }, { notes: [] })
@@ -475,7 +475,7 @@ describe("fallback states for workflow-wide error handling", () => {
   )
 
   // A defect in the catch handler ends the run in the same way.
-  it.effect("if a workflow-wide catch handler fails, the run ends with that handler's error", () =>
+  it.effect("a run fails with the new error when a workflow-wide `catch` handler fails", () =>
     Effect.gen(function* () {
       const failing = Job.implement(
         { First, Second },
@@ -560,29 +560,28 @@ describe("fallback states for workflow-wide error handling", () => {
     })
   )
 
-  it.effect(
-    "a step can be compensated even if its own handler, rather than a workflow-wide `catch`, chose a fallback state",
-    () =>
-      Effect.gen(function* () {
-        const undone: Array<string> = []
-        class Trade extends Workflow.define("Trade")
-          .fallback(["Repair"])
-          .state("Deal", Schema.String, ["Done"])
-          .state("Repair", Schema.String, ["Done"])
-          .exit("Done", Schema.String, { rollback: true })
-          .start("Deal") {}
-        const trade = Trade.implement(
-          {
-            Deal: Trade.task("Deal", ({ payload, to }) =>
-              payload === "broken" ? to.Repair("by hand") : to.Done(payload)
-            ).compensate({ Repair: ({ payload }) => Effect.sync(() => void undone.push(payload)) }),
-            Repair: ({ payload, to }) => to.Done(payload)
-          },
-          { policy: (step) => step.catch(({ to }) => to.Repair("by policy")) }
-        )
-        expect(yield* trade.run("broken")).toEqual({ _tag: "Done", payload: "by hand" })
-        expect(undone).toEqual(["by hand"])
-      })
+  // Here the state's own handler chooses the fallback state. Usually a workflow-wide `catch` does.
+  it.effect("a step can be compensated after its handler goes directly to a fallback state", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      class Trade extends Workflow.define("Trade")
+        .fallback(["Repair"])
+        .state("Deal", Schema.String, ["Done"])
+        .state("Repair", Schema.String, ["Done"])
+        .exit("Done", Schema.String, { rollback: true })
+        .start("Deal") {}
+      const trade = Trade.implement(
+        {
+          Deal: Trade.task("Deal", ({ payload, to }) =>
+            payload === "broken" ? to.Repair("by hand") : to.Done(payload)
+          ).compensate({ Repair: ({ payload }) => Effect.sync(() => void undone.push(payload)) }),
+          Repair: ({ payload, to }) => to.Done(payload)
+        },
+        { policy: (step) => step.catch(({ to }) => to.Repair("by policy")) }
+      )
+      expect(yield* trade.run("broken")).toEqual({ _tag: "Done", payload: "by hand" })
+      expect(undone).toEqual(["by hand"])
+    })
   )
 
   it("`workflow.graph` lists fallback states and workflow-wide policies once for the whole workflow, rather than on each state", () => {
@@ -619,7 +618,7 @@ describe("fallback states for workflow-wide error handling", () => {
   })
 })
 
-describe("workflow-wide `catch` in complex failures", () => {
+describe("workflow-wide `catch` with compensations and children", () => {
   class Booking extends Workflow.define("Booking")
     .fallback(["Broken", "Kept"])
     .state("Hotel", Schema.String, ["Flight"])
@@ -661,7 +660,7 @@ describe("workflow-wide `catch` in complex failures", () => {
     })
   )
 
-  it.effect("if the catch handler goes to an exit state without `rollback`, no compensation runs", () =>
+  it.effect("nothing is compensated when a catch handler goes to an exit state that lacks `rollback: true`", () =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       expect(yield* valueOf(booking(undone).run("late"))).toEqual({ _tag: "Kept", payload: "late" })
@@ -671,7 +670,7 @@ describe("workflow-wide `catch` in complex failures", () => {
   )
 
   it.effect(
-    "a failed `split` compensates its successful branches before a workflow-wide policy retries or catches the failure",
+    "a failed `split` compensates its successful branches before a workflow-wide policy handles the error",
     () =>
       Effect.gen(function* () {
         const time = new Timeline()

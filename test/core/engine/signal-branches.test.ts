@@ -81,7 +81,7 @@ describe("branches that await signals", () => {
     })
   )
 
-  it.effect("a deadline or a cancellation signal can end a step while its branches are still waiting", () =>
+  it.effect("a state can handle a deadline or another signal while its branches are waiting for their signals", () =>
     Effect.gen(function* () {
       const late = yield* payment.fork(directors)
       const cancelled = yield* payment.fork(directors)
@@ -129,7 +129,7 @@ describe("branches that await signals", () => {
 describe("awaiting signals in durable branches", () => {
   // The run is reloaded after it is removed from memory while waiting, or after its process crashes.
   it.effect.each([undefined, [true], [false, true, true]])(
-    "a branch remembers the signal it received when the run is reloaded from the journal (points that crash: %j)",
+    "a branch remembers the signal it received when the run is reloaded from the journal (crash points: %j)",
     (pattern) =>
       Effect.gen(function* () {
         const memory = new MemoryDatabase()
@@ -189,7 +189,7 @@ describe("awaiting signals in durable branches", () => {
     })
   )
 
-  it.effect("a `split` can combine signal branches with a slow ordinary branch", () =>
+  it.effect("a `split` collects all results when some branches wait for signals and another does slow work", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       const done = yield* passing(

@@ -218,33 +218,32 @@ describe("signals that cannot be handled immediately", () => {
     })
   )
 
-  it.effect(
-    "a waiting state that re-enters itself after each signal replies to all concurrently sent signals, in order",
-    () =>
-      Effect.gen(function* () {
-        class Counter extends Workflow.define("Counter")
-          .signal("Add", Schema.Int, { reply: Schema.Int })
-          .state("Count", Schema.Int, ["Count", "Done"])
-          .exit("Done", Schema.Int)
-          .start("Count") {}
-        const counter = Counter.implement({
-          Count: Counter.wait("Count", {
-            Add: ({ payload, signal, to }) => {
-              const sum = payload + signal
-              return Effect.delay(Effect.succeed((sum < 30 ? to.Count(sum) : to.Done(sum)).reply(sum)), 5)
-            }
-          })
+  // The waiting state re-enters itself after each signal.
+  it.effect("a looping state replies in order to signals that are sent concurrently", () =>
+    Effect.gen(function* () {
+      class Counter extends Workflow.define("Counter")
+        .signal("Add", Schema.Int, { reply: Schema.Int })
+        .state("Count", Schema.Int, ["Count", "Done"])
+        .exit("Done", Schema.Int)
+        .start("Count") {}
+      const counter = Counter.implement({
+        Count: Counter.wait("Count", {
+          Add: ({ payload, signal, to }) => {
+            const sum = payload + signal
+            return Effect.delay(Effect.succeed((sum < 30 ? to.Count(sum) : to.Done(sum)).reply(sum)), 5)
+          }
         })
-        const run = yield* counter.fork(0)
-        const five = Effect.forEach([1, 1, 1, 1, 1], () => run.signal("Add", 1), { concurrency: "unbounded" })
-        const all = yield* Effect.forkChild(Effect.replicateEffect(five, 6))
-        yield* TestClock.adjust("1 second")
-        const sums = (yield* Fiber.join(all)).flat()
-        assert.deepStrictEqual(
-          sums,
-          Array.from({ length: 30 }, (_, i) => i + 1)
-        )
       })
+      const run = yield* counter.fork(0)
+      const five = Effect.forEach([1, 1, 1, 1, 1], () => run.signal("Add", 1), { concurrency: "unbounded" })
+      const all = yield* Effect.forkChild(Effect.replicateEffect(five, 6))
+      yield* TestClock.adjust("1 second")
+      const sums = (yield* Fiber.join(all)).flat()
+      assert.deepStrictEqual(
+        sums,
+        Array.from({ length: 30 }, (_, i) => i + 1)
+      )
+    })
   )
 })
 

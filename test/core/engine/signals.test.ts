@@ -362,7 +362,8 @@ describe("failures and policies in waiting states", () => {
     })
   )
 
-  it.effect("a state still receives signals after its guard interrupts one of two concurrent attempts at waiting", () =>
+  // The guard executes the wait twice at the same time, and interrupts one of the two.
+  it.effect("a state still receives signals after a `.guard` wrapper starts and cancels a duplicate wait", () =>
     Effect.gen(function* () {
       const review = Review.guard((wait) =>
         Effect.gen(function* () {
@@ -623,7 +624,7 @@ describe("signalling a missing run", () => {
   )
 
   it.effect(
-    "a signal cannot reach a run if sent through a different implementation from the one that started the run",
+    "a signal cannot reach a run that was started by another implementation of the same workflow definition",
     () =>
       Effect.gen(function* () {
         const other = Request.implement({ Draft, Review })

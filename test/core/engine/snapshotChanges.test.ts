@@ -40,7 +40,7 @@ describe.each([
   ["in memory", Workflow.layer(Request.implement(handlers))],
   ["that is durable", Durable.layer(request).pipe(Layer.provide(MemoryJournal.layer))]
 ])("the `changes` stream (run: %s)", (_, live) => {
-  it.effect("the stream starts with the current snapshot and ends with the run", () =>
+  it.effect("the stream emits the current snapshot first and closes when the run ends", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
       const seen = yield* Effect.forkChild(briefs(run.changes))

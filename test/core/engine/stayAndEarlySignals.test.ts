@@ -63,7 +63,7 @@ describe("returning `stay()` from a signal handler", () => {
     })
   )
 
-  it.effect("a wait with an infinite time limit still never expires after `stay()`", () =>
+  it.effect("`stay()` does not make a waiting state time out when its time limit is infinite", () =>
     Effect.gen(function* () {
       const endless = Payments.implement({
         Approve: matching.after("Infinity", ({ to }) => to.Late(0)),
@@ -169,7 +169,7 @@ describe("deadlines across visits to a state", () => {
       return (yield* Stream.runCollect(handle.events)).at(-1)?.time
     })
 
-  it.effect('a time limit restarts on each visit unless `since: "first"` is set', () =>
+  it.effect('`since: "first"` stops a waiting state\'s timeout from restarting on each visit', () =>
     Effect.gen(function* () {
       expect(yield* endOf(payments)).toBe(44 * 3_600_000 + 20)
       const begun = yield* Clock.currentTimeMillis
@@ -177,26 +177,25 @@ describe("deadlines across visits to a state", () => {
     })
   )
 
-  // With `since: "first"`, the deadline counts from the first visit. The signal arrived before that deadline.
-  it.effect(
-    "a run handles a signal that was queued before a state's deadline, even when returning to that state late",
-    () =>
-      Effect.gen(function* () {
-        const slow = Payments.implement({
-          Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
-          Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
-            succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
-          )
-        })
-        const handle = yield* slow.fork([1, 2, 3])
-        for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
-        yield* TestClock.adjust("2 days")
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+  // With `since: "first"`, the deadline counts from the first visit. The run is in another state when the deadline
+  // passes.
+  it.effect("a signal sent before a deadline is still handled when a busy run gets to it after the deadline", () =>
+    Effect.gen(function* () {
+      const slow = Payments.implement({
+        Approve: matching.after("1 day", ({ payload, to }) => to.Late(payload[0]!), { since: "first" }),
+        Pay: Payments.task("Pay", ({ payload: [, ...rest], to }) =>
+          succeedAfter(86_400_000, rest.length > 0 ? to.Approve(rest) : to.Paid())
+        )
       })
+      const handle = yield* slow.fork([1, 2, 3])
+      for (const sum of [1, 2]) yield* handle.signal("Approval", { of: sum })
+      yield* TestClock.adjust("2 days")
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: 3 }))
+    })
   )
 
-  // The graph shows `since` only when it is "first".
-  it("a timer can count from the first or last visit, and other values of its `since` option are rejected", () => {
+  // The default is "last", which counts from the latest visit. The graph shows `since` only when it is "first".
+  it('a timer\'s `since` option accepts "first" and rejects an unknown value', () => {
     const [byDefault, on] = [payments, inAll].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("since")
     expect(on).toHaveProperty("since", "first")
@@ -227,22 +226,21 @@ describe("signals sent before a state waits", () => {
     })
   )
 
-  it.effect(
-    "a signal does not count as early, and is not dropped, if it arrives between retries of the waiting state",
-    () =>
-      Effect.gen(function* () {
-        const again = Payments.implement({
-          Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
-            .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
-            .retry({ times: 1, schedule: Schedule.spaced(10) }),
-          Pay
-        })
-        const handle = yield* again.fork([7])
-        yield* TestClock.adjust(15)
-        yield* handle.signal("Approval", { of: 7 })
-        yield* TestClock.adjust("1 minute")
-        expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+  // The run is already in the waiting state between retries, so the signal does not count as early.
+  it.effect('a state with `early: "drop"` still handles a signal that arrives between its retries', () =>
+    Effect.gen(function* () {
+      const again = Payments.implement({
+        Approve: Payments.wait("Approve", { Approval: ({ payload, to }) => to.Pay(payload) }, { early: "drop" })
+          .after(10, ({ attempt, to }) => (attempt === 1 ? Effect.fail(new Boom({ id: "late" })) : to.Late(0)))
+          .retry({ times: 1, schedule: Schedule.spaced(10) }),
+        Pay
       })
+      const handle = yield* again.fork([7])
+      yield* TestClock.adjust(15)
+      yield* handle.signal("Approval", { of: 7 })
+      yield* TestClock.adjust("1 minute")
+      expect((yield* Fiber.join(handle.fiber))._tag).toBe("Paid")
+    })
   )
 
   it('`implement` rejects a waiting state whose `early` option is neither "keep" nor "drop"', () => {
@@ -251,7 +249,7 @@ describe("signals sent before a state waits", () => {
     expect(() => Payments.implement({ Approve, Pay })).toThrow("`early` must be 'keep' or 'drop', not forget")
   })
 
-  it('`workflow.graph` shows `early: "drop"` on a wait that discards such signals, and omits `early` by default', () => {
+  it("`workflow.graph` shows whether a waiting state is set to drop early signals", () => {
     const [byDefault, dropped] = [payments, dropping].map(({ graph }) => graph.places[0]?.work)
     expect(byDefault).not.toHaveProperty("early")
     expect(dropped).toMatchObject({ kind: "wait", signals: ["Approval"], early: "drop" })

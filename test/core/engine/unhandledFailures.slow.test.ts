@@ -325,11 +325,12 @@ describe("logging for interrupted runs", () => {
   )
 })
 
-describe("starting a workflow with compensations from inside a handler", () => {
+describe("starting a workflow inside a handler", () => {
   class Shop extends Workflow.define("Shop").state("Sell", Schema.Void, ["Sold"]).exit("Sold").start("Sell") {}
 
+  // The warning is logged once, although the handler executes twice.
   it.effect.each([0, 10])(
-    "starting the inner workflow logs a single warning that recommends `Workflow.call` (duration: %i ms)",
+    "a warning recommends `Workflow.call` when a handler directly starts a workflow that has compensations (inner run takes: %i ms)",
     (millis) =>
       Effect.gen(function* () {
         const workflow = booking(Effect.succeed("box"))

@@ -54,34 +54,32 @@ it.effect.each(["retry", "timeout", "beside work"] as const)(
   }
 )
 
-it.effect(
-  "`store.set` does not copy its argument, even when a state's handler and a signal handler use the store concurrently",
-  () => {
-    let reads = 0
-    const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
-    const Open = Shop.task("Open", ({ store }) =>
-      store
-        .set("cart", cart)
-        .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
-    )
-      .on({
-        Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
-      })
-      .catch(({ to }) => to.Done(undefined))
-    return Effect.gen(function* () {
-      const run = yield* Shop.implement({ Open }).fork()
-      yield* TestClock.adjust(1)
-      yield* run.signal("Add")
-      yield* TestClock.adjust("1 second")
-      expect(reads).toBe(0)
-      yield* TestClock.adjust("1 minute")
-      expect(cart.lines).toEqual(add(empty()).lines)
+// Here a state's handler and a signal handler use the store concurrently.
+it.effect("`store.set` does not copy the object that it is given", () => {
+  let reads = 0
+  const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
+  const Open = Shop.task("Open", ({ store }) =>
+    store
+      .set("cart", cart)
+      .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
+  )
+    .on({
+      Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
     })
-  }
-)
+    .catch(({ to }) => to.Done(undefined))
+  return Effect.gen(function* () {
+    const run = yield* Shop.implement({ Open }).fork()
+    yield* TestClock.adjust(1)
+    yield* run.signal("Add")
+    yield* TestClock.adjust("1 second")
+    expect(reads).toBe(0)
+    yield* TestClock.adjust("1 minute")
+    expect(cart.lines).toEqual(add(empty()).lines)
+  })
+})
 
 // A `MutationSnapshot` records the contents of objects, so that in-place updates can be reverted.
-it("a `MutationSnapshot` copies an object no more often for 200 in-place updates than for 20", () => {
+it("keeping a backup of an object takes no extra copies as the number of in-place updates grows", () => {
   const copiesFor = (updates: number) => {
     let copies = 0
     const ownKeys = (row: object) => {

@@ -62,7 +62,7 @@ describe("the deadline of a waiting state", () => {
     })
   )
 
-  it.effect("each call of a signal handler or timer handler gets its own idempotency key", () =>
+  it.effect("a waiting state gets a new idempotency key each time it handles a signal or a deadline", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       const workflow = implement(
@@ -273,17 +273,16 @@ describe("the deadline of a waiting state", () => {
     })
   )
 
-  it.effect(
-    "a state does not handle a signal that arrives after the deadline, while the `.after` handler is still executing",
-    () =>
-      Effect.gen(function* () {
-        const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
-        yield* TestClock.adjust(120)
-        expect(yield* handle.state).toBe("Wait")
-        yield* handle.signal("Answer", "too late")
-        yield* TestClock.adjust(30)
-        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: "late" }))
-      })
+  // The signal arrives while the `.after` handler is still executing.
+  it.effect("a state ignores a signal that arrives after the deadline", () =>
+    Effect.gen(function* () {
+      const handle = yield* implement(wait.after(100, ({ to }) => succeedAfter(50, to.Late("late")))).fork(7)
+      yield* TestClock.adjust(120)
+      expect(yield* handle.state).toBe("Wait")
+      yield* handle.signal("Answer", "too late")
+      yield* TestClock.adjust(30)
+      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Late", payload: "late" }))
+    })
   )
 
   it.effect("a state's `.after` handler is never called if the run is interrupted before the deadline", () =>
@@ -635,7 +634,7 @@ describe("delayed transitions (`to.State.after`)", () => {
     })
   )
 
-  it.effect("a transition can be delayed until a given instant, whether future or past", () =>
+  it.effect("a transition waits until a given date, or happens immediately if that date has passed", () =>
     Effect.gen(function* () {
       const workflow = Later.implement({
         First: ({ payload, to }) => succeedAfter(300, to.Second.after(instant(1_000), payload)),
@@ -890,15 +889,13 @@ describe("computer sleep and clock changes", () => {
       })
   )
 
-  it.effect(
-    "a waiting run handles a signal immediately, rather than at its next periodic check of the system clock",
-    () =>
-      Effect.gen(function* () {
-        const { handle } = yield* started("wait", instant(8 * 3_600_000))
-        yield* TestClock.adjust(90_500)
-        yield* handle.signal("Note", "now")
-        expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Done", payload: "a" })
-      })
+  it.effect("checking periodically for clock changes does not delay the handling of a signal", () =>
+    Effect.gen(function* () {
+      const { handle } = yield* started("wait", instant(8 * 3_600_000))
+      yield* TestClock.adjust(90_500)
+      yield* handle.signal("Note", "now")
+      expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Done", payload: "a" })
+    })
   )
 
   it.effect("a waiting run checks the clock every minute, except under `TestClock`", () =>
@@ -924,7 +921,7 @@ describe("computer sleep and clock changes", () => {
 
   // Under a test clock, a waiting run sets a single timer instead of checking the time every minute.
   it.effect.each(["an arrow", "a function", "a method"] as const)(
-    "a modified copy of `TestClock` still counts as a test clock (override written as: %s)",
+    "a waiting run skips its periodic clock checks under a modified copy of `TestClock` (override written as: %s)",
     (form) =>
       Effect.gen(function* () {
         const test = yield* Clock.Clock
@@ -951,7 +948,7 @@ describe("computer sleep and clock changes", () => {
   )
 
   // The engine recognizes `TestClock` by its `adjust` method, so this clock omits that method.
-  it.effect("a run checks a custom clock every minute to notice jumps in time", () =>
+  it.effect("a waiting run notices within a minute when a user-supplied `Clock` jumps forward", () =>
     Effect.gen(function* () {
       const test = yield* TestClock.testClockWith(Effect.succeed)
       const { adjust: _, ...withoutAdjust } = test

@@ -40,7 +40,7 @@ const lights = Lights.implement({
 })
 
 describe("running workflows without terminal states", () => {
-  it.effect("forked runs keep handling signals and timers until their scope closes", () =>
+  it.effect("a background run keeps handling signals and timers until the caller's scope closes", () =>
     Effect.gen(function* () {
       const scope = yield* Scope.make()
       const panel = yield* Scope.provide(Effect.all({ lamp: lamp.fork(), fan: fan.fork(1) }), scope)
@@ -56,7 +56,7 @@ describe("running workflows without terminal states", () => {
     })
   )
 
-  it.effect("`run` has the result type `never` and is still running a day later", () =>
+  it.effect("a run never finishes, and its result has the type `never`", () =>
     Effect.gen(function* () {
       const running: Effect.Effect<never> = lamp.run()
       const fiber = yield* Effect.forkChild(running)
@@ -99,7 +99,7 @@ describe("tooling for workflows without terminal states", () => {
     expect(Diagram.dot(lamp)).toContain("On")
   })
 
-  it("HTTP endpoints and a dashboard page can be created for the workflow", () => {
+  it("a workflow that never ends can have HTTP endpoints and a dashboard page", () => {
     expect(Http.group(Lamp)).toBeDefined()
     expect(Page.layer({ workflows: [Lamp] })).toBeDefined()
   })
@@ -120,7 +120,8 @@ describe("tooling for workflows without terminal states", () => {
     })
   )
 
-  it("randomly generated test runs either end or wait forever, and never get stuck in a loop", () =>
+  // Each run either ends or is left waiting forever.
+  it("`Testing.run` never gets stuck in a loop on randomly generated scenarios", () =>
     fc.assert(
       fc.asyncProperty(scenarios(lamp), async ({ input, options }) => {
         const report = await Effect.runPromise(Testing.run(lamp, input, options))
@@ -129,7 +130,7 @@ describe("tooling for workflows without terminal states", () => {
       { numRuns: 50 }
     ))
 
-  it("`Testing.explore` checks its `invariant` option whenever the run cannot continue without another signal", async () => {
+  it("`Testing.explore` evaluates the user's invariant each time a run is stuck waiting for a signal", async () => {
     const world = Testing.world({ turns: 0 })
     class Motor extends Context.Service<Motor, { readonly turn: Effect.Effect<void> }>()("Motor") {}
     class Gate extends Workflow.define("Gate")
@@ -158,7 +159,8 @@ describe("tooling for workflows without terminal states", () => {
     await expect(Effect.runPromise(explore(1))).rejects.toThrow("Waiting after 2 turns")
   })
 
-  it("`Testing.explore` terminates for a workflow that loops forever without needing signals", async () => {
+  // This workflow needs no signals to keep looping.
+  it("`Testing.explore` finishes when it is given a workflow that loops forever", async () => {
     const { processes } = await Effect.runPromise(
       Testing.explore(lights, undefined, { world: Testing.world({}), invariant: () => true, surprises: 1 })
     )

@@ -87,7 +87,7 @@ describe("forbidding paths with `.never`", () => {
     ])
   })
 
-  it("a rule also applies to states that are declared later", () => {
+  it("a rule also applies to states that are declared after the call to `.never`", () => {
     const shared = Workflow.define("Order").never({ reach: "Shipped", without: "Approve" })
     const extended = shared
       .state("Check", Schema.Void, ["Approve", "Shipped"])
@@ -97,17 +97,17 @@ describe("forbidding paths with `.never`", () => {
     ])
   })
 
-  describe.each(["any exit", "A -> B"] as const)("exit names resembling rule syntax (name: '%s')", (name) => {
+  describe.each(["any exit", "A -> B"] as const)("ambiguous names (name: '%s')", (name) => {
     const ambiguous = Workflow.define("Odd").state("Check", Schema.Void, [name]).exit(name)
 
     // In a rule, "any exit" and "A -> B" already have a meaning of their own.
-    it("a `.never` rule is rejected as ambiguous if it mentions an exit with such a name", () => {
+    it("a rule is rejected if it mentions an exit state whose name looks like rule syntax", () => {
       const message = `a rule cannot mention '${name}', because that name is ambiguous: rename the place`
       expect(problemsOf(ambiguous, [{ reach: name }])).toEqual([message])
       expect(problemsOf(ambiguous, [{ reach: "Check", after: `Check -> ${name}` }])).toEqual([message])
     })
 
-    it("a `.never` rule is accepted if it does not mention an exit with such a name", () => {
+    it("an exit state may have an ambiguous name if no rule mentions it", () => {
       expect(problemsOf(ambiguous, [{ reach: "Check", after: "Check" }])).toEqual([])
     })
   })
@@ -120,7 +120,7 @@ it("the graph lists the `.never` rules, and omits `rules` if there are none", ()
   ])
 })
 
-it.effect("a run reaches its exit as usual when its workflow forbids other paths with `.never`", () =>
+it.effect("a run finishes normally when its workflow declares a `.never` rule and obeys it", () =>
   Effect.gen(function* () {
     class Order extends Workflow.define("Order")
       .places({ Approve: { to: { Shipped: true } }, Shipped: {} })

@@ -44,7 +44,7 @@ const twice = (log: Array<string>) =>
     .join(Join.all, ({ to }) => to.Next("joined"))
 
 describe("compensating steps wrapped in `.guard`", () => {
-  it.effect("a timed-out `split` undoes its completed branches before the retry", () =>
+  it.effect("a `split` compensates its completed branches before retrying when a guard times it out", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
       const cutOff = failAfter(50, "cut off")
@@ -132,7 +132,7 @@ describe("compensating steps wrapped in `.guard`", () => {
   )
 
   // The parent fails with `CompensationFailed`, whether the timeout comes from `.guard` or from `.timeout`.
-  it.effect("a parent fails despite its `retry` and `catch` if a child times out and then fails to roll back", () =>
+  it.effect("a parent cannot retry or catch the failed rollback of a child that timed out", () =>
     Effect.gen(function* () {
       const call = Job.task(
         "Work",
@@ -157,28 +157,26 @@ describe("compensating steps wrapped in `.guard`", () => {
 })
 
 describe("successful polls", () => {
-  it.effect(
-    "a polling state is compensated if the run is interrupted while the successful check is still cleaning up",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const Work = Job.poll(
-          "Work",
-          function* ({ to }) {
-            yield* Effect.addFinalizer(() => Effect.sleep("100 millis"))
-            log.push("do 1")
-            return to.Next(1)
-          },
-          { schedule: Schedule.spaced("1 second") }
-        ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
-        const fiber = yield* Effect.forkChild(job(Work).run())
-        yield* TestClock.adjust("50 millis")
-        const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
-        yield* TestClock.adjust("1 second")
-        ended(interrupting)
-        expect(Exit.isFailure(ended(fiber))).toBe(true)
-        expect(log).toEqual(["do 1", "undo 1"])
-      })
+  it.effect("a successful polling step is compensated if the run is interrupted during the step's finalizer", () =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const Work = Job.poll(
+        "Work",
+        function* ({ to }) {
+          yield* Effect.addFinalizer(() => Effect.sleep("100 millis"))
+          log.push("do 1")
+          return to.Next(1)
+        },
+        { schedule: Schedule.spaced("1 second") }
+      ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
+      const fiber = yield* Effect.forkChild(job(Work).run())
+      yield* TestClock.adjust("50 millis")
+      const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
+      yield* TestClock.adjust("1 second")
+      ended(interrupting)
+      expect(Exit.isFailure(ended(fiber))).toBe(true)
+      expect(log).toEqual(["do 1", "undo 1"])
+    })
   )
 
   it.effect("a polling state finishes without consulting its schedule if the first check succeeds", () =>

@@ -31,7 +31,8 @@ describe("a timeout on a join", () => {
     })
   )
 
-  it.effect("a timed-out `split` undoes its successful branches before each retry", () =>
+  // The `retry` policy makes three attempts, and all of them time out.
+  it.effect("a `split` compensates its successful branches each time its join times out", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = oneOfTwo(ledger).timeout(50).retry({ times: 2 })
@@ -40,8 +41,8 @@ describe("a timeout on a join", () => {
     })
   )
 
-  // The `rollback: Cause.hasFails` option excludes interruptions, but a timeout counts as an error.
-  it.effect("a timeout compensates the successful branches when the workflow is set to roll back on errors alone", () =>
+  // The `rollback: Cause.hasFails` option compensates after errors, but not after interruptions.
+  it.effect("a timeout counts as an error, not an interruption, when deciding whether to compensate branches", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Round.implement(
@@ -202,27 +203,25 @@ describe("late results from uninterruptible branches", () => {
     })
   )
 
-  // The loser succeeds after losing `Join.any`. The winner is compensated only when a later state fails.
-  it.effect(
-    "when a run fails after a race between `forEach` items, a late finisher is compensated before the winner",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.forEach(
-          "Work",
-          () => [10, 50],
-          ({ item }) => succeedAfter(item, item)
-        )
-          .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
-          .join(Join.any, ({ to }) => to.After("joined"))
-        yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
-        expect(ledger.undone).toEqual(["50", "10", "before"])
-      })
+  // The loser of `Join.any` is compensated before the winner. The winner is compensated only when a later state fails.
+  it.effect("a rollback also compensates a `forEach` item that lost a race but succeeded later", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.forEach(
+        "Work",
+        () => [10, 50],
+        ({ item }) => succeedAfter(item, item)
+      )
+        .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
+        .join(Join.any, ({ to }) => to.After("joined"))
+      yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
+      expect(ledger.undone).toEqual(["50", "10", "before"])
+    })
   )
 })
 
 describe("the order of compensations", () => {
-  it.effect("branches, items and states are all undone in reverse order of completion", () =>
+  it.effect("a rollback compensates branches, `forEach` items and states in reverse order of completion", () =>
     Effect.gen(function* () {
       class Tour extends Workflow.define("Tour")
         .state("One", Schema.Void, ["Two"])

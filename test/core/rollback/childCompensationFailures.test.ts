@@ -46,7 +46,7 @@ describe("failing to undo a completed child", () => {
       })
   )
 
-  it.effect("the parent's error lists a child's remaining steps as `untried` if the rollback times out", () =>
+  it.effect("the parent's error lists a child's skipped compensations as `untried` when the rollback times out", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome", { compensationTimeout: "1 second" })
@@ -65,7 +65,7 @@ describe("failing to undo a completed child", () => {
     })
   )
 
-  it.effect("the parent's error identifies a grandchild's failed compensations by workflow and item index", () =>
+  it.effect("the parent's error identifies the `forEach` items that a nested child workflow failed to compensate", () =>
     Effect.gen(function* () {
       class Inner extends Workflow.define("Inner")
         .failure(CompensationFailed)
@@ -131,7 +131,7 @@ describe("a failed rollback inside a child", () => {
     })
   )
 
-  it.effect("a caught `CompensationFailed` does not reappear when the parent later fails", () =>
+  it.effect("a parent's final error omits a child's `CompensationFailed` error that the parent caught earlier", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const call = sleep.catchTag("CompensationFailed", ({ to }) => to.Home("caught"))

@@ -29,7 +29,7 @@ const withStay = <A, E>(ledger: Ledger, table: Table, run: Effect.Effect<A, E, S
   Effect.provide(run, Layer.provide(stay(table), Desk.writing(ledger)))
 
 describe("rolling back a completed child workflow", () => {
-  it.effect("a failed parent undoes its own steps and its child's steps together, in reverse order", () =>
+  it.effect("a failed parent compensates every completed step in reverse order, including its child's steps", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = withStay(ledger, bookedTable, journey(ledger, sleep, refused).run("Rome"))
@@ -61,20 +61,17 @@ describe("rolling back a completed child workflow", () => {
     })
   )
 
-  it.effect(
-    "a child's steps are compensated if the parent reaches an exit marked `rollback: true`, but not a normal exit",
-    () =>
-      Effect.gen(function* () {
-        const off = new Ledger()
-        yield* valueOf(
-          withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome"))
-        )
-        expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
-        const done = new Ledger()
-        const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
-        expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
-        expect(done.undone).toEqual([])
-      })
+  // An exit state without that option compensates nothing.
+  it.effect("a parent compensates its child's steps on reaching an exit state marked `rollback: true`", () =>
+    Effect.gen(function* () {
+      const off = new Ledger()
+      yield* valueOf(withStay(off, bookedTable, journey(off, sleep, ({ to }) => Effect.succeed(to.Off())).run("Rome")))
+      expect(off.undone).toEqual(["car", "table 9", "room in Rome", "flight"])
+      const done = new Ledger()
+      const paid = journey(done, sleep, ({ payload, to }) => Effect.succeed(to.Done(payload))).run("Rome")
+      expect(yield* valueOf(withStay(done, bookedTable, paid))).toEqual({ _tag: "Done", payload: "table 9" })
+      expect(done.undone).toEqual([])
+    })
   )
 
   it.effect("the child's compensations use the child's services rather than the parent's", () =>

@@ -333,8 +333,9 @@ describe("failing compensations in a `split`", () => {
       .compensate({ a: () => Effect.fail(noRefund) })
       .join(Join.all, ({ to }) => to.After("joined"))
 
+  // The state's `retry` and `catch` policies are skipped.
   it.effect(
-    "when another branch fails, the run ends with `CompensationFailed`, and the state's `retry` and `catch` are skipped",
+    "a failed `split` ends the run with `CompensationFailed` when it cannot compensate a successful branch",
     () =>
       Effect.gen(function* () {
         const ledger = new Ledger()
@@ -349,7 +350,7 @@ describe("failing compensations in a `split`", () => {
       })
   )
 
-  it.effect("a run skips `retry` and `catch` if a `split` times out and a branch's compensation then fails", () =>
+  it.effect("a timed-out `split` fails the run without a retry or catch when a branch's compensation fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
@@ -380,7 +381,8 @@ describe("failing compensations in a `split`", () => {
     })
   )
 
-  it.effect("interrupting a run before a branch finishes never triggers that branch's failing compensation", () =>
+  // The compensation would fail if it were called, so a plain interruption shows that it was not.
+  it.effect("interrupting a run does not call the compensation of an unfinished branch", () =>
     Effect.gen(function* () {
       const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
       yield* TestClock.adjust(5)

@@ -50,7 +50,7 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
 
 describe("rolling back a chain of steps", () => {
   it.effect.each(chains)(
-    "a run that stops at any point undoes exactly its completed steps ($length steps, $name)",
+    "a failed or interrupted run compensates exactly its completed steps (steps: $length, written as: $name)",
     ({ form, length }) =>
       Effect.gen(function* () {
         const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)

@@ -26,7 +26,7 @@ const noRefund = new Boom({ id: "no refund" })
 const booked: Car<never, never> = ({ to }) => Effect.succeed(to.Booked("enjoy"))
 const cancelled: Car<never, never> = ({ to }) => Effect.succeed(to.Cancelled("no car"))
 
-describe("exits with `rollback: true`", () => {
+describe("exit states with `rollback: true`", () => {
   it.effect("a run that reaches a rollback exit undoes its steps in reverse order before it returns the outcome", () =>
     Effect.gen(function* () {
       const time = new Timeline()
@@ -91,7 +91,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("a run returns its outcome when there is nothing to undo", () =>
+  it.effect("a run returns the exit state's payload when there are no steps to compensate", () =>
     Effect.gen(function* () {
       class Bare extends Workflow.define("Bare")
         .state("Only", Schema.Void, ["Off"])
@@ -101,7 +101,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("successful branches are undone when a `split` leads straight to the exit", () =>
+  it.effect("a `split` has its branches compensated when its next state is an exit state with `rollback: true`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       class Fan extends Workflow.define("Fan")
@@ -130,7 +130,7 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("`CompensationFailed` names the rollback exit in its `exit` field and in its message", () =>
+  it.effect("`CompensationFailed` names the exit state that triggered the rollback", () =>
     Effect.gen(function* () {
       const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
       const error = errorOf(yield* settle(trip(undos, cancelled).run("4A", { id: "t-1" })))
@@ -139,14 +139,16 @@ describe("exits with `rollback: true`", () => {
     })
   )
 
-  it.effect("`CompensationFailed` names no exit if a failure caused the rollback", () =>
-    Effect.gen(function* () {
-      const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
-      const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
-      const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
-      expect(error.exit).toBeUndefined()
-      expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
-    })
+  it.effect(
+    "`CompensationFailed` has no `exit` value when an error, rather than an exit state, triggered the rollback",
+    () =>
+      Effect.gen(function* () {
+        const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
+        const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
+        const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
+        expect(error.exit).toBeUndefined()
+        expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
+      })
   )
 
   it.effect("`compensationTimeout` limits how long the rollback may take", () =>
@@ -194,8 +196,8 @@ describe("exits with `rollback: true`", () => {
   )
 })
 
-describe("rollback in workflows with normal exits", () => {
-  it.effect("a run that reaches a normal exit undoes nothing", () =>
+describe("exit states without `rollback: true`", () => {
+  it.effect("a run compensates nothing when it reaches an exit state that lacks `rollback: true`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       expect(yield* valueOf(trip(written(ledger), booked).run("4A"))).toEqual({ _tag: "Booked", payload: "enjoy" })
@@ -216,30 +218,29 @@ describe("rollback in workflows with normal exits", () => {
     })
   )
 
-  it.effect(
-    "a run rolls back instead of finishing if its last handler interrupts the run just before returning a normal exit",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
-        class Quick extends Workflow.define("Quick")
-          .state("First", Schema.Void, ["Second"])
-          .state("Second", Schema.Void, ["Done"])
-          .exit("Done", Schema.Void)
-          .start("First") {}
-        const workflow = Quick.implement({
-          First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
-          Second: Quick.task("Second", ({ to }) => {
-            fibers[0]!.interruptUnsafe()
-            return to.Done()
-          }).compensate({ Done: () => ledger.undo("second") })
-        })
-        const fiber = yield* Effect.forkChild(workflow.run())
-        fibers.push(fiber)
-        yield* TestClock.adjust(10)
-        expect(isInterrupted(ended(fiber))).toBe(true)
-        expect(ledger.undone).toEqual(["second", "first"])
+  // The last handler interrupts its own run, then returns the transition to the exit state.
+  it.effect("a run rolls back if it is interrupted just before it reaches an exit state", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
+      class Quick extends Workflow.define("Quick")
+        .state("First", Schema.Void, ["Second"])
+        .state("Second", Schema.Void, ["Done"])
+        .exit("Done", Schema.Void)
+        .start("First") {}
+      const workflow = Quick.implement({
+        First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
+        Second: Quick.task("Second", ({ to }) => {
+          fibers[0]!.interruptUnsafe()
+          return to.Done()
+        }).compensate({ Done: () => ledger.undo("second") })
       })
+      const fiber = yield* Effect.forkChild(workflow.run())
+      fibers.push(fiber)
+      yield* TestClock.adjust(10)
+      expect(isInterrupted(ended(fiber))).toBe(true)
+      expect(ledger.undone).toEqual(["second", "first"])
+    })
   )
 
   it.effect("among concurrent runs of one workflow, only the failed run is rolled back", () =>

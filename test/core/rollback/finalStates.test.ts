@@ -23,21 +23,21 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
     return undone
   })
 
-describe("states marked `final`", () => {
+describe("points of no return (`final: true`)", () => {
   it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
-    "a rollback stops at the most recent state marked `final` (last signals: %j)",
+    "a rollback compensates just the steps after the most recent point of no return (signals before the rollback: %j)",
     ([end]) =>
       Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
         assert.deepStrictEqual(undone, refundsOf(3))
       )
   )
 
-  it.effect("a step can no longer be compensated once the run enters a state marked `final`", () =>
+  it.effect("earlier steps cannot be compensated once a run reaches a point of no return", () =>
     Effect.map(undoneAfter(["Settle"]), (undone) => assert.deepStrictEqual(undone, []))
   )
 
   // Once the delay has passed, the earlier steps can no longer be undone.
-  it.effect("a run can still roll back during a delayed transition to a `final` state", () =>
+  it.effect("a run can still roll back while a transition to a point of no return is delayed", () =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 23), ["unsettle 1", ...refundsOf(1)])
       assert.deepStrictEqual(yield* undoneAfter(["SettleLater"], 25), [])
@@ -45,8 +45,9 @@ describe("states marked `final`", () => {
   )
 })
 
+// A state marked `final` is a point of no return.
 it.effect.each(["Kept", "Done"] as const)(
-  "a step is compensated if the run is interrupted just before a `final` state would make the step irreversible (state: '%s')",
+  "a step is compensated if the run is interrupted just before a point of no return (next state: '%s')",
   (target) =>
     Effect.gen(function* () {
       const Sale = Workflow.define("Sale")
@@ -74,9 +75,9 @@ it.effect.each(["Kept", "Done"] as const)(
     })
 )
 
-// An exit state can be marked `final` too.
+// A state marked `final` is a point of no return. An exit state can be marked `final` too.
 it.effect.each(basketCases)(
-  "a parent's rollback skips the steps that came before its child entered a state marked `final` (how the child ends: %s)",
+  "a parent cannot compensate its earlier steps once its child passes a point of no return (child's ending: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
@@ -88,7 +89,7 @@ it.effect.each(basketCases)(
     })
 )
 
-it("a definition is rejected if a state or exit has both `final` and `rollback`", () => {
+it("a state cannot be declared with both `final: true` and `rollback: true`", () => {
   // The cast bypasses the compiler's check, as plain JavaScript would.
   const both = { final: true, rollback: true } as {}
   const begun = Workflow.define("Both").state("A", Schema.Void, ["B"])
@@ -101,7 +102,7 @@ it("a definition is rejected if a state or exit has both `final` and `rollback`"
   )
 })
 
-it("Mermaid and DOT diagrams label the states and exits that are declared with `final: true`", () => {
+it('Mermaid and DOT diagrams add the label "final" to states that are declared with `final: true`', () => {
   const marks = (text: string) => text.split("final").length - 1
   assert.strictEqual(marks(Diagram.mermaid(Billing)), 1)
   assert.strictEqual(marks(Diagram.dot(Payment)), 2)

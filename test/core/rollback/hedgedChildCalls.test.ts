@@ -85,41 +85,38 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
   })
 
 describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
-  "racing a child against a duplicate (guard wraps: %s)",
+  "racing two runs of one child (duplicated work: %s)",
   (around) => {
     describe.each(["memory", "journal"] as const)("parent storage: %s", (parent) => {
-      it.effect(
-        "the faster child run wins the race if neither has begun a side effect by reading an idempotency key",
-        () =>
-          Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
-            expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
-          )
+      // A run begins a side effect by reading its idempotency key.
+      it.effect("the faster run wins if neither run has begun a side effect", () =>
+        Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
+          expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+        )
       )
 
-      // Both child runs would charge a customer, but only the winner may do so.
-      it.effect(
-        "the duplicate child run wins the race if it reads an idempotency key before the original run does",
-        () =>
-          Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
-          )
+      // A run begins a side effect by reading its idempotency key. Only the winner may charge the customer.
+      it.effect("the second run wins if it begins a side effect before the first run does", () =>
+        Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+        )
       )
 
-      it.effect(
-        "the original child run wins the race if it reads an idempotency key before the duplicate run does",
-        () =>
-          Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
-          )
+      // A run begins a side effect by reading its idempotency key.
+      it.effect("the first run wins if it begins a side effect before the second run does", () =>
+        Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+        )
       )
 
-      it.effect("just one child run obtains an idempotency key if both try to read their keys at the same moment", () =>
+      // A run begins a side effect by reading its idempotency key, and only one of the two may obtain a key.
+      it.effect("a side effect happens just once when both runs reach it at the same moment", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("a guard does not start a durable child a second time, and warns instead", () =>
+      it.effect("a durable child is not started twice, and a warning is logged instead", () =>
         Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
@@ -138,7 +135,7 @@ describe("`.guard` around a child workflow call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("each child run gets its own idempotency key when a guard repeats a successful call to the child", () =>
+  it.effect("deliberately repeating a successful child call gives each child run its own idempotency key", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -146,8 +143,8 @@ describe("`.guard` around a child workflow call", () => {
     })
   )
 
-  // The parent's handler for the second result must not get an idempotency key.
-  it.effect("a parent handles just the first result when a guard races two child runs and both finish", () =>
+  // A guard starts the two runs. The parent's handler for the second result must not get an idempotency key.
+  it.effect("a parent handles just the first result when it races two runs of a child and both finish", () =>
     Effect.gen(function* () {
       const charged: Array<readonly [string, number]> = []
       let asked = 0
@@ -171,7 +168,7 @@ describe("`.guard` around a child workflow call", () => {
 
   // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "a child's handler cannot obtain a new idempotency key after a second attempt has replaced that handler (replaced through: %s)",
+    "an abandoned attempt at a child workflow cannot obtain a new idempotency key (abandoned after: %s)",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -201,7 +198,8 @@ describe("`.guard` around a child workflow call", () => {
       })
   )
 
-  it.effect("a run finishes when a guard races two attempts at a `split` that calls a child and awaits a signal", () =>
+  // A guard starts the second attempt. One branch calls the child, and the other waits for a signal.
+  it.effect("a run does not hang when a `split` with a child workflow is raced against a copy of itself", () =>
     Effect.gen(function* () {
       class Vote extends Workflow.define("Vote")
         .signal("Yes", Schema.Void)
