@@ -66,8 +66,9 @@ describe("registering a workflow twice", () => {
     })
   )
 
+  // A layer on a different schema gives no warning.
   it.live(
-    "a second `Durable.layer` warns about old handlers if it shares the first layer's PostgreSQL schema, but not otherwise",
+    "a second `Durable.layer` on the same PostgreSQL schema warns that the first layer's handlers are still in use",
     () =>
       Effect.gen(function* () {
         const inSchema = (schema: string) =>

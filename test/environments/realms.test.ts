@@ -54,7 +54,7 @@ describe.each([
     expect([isSame(foreign(source), local(source)), isSame(foreign(source), changed)]).toEqual([true, false])
   })
 
-  it("a snapshot can restore the value after a mutation", () => {
+  it("`MutationSnapshot` can revert a change that was made to the value in place", () => {
     const value = foreign(source)
     const contents = new MutationSnapshot()
     contents.record(value)

@@ -303,6 +303,7 @@ describe("a bid request's time limit", () => {
     return [outcome._tag === "NoFill" ? outcome.payload.cause : outcome._tag, Duration.toMillis(took), ...sentLimits]
   })
 
+  // `tmax` is the request's time limit in milliseconds.
   it.effect.each([
     ["without `tmax`, a bid that arrives within 200 ms is accepted", {}, 199, 0, ["Filled", 199, 200]],
     ["without `tmax`, a bid that takes more than 200 ms is too late", {}, 201, 0, ["no partner answered", 200, 200]],
@@ -336,7 +337,9 @@ describe("a bid request's time limit", () => {
       0,
       ["no partner answered", 200, 200]
     ]
-  ] as const)("an auction keeps to the time limit (rule: %s)", ([, more, partnerTakes, lookupTakes, expected]) =>
-    Effect.map(run(more, partnerTakes, lookupTakes), (ended) => expect(ended).toEqual(expected))
+  ] as const)(
+    "an auction waits for bids no longer than the request allows (scenario: %s)",
+    ([, more, partnerTakes, lookupTakes, expected]) =>
+      Effect.map(run(more, partnerTakes, lookupTakes), (ended) => expect(ended).toEqual(expected))
   )
 })

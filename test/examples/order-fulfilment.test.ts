@@ -213,16 +213,14 @@ describe("delivered orders", () => {
     })
   )
 
-  // The retries all happen within one step.
-  it.effect(
-    "an order is delivered even if the payment gateway fails and then hangs before authorising the payment",
-    () =>
-      Effect.gen(function* () {
-        const authorise = inTurn(down, Effect.never, Effect.succeed("late"))
-        const { outcome, states } = yield* fulfil({ payments: { authorise: () => authorise } })
-        expect(outcome?._tag).toBe("Delivered")
-        expect(states.filter((state) => state === "Authorise")).toHaveLength(1)
-      })
+  // The first attempt fails and the second hangs. The retries all happen within one step.
+  it.effect("an order is delivered if the payment is authorised on the third attempt", () =>
+    Effect.gen(function* () {
+      const authorise = inTurn(down, Effect.never, Effect.succeed("late"))
+      const { outcome, states } = yield* fulfil({ payments: { authorise: () => authorise } })
+      expect(outcome?._tag).toBe("Delivered")
+      expect(states.filter((state) => state === "Authorise")).toHaveLength(1)
+    })
   )
 
   it.effect.each([
@@ -550,7 +548,7 @@ describe("the example program", () => {
     "A-6 is rejected: nobody lives at Nowhere"
   ]
 
-  it.effect("the program runs six orders, which between them reach all four exits", () =>
+  it.effect("the program's six sample orders show all four ways in which an order can end", () =>
     Effect.gen(function* () {
       const outcomes = yield* program
       expect(outcomes.map(({ _tag }) => _tag)).toEqual([

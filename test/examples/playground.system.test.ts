@@ -199,7 +199,7 @@ describe("the playground's editor", () => {
     expect(await page.locator("#outdated").isVisible()).toBe(false)
   })
 
-  it("the previous run is marked as out of date while the program has compile errors", async () => {
+  it("the output panels are marked as out of date while the edited program has compile errors", async () => {
     const opacity = () => page.locator("#panels").evaluate((panels) => Number(getComputedStyle(panels).opacity))
     await openExample("Rule")
     await waitForRun(page, "Ended at Delivered")

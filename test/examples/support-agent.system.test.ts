@@ -164,7 +164,7 @@ it.each([
   ["1 day", "declined"],
   ["4 days", "not decided in time"]
 ] as const)(
-  "the customer is told whether an unpaid refund was declined or timed out (delay before the `Decline` signal: %s)",
+  "the customer is told whether a refund request was declined or expired without a decision (delay before the `Decline` signal: %s)",
   async (at, result) => {
     ledger.clear()
     await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))

@@ -48,19 +48,16 @@ describe("a circuit breaker around a poll", () => {
     }).pipe(Effect.provide(services))
   })
 
-  // The `catchTag` comes before the breaker in the chain, so the breaker wraps it.
-  it.effect(
-    "a `PollExhausted` error does not open the circuit if the breaker wraps a `catchTag` that handles the error",
-    () => {
-      const { asked, services } = openCarriers(onItsWay)
-      return Effect.gen(function* () {
-        yield* Effect.forkChild(parcel.run(shipment))
-        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
-        yield* TestClock.adjust("2 hours")
-        yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
-        yield* TestClock.adjust("1 minute")
-        expect(asked.at(-1)).toBe("H-3")
-      }).pipe(Effect.provide(services))
-    }
-  )
+  // The error is `PollExhausted`. The `catchTag` comes before the breaker in the chain, so the breaker wraps it.
+  it.effect("a poll that gives up does not open the circuit if `catchTag` handles the error first", () => {
+    const { asked, services } = openCarriers(onItsWay)
+    return Effect.gen(function* () {
+      yield* Effect.forkChild(parcel.run(shipment))
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
+      yield* TestClock.adjust("2 hours")
+      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
+      yield* TestClock.adjust("1 minute")
+      expect(asked.at(-1)).toBe("H-3")
+    }).pipe(Effect.provide(services))
+  })
 })

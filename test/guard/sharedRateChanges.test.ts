@@ -151,21 +151,23 @@ describe("dynamic rate limits", () => {
       expect(yield* callsAfter(change)).toBe(19)
     })
 
-  it.effect("a limit's options are computed in the caller's `AsyncLocalStorage` context", () =>
-    Effect.gen(function* () {
-      const plan = new AsyncLocalStorage<number>()
-      const run = Effect.runForkWith(yield* Effect.context())
-      const [small, large] = [1, 20].map((limit) => {
-        const optionsOf = () => ({
-          tenant: `${limit}`,
-          limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
+  it.effect(
+    "a rate limit's options function can read the `AsyncLocalStorage` context of the call that is being limited",
+    () =>
+      Effect.gen(function* () {
+        const plan = new AsyncLocalStorage<number>()
+        const run = Effect.runForkWith(yield* Effect.context())
+        const [small, large] = [1, 20].map((limit) => {
+          const optionsOf = () => ({
+            tenant: `${limit}`,
+            limits: { plan: { ...perSecond(plan.getStore()!), perTenant: true } }
+          })
+          return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
         })
-        return plan.run(limit, () => run(flood(5 * limit, optionsOf)))
-      })
-      yield* TestClock.adjust("10 seconds")
-      expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
-      expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
-    }).pipe(Effect.provide(patientClock))
+        yield* TestClock.adjust("10 seconds")
+        expect([peakOf(yield* Fiber.join(small!)), peakOf(yield* Fiber.join(large!))]).toEqual([1, 20])
+        expect(Math.max(...(yield* Fiber.join(large!)))).toBeLessThan(5300)
+      }).pipe(Effect.provide(patientClock))
   )
 })
 

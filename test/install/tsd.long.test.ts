@@ -8,7 +8,7 @@ import { programs, root } from "../support/guide.ts"
 import { installed, makeProject } from "../types/project.ts"
 
 it.each(programs.filter(({ page }) => page === "docs/guide/testing.md"))(
-  "the testing guide's type test catches a workflow that can skip approval (code style: $form)",
+  "the testing guide's type test fails if an order can be shipped without passing through the `Approve` state (code style: $form)",
   async ({ blocks, files }) => {
     const cwd = makeProject()
     onTestFinished(() => rmSync(cwd, { recursive: true }))

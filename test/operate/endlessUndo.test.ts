@@ -51,32 +51,39 @@ class Api extends HttpApi.make("Shop").add(
   Http.group(Order, { name: "Staff", path: "/staff", endpoints: ["terminate", "undoAgain"] })
 ) {}
 
-it.live("an endlessly retrying rollback can be terminated and resumed over HTTP if those endpoints are enabled", () => {
-  const bank = new Bank()
-  const routes = Layer.provide(HttpApiBuilder.layer(Api), [
-    Http.layer(Api, Order),
-    Http.layer(Api, Order, { name: "Staff" })
-  ])
-  return Effect.gen(function* () {
-    const { Staff } = yield* HttpApiClient.make(Api)
-    const params = { id: "o" }
-    yield* terminateThenResume(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
-    assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
-    for (const path of ["terminate", "undo-again"])
-      assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
-  }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
-})
+// The endpoints `terminate` and `undoAgain` exist only if they are enabled.
+it.live(
+  "an operator can use HTTP endpoints to stop a rollback that keeps failing, and restart the rollback later",
+  () => {
+    const bank = new Bank()
+    const routes = Layer.provide(HttpApiBuilder.layer(Api), [
+      Http.layer(Api, Order),
+      Http.layer(Api, Order, { name: "Staff" })
+    ])
+    return Effect.gen(function* () {
+      const { Staff } = yield* HttpApiClient.make(Api)
+      const params = { id: "o" }
+      yield* terminateThenResume(bank, Staff.terminate({ params }), Staff.undoAgain({ params }))
+      assert.strictEqual((yield* send("POST", "/staff/o/terminate")).status, 409)
+      for (const path of ["terminate", "undo-again"])
+        assert.strictEqual((yield* send("POST", `/orders/o/${path}`)).status, 404)
+    }).pipe(Effect.provide(Layer.provideMerge(served(routes), ordersOf(bank))))
+  }
+)
 
-it.live("an endlessly retrying rollback can be terminated and later resumed from the dashboard", () => {
-  const bank = new Bank()
-  const path = "/runs/Order/o"
-  const press = (button: string) =>
-    Effect.gen(function* () {
-      assert.include(yield* (yield* HttpClient.get(path)).text, `name="do" value="${button}"`)
-      yield* HttpClient.execute(
-        HttpClientRequest.bodyUrlParams(HttpClientRequest.post(path), UrlParams.fromInput({ do: button }))
-      )
-    })
-  const site = Layer.provideMerge(served(Page.layer({ workflows: [Order] })), ordersOf(bank))
-  return Effect.provide(terminateThenResume(bank, press("terminate"), press("undo")), site)
-})
+it.live(
+  "an operator can use the dashboard to stop a rollback that keeps failing, and restart the rollback later",
+  () => {
+    const bank = new Bank()
+    const path = "/runs/Order/o"
+    const press = (button: string) =>
+      Effect.gen(function* () {
+        assert.include(yield* (yield* HttpClient.get(path)).text, `name="do" value="${button}"`)
+        yield* HttpClient.execute(
+          HttpClientRequest.bodyUrlParams(HttpClientRequest.post(path), UrlParams.fromInput({ do: button }))
+        )
+      })
+    const site = Layer.provideMerge(served(Page.layer({ workflows: [Order] })), ordersOf(bank))
+    return Effect.provide(terminateThenResume(bank, press("terminate"), press("undo")), site)
+  }
+)

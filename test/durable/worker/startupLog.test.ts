@@ -28,7 +28,7 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
 )
 
 it.effect.each(cases)(
-  "a worker's start-up message leaves newly created runs out of its count of existing runs (existing runs: $earlier, created by: $way, slow journal call: $slow)",
+  "a worker's start-up log counts just the runs that existed before the worker started (existing runs: $earlier, new run created by: $way, journal call delayed at start-up: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

@@ -105,7 +105,7 @@ describe.each(["one process", "processes that stop", "calls of work"] as const)(
   (executor) => {
     // The run waits after the failure, and must not repeat the change when it continues.
     it.effect.each(cases)(
-      "a change to the run's store is neither lost nor duplicated when the attempt that made it fails (source of the change: %s)",
+      "the run's store keeps a failed attempt's change exactly once (source of the change: %s)",
       ([, Pay, expected]) =>
         Effect.gen(function* () {
           const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
@@ -123,7 +123,7 @@ describe.each(["one process", "processes that stop", "calls of work"] as const)(
   }
 )
 
-it.effect("a branch updates the run's store exactly once, even if the branch then fails and the process restarts", () =>
+it.effect("a restart does not repeat the change that a failed branch made to the run's store", () =>
   beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay: failed })), (up) =>
     Effect.gen(function* () {
       yield* Durable.start(Payout, undefined, { id: "p" })

@@ -95,20 +95,19 @@ describe("events in a run's stream", () => {
     })
   )
 
-  it.effect(
-    "when a signal interrupts a state's main handler, the stream discards that handler's events but keeps the signal handlers' events",
-    () =>
-      Effect.gen(function* () {
-        const Think = saying.on({
-          Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
-        })
-        const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
-        expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
-          "Discarded ab",
-          "Kept hi",
-          "Kept stop"
-        ])
+  // The events that the signal handlers emit are kept.
+  it.effect("the stream discards a handler's events if a signal interrupts that handler", () =>
+    Effect.gen(function* () {
+      const Think = saying.on({
+        Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
       })
+      const signals = Effect.forEach(["hi", "stop"], (text) => later(700, Chat.signal("c", "Say", text)))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), signals)).toEqual([
+        "Discarded ab",
+        "Kept hi",
+        "Kept stop"
+      ])
+    })
   )
 
   it.effect("cancelling a run discards the events of its current step", () =>
@@ -118,42 +117,40 @@ describe("events in a run's stream", () => {
     })
   )
 
-  it.effect(
-    "the stream discards the loser's events when two branches, or two concurrent calls of one handler, race each other",
-    () =>
-      Effect.gen(function* () {
-        const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
-        expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
-        const Think = Chat.split("Think", {
-          slow: (context) => Effect.andThen(say(context, "s"), Effect.never),
-          fast: (context) => say(context, "f")
-        })
-          .join(Join.any, ({ to }) => to.Done(""))
-          .catch(Effect.die)
-        expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded s", "Kept f"])
+  // The tasks are first two calls of one handler, which a guard starts, and then two parallel branches.
+  it.effect("when concurrent tasks race each other, the stream discards the events of the task that loses", () =>
+    Effect.gen(function* () {
+      const hedged = saying.guard((work) => Effect.race(work, Effect.delay(work, 1500)))
+      expect(yield* texts(Durable.layer(Chat.implement({ Think: hedged })))).toEqual(["Kept abc", "Discarded ab"])
+      const Think = Chat.split("Think", {
+        slow: (context) => Effect.andThen(say(context, "s"), Effect.never),
+        fast: (context) => say(context, "f")
       })
+        .join(Join.any, ({ to }) => to.Done(""))
+        .catch(Effect.die)
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })))).toEqual(["Discarded s", "Kept f"])
+    })
   )
 
-  it.effect(
-    "cancelling a run in a polling state keeps the events that finished calls of the polling handler emitted",
-    () =>
-      Effect.gen(function* () {
-        let calls = 0
-        const Think = Chat.poll(
-          "Think",
-          ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
-          { schedule: "1 minute" }
-        ).catch(Effect.die)
-        const cancel = Effect.gen(function* () {
-          const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
-          expect(textsOf(first)).toEqual(["Kept 1"])
-          yield* later(90_000, Durable.cancel(Chat, "c"))
-        })
-        expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
+  it.effect("cancelling a polling run keeps the events from the polls that have already finished", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Think = Chat.poll(
+        "Think",
+        ({ emit, pending, to }) => Effect.as(emit.Token(`${++calls}`), calls < 9 ? pending : to.Done("")),
+        { schedule: "1 minute" }
+      ).catch(Effect.die)
+      const cancel = Effect.gen(function* () {
+        const first = yield* Stream.runCollect(Stream.take(Durable.stream(Chat, "c"), 2))
+        expect(textsOf(first)).toEqual(["Kept 1"])
+        yield* later(90_000, Durable.cancel(Chat, "c"))
       })
+      expect(yield* texts(Durable.layer(Chat.implement({ Think })), cancel)).toEqual(["Kept 1", "Kept 2"])
+    })
   )
 
-  it.effect("a run without a journal can emit an event that is declared to be saved in the stream", () =>
+  // `keep` asks for the event to be saved in the run's stream, which needs a journal.
+  it.effect("emitting an event with the `keep` option does not fail in a run that has no journal", () =>
     Effect.gen(function* () {
       const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
       expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
@@ -298,16 +295,14 @@ describe("failures to save an event", () => {
     })
   )
 
-  it.effect(
-    "a handler gets a defect if it calls `emit` without awaiting until the unsaved events exceed the size limit",
-    () =>
-      Effect.gen(function* () {
-        const defect = yield* defectOf(async (emit) => {
-          await emit.Token("first")
-          for (let n = 0; n < 20_000; n++) emit.Token("word")
-        })
-        expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
+  it.effect("a handler dies if it emits too many events without waiting for them to be saved", () =>
+    Effect.gen(function* () {
+      const defect = yield* defectOf(async (emit) => {
+        await emit.Token("first")
+        for (let n = 0; n < 20_000; n++) emit.Token("word")
       })
+      expect(defect).toContain("more than 16 times `payloadLimit` of events wait for the journal")
+    })
   )
 
   it.effect("a handler dies if too many events are waiting for an unresponsive journal", () =>
@@ -423,21 +418,22 @@ describe("warnings about lost events", () => {
       })
     )
 
-  // The handler executes the Effect inside a callback, executes it twice, or fails before executing it.
-  it.effect("no warning is logged for valid uses of `emit`", () =>
-    Effect.gen(function* () {
-      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-        const dot = emit.Token(".")
-        if (attempt === 1) return yield* down
-        yield* model((token) => Effect.runSync(emit.Token(token)))
-        yield* Effect.all([dot, dot])
-        return to.Done("")
-      }).retry({ times: 1 })
-      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-        logs: [],
-        result: ["Kept ab.."]
+  it.effect(
+    "`emit` causes no false warning if its Effect is executed in a callback, executed twice, or skipped by a failure",
+    () =>
+      Effect.gen(function* () {
+        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+          const dot = emit.Token(".")
+          if (attempt === 1) return yield* down
+          yield* model((token) => Effect.runSync(emit.Token(token)))
+          yield* Effect.all([dot, dot])
+          return to.Done("")
+        }).retry({ times: 1 })
+        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+          logs: [],
+          result: ["Kept ab.."]
+        })
       })
-    })
   )
 
   it.effect("a durable parent warns that a non-durable child's events are not stored", () =>

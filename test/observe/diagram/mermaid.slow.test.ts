@@ -73,7 +73,7 @@ const expectDrawn = async (drawable: Drawable) => {
 const chainOf = (names: ReadonlyArray<string>) => graphOf("Chain", names, (index) => names.slice(index + 1, index + 2))
 
 describe("rendering with Mermaid", () => {
-  it("states and exits are rendered even if their names are keywords or look like syntax", () => {
+  it("a state is rendered correctly when its name is a Mermaid keyword or looks like Mermaid syntax", () => {
     // Every other one is an exit, and each state leads to the next exit and the next state.
     const targetsOf = (index: number) => (index % 2 === 0 ? awkward.slice(index + 1, index + 3) : [])
     return expectDrawn(graphOf("Names", awkward, targetsOf))

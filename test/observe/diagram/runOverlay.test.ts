@@ -212,8 +212,8 @@ describe("a run's progress on a diagram", () => {
     expect(added("Refused")).toEqual(["failed: CompensationFailed"])
   })
 
-  // The fallback edge starts at the node labelled "any state".
-  it("a failure highlights the workflow-wide fallback edge if the failed state has no edge to the state that follows", () => {
+  // The failed state has no edge of its own to that state. The fallback edge starts at the node labelled "any state".
+  it("the fallback edge is highlighted when a failure sends the run to the workflow's fallback state", () => {
     const run = new Script("Everything", "r-1").start("Choose").at(10).fail(down).to("Apologise").at(12).exit("Failed")
     const { statusOf, taken } = overlay(everything, run.events)
     expect(taken).toEqual(["to_Choose Choose", "Apologise Failed", "any Apologise"])
@@ -222,7 +222,8 @@ describe("a run's progress on a diagram", () => {
     expect(statusOf("to_Approve")).toBe("missed")
   })
 
-  it("a failure highlights the failed state's own edge, rather than the workflow-wide fallback edge, if both have the same target", () => {
+  // The fallback edge belongs to the whole workflow, and starts at the node labelled "any state".
+  it("a failure highlights the failed state's edge in preference to a fallback edge with the same target", () => {
     const runTo = (state: "Ask" | "Tell") =>
       new Script("Guarded", "r-1").start(state).at(10).fail(down).exit("GivenUp").events
     expect(overlay(Guarded, runTo("Ask")).taken).toEqual(["to_Ask Ask", "Ask GivenUp"])
@@ -265,7 +266,7 @@ describe("several runs drawn over a diagram", () => {
     }
   })
 
-  it("a child run is drawn under the parent state that called it", () => {
+  it("a child run is shown in the part of the diagram that belongs to the calling state", () => {
     const caller = (state: string) => ({ workflow: "Outer", runId: "o-1", state })
     const run = new Script("Outer", "o-1").start("Call").at(30).to("Again")
     const first = new Script("Middle", "o-1/Call").start("Call", caller("Call")).at(20).exit("Done")
@@ -338,22 +339,27 @@ describe("runs drawn over an SVG diagram", () => {
   it.each([
     ["realistic runs", runs],
     ["shuffled events", anything]
-  ] as const)("every node and edge stays in the diagram when %s are drawn over it", async (_, arbitrary) => {
-    const workflow = (name: string) => ({ graph: { ...everything.graph, name } })
-    const plain = readMermaid(Diagram.mermaid(workflow("Trip"), { callees: [workflow("Flight")] }))
-    const places = everything.graph.places.map(({ name }) => name)
-    await fc.assert(
-      fc.asyncProperty(arbitrary, async (run) => {
-        const { edges, nodes, unread } = readMermaid(Diagram.mermaid(workflow("Trip"), { run }))
-        expect(nodes.map(({ id, lines }) => [id, lines[0]])).toEqual(plain.nodes.map(({ id, lines }) => [id, lines[0]]))
-        expect(edges).toEqual(plain.edges)
-        expect(unread).toBe(0)
-        const diagram = readSvg(await Effect.runPromise(Diagram.svg(workflow("Trip"), { run })))
-        const drawn = diagram.nodes.map(({ id }) => decodeId(id)).filter((id) => !id.startsWith("~"))
-        expect(drawn.toSorted()).toEqual(places.toSorted())
-        expect(diagram.overlaps).toEqual([])
-      }),
-      { numRuns: 20 }
-    )
-  })
+  ] as const)(
+    "drawing runs over a diagram does not remove nodes or edges (generated input: %s)",
+    async (_, arbitrary) => {
+      const workflow = (name: string) => ({ graph: { ...everything.graph, name } })
+      const plain = readMermaid(Diagram.mermaid(workflow("Trip"), { callees: [workflow("Flight")] }))
+      const places = everything.graph.places.map(({ name }) => name)
+      await fc.assert(
+        fc.asyncProperty(arbitrary, async (run) => {
+          const { edges, nodes, unread } = readMermaid(Diagram.mermaid(workflow("Trip"), { run }))
+          expect(nodes.map(({ id, lines }) => [id, lines[0]])).toEqual(
+            plain.nodes.map(({ id, lines }) => [id, lines[0]])
+          )
+          expect(edges).toEqual(plain.edges)
+          expect(unread).toBe(0)
+          const diagram = readSvg(await Effect.runPromise(Diagram.svg(workflow("Trip"), { run })))
+          const drawn = diagram.nodes.map(({ id }) => decodeId(id)).filter((id) => !id.startsWith("~"))
+          expect(drawn.toSorted()).toEqual(places.toSorted())
+          expect(diagram.overlaps).toEqual([])
+        }),
+        { numRuns: 20 }
+      )
+    }
+  )
 })

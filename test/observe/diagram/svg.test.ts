@@ -22,7 +22,7 @@ const graphs = { chain, diamond, "ad exchange": adExchange, "sixty states": sixt
 
 describe.each(["down", "right"] as const)("SVG diagrams with direction '%s'", (direction) => {
   it.effect.each(Object.entries(graphs))(
-    "every state and edge is drawn once without overlapping nodes: %s",
+    "the diagram shows each state and edge once, and no nodes overlap (workflow: %s)",
     ([, drawable]) =>
       Effect.gen(function* () {
         const diagram = yield* draw(drawable, { direction })
@@ -70,7 +70,7 @@ describe("SVG diagrams", () => {
     })
   )
 
-  it.effect("the diagram stays narrow even if many states lead to the same exit", () =>
+  it.effect("the diagram stays narrow when many states lead to the same terminal state", () =>
     Effect.gen(function* () {
       const [, width] = /<svg width="(\d+)pt"/.exec(yield* Diagram.svg(sixty()))!
       expect(Number(width)).toBeLessThan(600)

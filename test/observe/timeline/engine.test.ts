@@ -346,7 +346,8 @@ describe("random workflows", () => {
       expect(visits.filter(({ ending }) => ending !== "succeeded")).toEqual([])
   }
 
-  it("`readHistory` reconstructs the same steps, attempts, branches and compensations that the events report", async () => {
+  // The comparison covers steps, attempts, branches and compensations.
+  it("`readHistory` builds a history that agrees with the events emitted during the run", async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async (random) => {
         const told = await collectEvents(random)

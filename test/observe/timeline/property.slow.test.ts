@@ -30,7 +30,8 @@ describe.each([
     )
   })
 
-  it("a random timeline has as many rows in SVG as in text, and nothing overlaps or leaves the image", () => {
+  // The text version of the timeline gives the expected number of rows.
+  it("an SVG timeline fits all its rows inside the image without overlaps", () => {
     fc.assert(
       fc.property(arbitrary, (events) => {
         const timeline = readTimeline(Timeline.svg(events))
@@ -58,7 +59,7 @@ describe.each([
   })
 })
 
-it("a timeline shows work in progress exactly when some run is unfinished", () => {
+it("a timeline shows work in progress if a run is unfinished, and none if all runs have finished", () => {
   fc.assert(
     fc.property(runs, (events) => {
       const ended = new Set(events.filter(({ _tag }) => _tag === "RunFinished").map(({ runId }) => runId))

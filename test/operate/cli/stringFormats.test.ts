@@ -70,6 +70,7 @@ it.each([
   }
 )
 
+// Each schema advertises a format, but also accepts some strings that do not have it.
 it.each([
   ["a preprocessor", z.preprocess((host) => `https://${host}`, z.url()), "example.com"],
   [
@@ -86,7 +87,7 @@ it.each([
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
 ] as const)(
-  "the CLI accepts a string that violates a declared format, such as URL, if the workflow's schema would accept it (schema feature: %s)",
+  "the CLI is no stricter than the workflow's schema about string formats such as URL (schema feature: %s)",
   async (_, schema, value) => {
     expect((await describedInJournal(schema))(value)).toBeUndefined()
   }

@@ -5,15 +5,16 @@ import { Workflow } from "sluice"
 import { findUnboundedUndoLoops } from "../../../src/operate/cli/unboundedUndoLoops.ts"
 import { billing, defineBilling, Payment, payment } from "../../support/billing.ts"
 
-// A state marked `final` is a point of no return: the steps before it are never compensated.
-it("`sluice check` reports a loop that endlessly accumulates compensations, unless one of its states is a point of no return", () => {
+// A state marked `final` discards the pending compensations, so a loop that contains one gets no warning.
+it("`sluice check` warns about a loop in which pending compensations pile up without limit", () => {
   const loopsOf = (final: boolean) =>
     findUnboundedUndoLoops(billing(Function.constVoid, defineBilling(final)).graph, [])
   assert.deepStrictEqual(loopsOf(false), [["Charge", "Pending", "Active"]])
   assert.deepStrictEqual(loopsOf(true), [])
 })
 
-it("`sluice check` does not report that a loop accumulates compensations if the one compensation belongs to the loop's outgoing transition", () => {
+// Such a compensation is registered once, so it cannot pile up like one inside the loop.
+it("`sluice check` gives no warning about a compensation on the transition that leaves a loop", () => {
   const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
   const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
   assert.deepStrictEqual(

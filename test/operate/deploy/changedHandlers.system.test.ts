@@ -54,14 +54,17 @@ describe("checking changed timers and parallel branches", () => {
     ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
     ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
     ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
-  ])("the check fails if existing runs could repeat or skip work (change: %s)", async (words, before, now) => {
-    const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
-    expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
-    expect(stdout).toContain(`from ${words}, so`)
-    expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
-    expect(stderr).toContain("may repeat or skip work in runs of Order")
-    expect(code).toBe(1)
-  })
+  ])(
+    "`sluice check` fails if a change to branches or timers could make existing runs repeat or skip work (change: %s)",
+    async (words, before, now) => {
+      const { code, stderr, stdout } = await change(moduleOf(before), moduleOf(now))
+      expect(stdout).toContain("Order, version 1 of HEAD: 1 unsafe change found\n  unsafe: at Pay: ")
+      expect(stdout).toContain(`from ${words}, so`)
+      expect(stdout).toContain("Add a new state for the new handler, and keep the old one")
+      expect(stderr).toContain("may repeat or skip work in runs of Order")
+      expect(code).toBe(1)
+    }
+  )
 
   it.each([
     ["a branch is added", split("bank"), split("log", "bank")],
@@ -82,7 +85,7 @@ describe("checking changed timers and parallel branches", () => {
     expect(result).toEqual({ code: 0, stderr: "", stdout: expect.not.stringContaining("warning") })
   })
 
-  it("the check passes if a deploy puts changed branches in a new state and keeps the old state", async () => {
+  it("`sluice check` passes if a deploy adds a workflow state with different branches instead of editing the existing state", async () => {
     const both = moduleOf(`${split("bank")}, Transfer: ${split("sepa").replace("Pay", "Transfer")}`)
     const now = both.replace('.start("Pay")', '.state("Transfer", Schema.Void, ["Done"]).start("Transfer", "Pay")')
     const changed = (await published(moduleOf(split("bank")))).change(now)
@@ -90,8 +93,8 @@ describe("checking changed timers and parallel branches", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  // The delay of 3 days moves from the first timer to the second.
-  it("the Markdown report flags a deploy as unsafe if it shifts the timers set in the workflow's `policy` option", async () => {
+  // The timers are set in the `policy` option. The delay of 3 days moves from the first timer to the second.
+  it("the Markdown report marks a deploy as unsafe if a workflow-wide timer takes over another timer's delay", async () => {
     const sharing = (...days: Array<number>) =>
       moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
     const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
@@ -100,19 +103,20 @@ describe("checking changed timers and parallel branches", () => {
     expect(code).toBe(1)
   })
 
-  it("the check warns about a renamed parallel branch, instead of failing, if the workflow's version is increased", async () => {
+  it("`sluice check` warns without failing if a new version of a workflow renames a parallel branch", async () => {
     const { code, stdout } = await change(moduleOf(split("bank")), moduleOf(split("sepa"), { version: 2 }))
     expect(stdout).toContain("warning: at Pay: its work changes from branch 'bank' to branch 'sepa'")
     expect(code).toBe(0)
   })
 
-  it("the check passes after a harmless timer change, but warns that the published definitions are out of date", async () => {
+  it("`sluice check` warns without failing if a timer's delay has changed harmlessly since the last `sluice publish`", async () => {
     const { code, stderr } = await check((await published(moduleOf(wait(3)))).change(moduleOf(wait(4))))
     expect(stderr).toContain("has other branches or timers than the code")
     expect(code).toBe(0)
   })
 
-  it("the check passes if an earlier release of `sluice publish` saved the definitions without their branches and timers", async () => {
+  // Earlier releases of `sluice publish` did not write them to the file.
+  it("`sluice check` ignores changes to branches and timers if the file of old definitions does not record them", async () => {
     const shop = await published(moduleOf(split("bank") + timers(3, 7)))
     const file = shop.file.replace(/ts$/, "published.ts")
     writeFileSync(file, readFileSync(file, "utf8").replace(/export const handlers = .*?\n}/s, ""))

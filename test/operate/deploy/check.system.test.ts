@@ -68,7 +68,7 @@ const runOrders = async (file: string, filename: string) => {
 }
 
 describe("`sluice publish`", () => {
-  it("the published file has one line for each state and exit, with its schema written out", () => {
+  it("the command writes a definitions file that lists each state with that state's schema", () => {
     expect(
       publishedIn(shop)
     ).toBe(`// Definitions whose runs may be in progress. \`npx --no sluice publish\` writes this file, and \`npx --no sluice check --against\` reads it.
@@ -113,7 +113,7 @@ export const formats = {
 })
 
 describe("a workflow without exits", () => {
-  it("`sluice publish` accepts the workflow, and `check --against` then fails if a state's payload changes incompatibly", async () => {
+  it("`check --against` detects an incompatible payload change in a workflow that never ends", async () => {
     const lamp = (colour: string) => `import { Schema } from "effect"
 import { Workflow } from "sluice"
 export class Lamp extends Workflow.define("Lamp")
@@ -171,7 +171,8 @@ describe("`sluice check --against`", () => {
     `)
   })
 
-  it("the check's advice on migrations mentions the Promise API's `open` function if Zod schemas suggest that API is used", async () => {
+  // Zod schemas suggest that the application uses the Promise API.
+  it("the advice on migrations mentions the Promise API's `open` function if the workflow uses Zod schemas", async () => {
     const withZod = (version: number) =>
       orderModule(version, { "Schema.String": "z.string()" }, 'import { z } from "zod"')
     const first = makeShop(withZod(1))
@@ -182,7 +183,8 @@ describe("`sluice check --against`", () => {
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
 
-  it("the check's advice on migrations mentions the Promise API's `open` function if an async handler suggests that API is used", async () => {
+  // An async handler suggests that the application uses the Promise API.
+  it("the advice on migrations mentions the Promise API's `open` function if the workflow has an async handler", async () => {
     const { stdout } = await check(shop.change(orderModule(2, { "Charge: (": "Charge: async (" })))
     expect(stdout).toContain("to the option `migrations` of `open` or `Durable.layer`:")
   })
@@ -205,7 +207,7 @@ describe("`sluice check --against`", () => {
     await expect(stdout).toMatchFileSnapshot("comment.md")
   })
 
-  it("a breaking change with a migration passes the check once the new version has been published", async () => {
+  it("an incompatible change passes the check if it has a migration and `sluice publish` has recorded the new version", async () => {
     const changed = shop.change(orderModule(2, changes, migration))
     const { code, stderr, stdout } = await check(changed)
     expect(stdout).toContain("Order, version 1 of HEAD: all its runs can continue")

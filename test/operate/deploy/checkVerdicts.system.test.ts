@@ -55,6 +55,7 @@ const change = async (before: string, now: string) => {
 }
 
 describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new workflow version: %i)", (version) => {
+  // Exit code 0 means that they can, 1 that they cannot, and 3 that the check is incomplete.
   it.each([
     ["Schema.NullOr(Schema.String)", "Schema.String", 1],
     ["Schema.String", "Schema.DateTimeUtcFromString", 1],
@@ -70,11 +71,14 @@ describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new work
     ["Schema.Struct({ x: Schema.Int, at: Schema.DateFromString })", "Point", 0],
     ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
     ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
-  ])("changing a field from %s to %s gives exit code %i", async (before, now, code) => {
-    const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
-    expect(result.code, result.stdout + result.stderr).toBe(code)
-    expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
-  })
+  ])(
+    "the check says whether existing runs can continue after a field's schema changes (old: %s, new: %s, exit code: %i)",
+    async (before, now, code) => {
+      const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
+      expect(result.code, result.stdout + result.stderr).toBe(code)
+      expect(result.stdout).toContain(code === 0 ? "all its runs can continue" : "at Hold")
+    }
+  )
 
   it.each([
     "Point",
@@ -97,13 +101,16 @@ describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new work
     "Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }), Schema.isMultipleOf(0.5))",
     'Schema.TemplateLiteral(["a-", Schema.Int])',
     'Schema.Union([Schema.Int, Schema.String], { mode: "oneOf" })'
-  ])("adding an optional field passes the check (existing field: %s)", async (schema) => {
-    const result = await change(
-      moduleWithField(`it: ${schema}`),
-      moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
-    )
-    expect(result.code, result.stdout + result.stderr).toBe(0)
-  })
+  ])(
+    "the check allows a new optional field, whatever schema the payload's other field has (other field: %s)",
+    async (schema) => {
+      const result = await change(
+        moduleWithField(`it: ${schema}`),
+        moduleWithField(`it: ${schema}, more: Schema.optionalKey(Schema.Int)`, version)
+      )
+      expect(result.code, result.stdout + result.stderr).toBe(0)
+    }
+  )
 
   it("renaming an optional field passes with a warning about lost data", async () => {
     const optional = "Schema.optionalKey(Schema.String)"
@@ -132,6 +139,7 @@ export const trip = Trip.implement({
 })`
 
 describe("deploy checks of changed workflows", () => {
+  // Exit code 0 means that they can, 1 that they cannot, and 3 that the check is incomplete.
   it.each([
     ['"Trip"', '"Journey"', 1, "the module exports no workflow of this name"],
     ['.signal("Stop", Schema.Void)', "", 1, "signal Stop  the signal no longer exists"],
@@ -141,14 +149,17 @@ describe("deploy checks of changed workflows", () => {
     ["Done", "Ended", 3, "not looked at: exit Done"],
     ["export const trip", "const trip", 3, "not looked at: branch hotel of Book"],
     ["to.Seat(1)", "to.Seat(2)", 0, "Trip, version 1 of HEAD: all its runs can continue"]
-  ])("replacing %s with '%s' in the workflow's source gives exit code %i", async (before, now, code, text) => {
-    const result = await change(trip, trip.replaceAll(before, now))
-    expect(result.stdout).toContain(text)
-    expect(result.code).toBe(code)
-  })
+  ])(
+    "the check's exit code says whether existing runs can continue after a source edit (old text: %s, new text: '%s', exit code: %i)",
+    async (before, now, code, text) => {
+      const result = await change(trip, trip.replaceAll(before, now))
+      expect(result.stdout).toContain(text)
+      expect(result.code).toBe(code)
+    }
+  )
 
-  // The payload schema has a custom refinement.
-  it("the check finds a missing compensation even if it cannot compare the state's schema", async () => {
+  // The check cannot compare such a schema with the old one, and assumes that it is unchanged.
+  it("the check detects that a compensation is missing from a state whose payload has a custom refinement", async () => {
     const odd = trip.replace('"Book", Schema.Int', '"Book", Odd')
     expect(await change(odd, odd)).toMatchObject({
       code: 0,
@@ -201,7 +212,8 @@ describe("the definitions file from `sluice publish`", () => {
     return shop
   }
 
-  it("`check --against` lists the states it cannot verify if an earlier release wrote the file without the schemas' codecs", async () => {
+  // Those releases left the schemas' codecs out of the file.
+  it("`check --against` lists the states that it cannot verify if an older Sluice release wrote the file", async () => {
     const plain = await check((await earlier("it: Schema.Int")).change(moduleWithField("it: Schema.Int")))
     expect(plain).toMatchObject({ code: 0, stdout: expect.stringContaining("published without its codecs") })
     const shop = await earlier("it: Schema.URLFromString")
@@ -224,8 +236,8 @@ describe("the definitions file from `sluice publish`", () => {
     shop.commit()
   }
 
-  // An unchanged workflow passes with a warning.
-  it("`check --against` reports an incomplete check if a workflow has changed and the file's older format omits parallel branches", async () => {
+  // The older format omits parallel branches. An unchanged workflow passes with a warning.
+  it("`check --against` says that it cannot verify a changed workflow's branches if the file has an older format", async () => {
     const first = await published(trip)
     toFirstFormat(first)
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
@@ -251,7 +263,7 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
     expect(await check(shop)).toMatchObject({ code: 3, stdout: expect.stringContaining("no published definitions") })
   })
 
-  it("`check --against` exits with code 3, meaning an incomplete check, if Git cannot read the committed file", async () => {
+  it("`check --against` exits with code 3 (incomplete) if Git cannot read the definitions file from the given commit", async () => {
     const shop = await published(orderModule(1))
     const cwd = dirname(shop.file)
     const blob = executeSync("git", ["rev-parse", "HEAD:order.published.ts"], { cwd }).trim()
@@ -390,7 +402,7 @@ describe("deploying new code while runs wait", () => {
   })
 
   // Earlier releases did not record which signal each branch waits for.
-  it("`runs check` reports an incomplete check if a branch is renamed and an earlier library release wrote the journal", async () => {
+  it("`runs check` says that it cannot verify a renamed branch if an older Sluice release wrote the journal", async () => {
     const { filename, shop } = await waiting()
     await Effect.gen(function* () {
       const journal = yield* Journal
@@ -406,7 +418,8 @@ describe("deploying new code while runs wait", () => {
     })
   })
 
-  it("a `NoCompensation` error names the state if a deploy removes the compensation for work that the state left unfinished", () => {
+  // The error arises when a deploy removes the compensation for a state's unfinished work.
+  it("a `NoCompensation` error names the state whose partly done work can no longer be compensated", () => {
     const step = { seq: 0, n: 0, undo: true, state: "Book", kind: "unfinished", name: "", value: "null" } as const
     expect(new NoCompensation(step).message).toBe(
       "The code has no compensation for the unfinished work of state 'Book' any more: restore it"

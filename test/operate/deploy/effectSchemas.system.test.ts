@@ -48,7 +48,7 @@ it("`sluice check --against` passes after a version increase for a workflow that
   expect(code, stdout).toBe(0)
 })
 
-it("`sluice check --against` accepts all of Effect's built-in schemas, even if `sluice publish` saved them in its oldest file format", async () => {
+it("`sluice check --against` can read all of Effect's built-in schemas from a definitions file in the oldest format", async () => {
   const shop = makeShop(moduleWith(schemas))
   const { Order } = await import(shop.file)
   writeFileSync(fileOf(shop), writeDefinitions([{ ...toPublished(Order.graph), format: firstFormat }], true))
@@ -71,7 +71,7 @@ it.each([
   expect(result.code, result.stdout + result.stderr).toBe(code)
 })
 
-it("`sluice publish` repairs an invalid schema that an earlier release wrote to `order.published.ts`", async () => {
+it("`sluice publish` repairs an invalid schema that an older Sluice release wrote to the definitions file", async () => {
   const module = moduleWith(["Schema.ErrorInstance()"])
   const first = await published(["Schema.ErrorInstance()"])
   const right = readFileSync(fileOf(first), "utf8")

@@ -43,7 +43,7 @@ it.each([
   ["the old schema already had the field", ItemWithNote, 1],
   ["the old schema keeps unknown fields", Item.loose(), 1],
   ["the workflow's version is increased", Item, 2]
-])("the deploy check gives no warning about a new field if %s", (_, before, version) => {
+])("the deploy check does not warn about a payload field that is safe to add (reason: %s)", (_, before, version) => {
   const [from, graph] = [define(before), define(ItemWithNote, version)]
   const migrations = version === 1 ? [] : [untyped<never>({ from, to: graph, cases: {} })]
   const { warnings } = compareDefinition(toPublished(from), { graph, migrations, specs: undefined })

@@ -65,7 +65,8 @@ ${states.map((state, n) => `${state}: ${(handlers[state] ?? "({ to }) => Effect.
 })
 `
 
-it("the CLI skips handlers that might have side effects when it replays past runs, and lists the skipped states", async () => {
+// `sluice runs test` and `sluice check --db` also replay past runs, and must skip the same handlers.
+it("`sluice runs compare` does not call handlers that might have side effects, and lists the states that it skipped", async () => {
   const calls = join(makeShop("").file, "../calls")
   // The run is recorded with Effects, so its journal does not show what the new code does.
   const old = makeShop(moduleOf(calls, { Last: '() => Effect.die("down")' }))
@@ -140,7 +141,7 @@ console.log(Object.entries({ ${all.join(",\n")} }).filter(([, f]) => isHarmless(
   expect(executeSync(process.execPath, [file]).trim()).toBe(Object.keys(deciding).join())
 })
 
-it("the check for side effects accepts a pure recursive function, but rejects a recursive function that calls `setTimeout`", () => {
+it("the CLI can tell whether a recursive function has side effects before calling it in a replay", () => {
   const isEven = (n: number): boolean => n === 0 || !isEven(n - 1)
   const retry = (n: number): unknown => (n === 0 ? setTimeout(isEven) : retry(n - 1))
   expect([isEven, retry].map(isHarmless)).toEqual([true, false])

@@ -98,7 +98,8 @@ export const payout = Payout.implement({
 })
 `
 
-it("the test that `sluice runs test` generates from a failed run omits the payload's free-form strings unless `--with-texts` is passed", async () => {
+// These are the free-form strings in the payload. `--with-texts` includes them.
+it("`sluice runs test` keeps a run's potentially personal strings out of the generated test by default", async () => {
   const { file, sluice } = makeShop(payouts)
   const database = join(file, "../payouts.db")
   const { Payout, payout } = await import(file)

@@ -9,7 +9,7 @@ const base = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit(
 const streaming = (token: Schema.Codec<unknown>) => base.event("Token", token, { keep: "all" }).start("Think").graph
 const published = toPublished(streaming(Schema.String))
 
-it("`sluice publish` includes an event's `keep` option in the file of definitions that it generates", () => {
+it("`sluice publish` records the `keep` option, which says whether an emitted event is saved in the run's stream", () => {
   expect(writeDefinitions([published], true)).toContain('.event("Token", Schema.String, { keep: "all" })')
 })
 

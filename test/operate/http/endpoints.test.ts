@@ -43,7 +43,7 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("a client can complete a cancelled run by passing an exit and its payload to the `retry` endpoint", () =>
+  it.live("the `retry` endpoint can send a cancelled run straight to a terminal state that the client chooses", () =>
     Effect.gen(function* () {
       const orders = yield* client
       yield* orders.start({ payload: { id: "o/1", input } })
@@ -100,7 +100,7 @@ describe("the typed client", () => {
 describe("raw HTTP requests", () => {
   const body = { input: { item: "lamp", card } }
 
-  it.live("repeating a start with the same `Idempotency-Key` header creates one run, whose URL is in `Location`", () =>
+  it.live("two start requests create a single run if they have the same `Idempotency-Key` header", () =>
     Effect.gen(function* () {
       const key = { "idempotency-key": '"k-1"' }
       const first = yield* send("POST", "/orders", body, key)

@@ -60,9 +60,12 @@ it.each([
   ["?from=1", {}, "id: 3"],
   ["?after=1", {}, "id: 2"],
   ["?from=1&after=0", { "last-event-id": "3" }, "id: 4"]
-])("the stream starts at the position given by the query %s and the headers %o", async (query, headers, first) => {
-  expect((await linesOf(await get(`/chats/ended/stream${query}`, headers)))[0]).toBe(first)
-})
+])(
+  "an HTTP client can choose where to start reading a run's event stream (query: %s, headers: %o)",
+  async (query, headers, first) => {
+    expect((await linesOf(await get(`/chats/ended/stream${query}`, headers)))[0]).toBe(first)
+  }
+)
 
 it.each([
   ["ended/stream", { "last-event-id": "4" }, 204],
@@ -114,7 +117,8 @@ it("the dashboard shows a run's stream with HTML escaped and secrets redacted", 
   expect(card).not.toContain("hunter2")
 })
 
-it("with `?unlessBlocked=true`, the stream endpoint ends a blocked run's response with a `blocked` event that does not say why the run is blocked", async () => {
+// It asks with `?unlessBlocked=true`. The last event, `blocked`, does not reveal why the run is blocked.
+it("an HTTP client can ask for a run's event stream to end when the run is blocked", async () => {
   await using orders = await open(makeShop().order, { journal: MemoryJournal.layer, logger: false })
   const serve = orders.handler({ api: "/orders", endpoints: ["stream"] })
   await orders.start(40, { id: "o" })

@@ -15,8 +15,8 @@ const site = Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [wo
 
 const textOf = (path: string) => Effect.flatMap(HttpClient.get(path), ({ text }) => text)
 
-// A state marked `final` is a point of no return.
-it.live("the dashboard does not show steps as compensated if a run is cancelled after a point of no return", () =>
+// A state marked `final` is a point of no return: the steps before it are never compensated.
+it.live("the dashboard does not show steps before a `final` state as compensated when the run is cancelled", () =>
   Effect.gen(function* () {
     yield* Durable.start(Billing, 1, { id: "b" })
     yield* Billing.signal("b", "Settle")

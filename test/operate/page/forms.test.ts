@@ -39,7 +39,8 @@ class Sale extends Workflow.define("Sale")
   .failure(Rejected)
   .start("Book") {}
 
-it("the retry form changes only the edited fields, and literal values keep their types", async () => {
+// A form submits strings, but a literal such as the number 19 must not turn into a string.
+it("editing one field in the retry form preserves the payload's other values and every field's type", async () => {
   const sale = Sale.implement({
     Book: async ({ payload, to }) => (payload.vat === 7 ? Promise.reject(new Error("wrong rate")) : to.Booked(payload))
   })

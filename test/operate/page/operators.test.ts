@@ -55,23 +55,22 @@ it.live("the dashboard can end a run with or without rollback", () =>
   }).pipe(Effect.provide(site()))
 )
 
-it.live(
-  "the dialog for forking a run warns if the original run has compensated earlier steps or may compensate them later",
-  () =>
-    Effect.gen(function* () {
-      const stepsWith = (warning: string) =>
-        Effect.map(get("/runs/Payout/p"), (page) =>
-          [0, 1, 2, 3, 4].filter((seq) => textsIn(page, `#fork-${seq}`)[0]?.includes(warning))
-        )
-      yield* waiting("p", 100)
-      assert.deepStrictEqual(yield* stepsWith("may undo earlier steps"), [2])
-      assert.isEmpty(yield* stepsWith("was rolled back"))
-      yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
-      assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
-      yield* Durable.retry(Payout, "p")
-      yield* until(Durable.get(Payout, "p"), ({ status }) => status === "waiting")
-      assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
-    }).pipe(Effect.provide(site()))
+// The original run may have compensated those steps already, or may do so later.
+it.live("the fork dialog warns if a forked run would rely on steps that the original run can compensate", () =>
+  Effect.gen(function* () {
+    const stepsWith = (warning: string) =>
+      Effect.map(get("/runs/Payout/p"), (page) =>
+        [0, 1, 2, 3, 4].filter((seq) => textsIn(page, `#fork-${seq}`)[0]?.includes(warning))
+      )
+    yield* waiting("p", 100)
+    assert.deepStrictEqual(yield* stepsWith("may undo earlier steps"), [2])
+    assert.isEmpty(yield* stepsWith("was rolled back"))
+    yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
+    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
+    yield* Durable.retry(Payout, "p")
+    yield* until(Durable.get(Payout, "p"), ({ status }) => status === "waiting")
+    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
+  }).pipe(Effect.provide(site()))
 )
 
 it.live(
@@ -132,34 +131,32 @@ it.live.each([
     missed: ["Review", "Failed"],
     note: "In another version, the run has also been at Approve"
   }
-])(
-  "secrets stay redacted in steps from an earlier workflow version (upgrade path known to the server: $has)",
-  (given) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
-        Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
-        Effect.provide(Durable.layer(old))
-      )
-      yield* Payout.signal("p", "Approval").pipe(
-        Effect.andThen(Durable.wait(Payout, "p")),
-        Effect.provide(Durable.layer(payout, { migrations }))
-      )
-      yield* Effect.gen(function* () {
-        const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
-        const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
-          visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
-        assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
-        assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
-        for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
-          assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
-          assert.notInclude(yield* textOf(path), "987654")
-        }
-        assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
-        const page = yield* get("/runs/Payout/p")
-        assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
-        assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
-        assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
-        assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
-      }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
-    }).pipe(Effect.provide(MemoryJournal.layer))
+])("a run's history hides secrets in steps from an earlier workflow version (server has: $has)", (given) =>
+  Effect.gen(function* () {
+    yield* Durable.start(Old, asked(987654), { id: "p" }).pipe(
+      Effect.andThen(Durable.wait(Old, "p", { until: "Approve" })),
+      Effect.provide(Durable.layer(old))
+    )
+    yield* Payout.signal("p", "Approval").pipe(
+      Effect.andThen(Durable.wait(Payout, "p")),
+      Effect.provide(Durable.layer(payout, { migrations }))
+    )
+    yield* Effect.gen(function* () {
+      const stored = ["Check", "Book", "Approve"].map((state, index) => ({ state, payload: given.payloads[index] }))
+      const storedIn = (visits: ReadonlyArray<Durable.Visit<typeof Payout>>) =>
+        visits.flatMap((visit) => ("stored" in visit ? visit.stored : []))
+      assert.deepStrictEqual(storedIn(yield* Durable.history(Payout, "p")), stored)
+      assert.deepStrictEqual(storedIn(JSON.parse(yield* textOf("/payouts/p/history"))), stored)
+      for (const path of ["/bare/p/history", "/bare/p/history/2"]) {
+        assert.include(yield* textOf(path), '"stored":{"state":"Approve"}')
+        assert.notInclude(yield* textOf(path), "987654")
+      }
+      assert.deepStrictEqual(JSON.parse(yield* textOf("/runs/Payout/p/1")), given.payloads[1])
+      const page = yield* get("/runs/Payout/p")
+      assert.notMatch(page.body.innerHTML, /hunter2|DE89/)
+      assert.deepStrictEqual(textsIn(page, "#visit-2 pre"), ["987654"])
+      assert.sameMembers(textsIn(page, "#diagram svg:not(.narrow *) .node.missed text:first-of-type"), given.missed)
+      assert.strictEqual(textsIn(page, "#diagram p")[0]?.split(".")[0], given.note)
+    }).pipe(Effect.provide(Layer.provideMerge(served(routes), given.runs)))
+  }).pipe(Effect.provide(MemoryJournal.layer))
 )

@@ -138,6 +138,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
     )
 
     // The new code cannot tell which of its timers has fired. Restoring the old code unblocks the run.
+    // The deploy replaces the fired timer or changes its position in the list, so the run's status becomes `blocked`.
     it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
       [
         ["fee 10", "drop 300"],
@@ -147,7 +148,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
     ])(
-      "a run is blocked if a deploy moves or replaces a timer that has already fired (original timers: %j)",
+      "a run stops making progress if a deploy makes it unclear which timer has already fired (original timers: %j)",
       ([before, after]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -210,9 +211,10 @@ describe.each(["first", "second"])(
       ]
     ]
 
+    // The run is blocked if the old timer fired repeatedly or may have had side effects.
     for (const [status, what, before] of cases)
       it.effect(
-        `a deploy blocks the run if the replaced timer fired repeatedly or may have had side effects (expected run status: '${status}', old timer's handler: ${what})`,
+        `whether a run can continue depends on what the replaced timer did (expected run status: '${status}', old timer's handler: ${what})`,
         () =>
           Effect.gen(function* () {
             const office = new Office()

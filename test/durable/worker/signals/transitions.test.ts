@@ -25,12 +25,13 @@ const reviews = {
 }
 
 describe.each(["wait", "task"] as const)("signals during a transition (new state: %s)", (kind) => {
+  // The signal is sent after the journal has saved the transition, but before the worker has received confirmation.
   it.effect.each([
     [{ signal: "Approve" }, "approved", "Sent"],
     [{ signal: "Skip" }, undefined, "Sent"],
     [{ signal: "Return" }, "NotWaiting", "Review"]
   ] as const)(
-    "a signal sent while a transition is being saved is accepted or rejected as if the transition had finished (signal and expected result: %j)",
+    "the new state decides whether to accept a signal that arrives during the transition (signal and expected result: %j)",
     ([sent, answer, last]) => {
       const order = Order.implement({
         Check: ({ to }) => to.Review(),

@@ -83,7 +83,8 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  it.live("a skipped signal is kept when the run is cancelled and retried", () =>
+  // The retry uses a more lenient schema, so the signal is finally delivered.
+  it.live("cancelling and retrying a run does not lose a signal that the run could not decode", () =>
     Effect.gen(function* () {
       const { beside } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
@@ -189,7 +190,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
   // Skipped for `TextStorage`, which rewrites all of its runs on every change.
   if (name !== "a storage")
     // The run has skipped as many signals as its inbox can hold.
-    it.live("new signals do not make a worker reload the undecodable signals that a run has set aside", () =>
+    it.live("a worker does not reread old undecodable signals from the journal each time a new signal arrives", () =>
       Effect.gen(function* () {
         const { beside, journal } = yield* setUp(kind)
         for (let n = 0; n < maxSignals; n++) yield* sendJson(journal, "Pay", "ten")

@@ -33,11 +33,12 @@ const setUp = () => {
 }
 
 // The run is waiting for `Accept` but not for `Pay`.
+// The extra query, `nextDue`, asks when the next run is due.
 it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "a worker skips the query for the next deadline if a signal wakes a run that was waiting for it (signal: $signal, expected queries: $searches)",
+  "delivering a signal to a run that awaits it needs no extra journal query (signal: $signal, expected queries: $searches)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
