@@ -261,7 +261,7 @@ describe("processing cost as runs grow", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "the work of saving a branch's change to the run's store does not grow with the number of branches (kind of change: %s)",
+    "saving one branch's store change costs the same however many branches there are (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -286,8 +286,9 @@ describe("processing cost as runs grow", () => {
 })
 
 // The retry starts the `forEach` over, so it needs the same signals again.
+// The caller resends them with their original ids.
 it.effect.each(["its join", "a later state"])(
-  "after `Durable.retry`, a caller can reuse signal ids to resend the signals that a `forEach` waits for (run failed in: %s)",
+  "a signal is not dropped as a duplicate when it is resent after `Durable.retry` (where the run failed: %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

@@ -24,13 +24,13 @@ class Order extends Workflow.define("Order")
 
 const order = Order.implement({ Pay: Workflow.call(Payout, () => undefined, { Done: ({ to }) => to.Done() }) })
 
-describe.each(["task", "item"] as const)("terminating children during a step's retry (step type: %s)", (kind) => {
+describe.each(["task", "item"] as const)("terminated child workflows (child's step type: %s)", (kind) => {
   // The terminated child had the payload 100. A different payload blocks the new child.
   it.effect.each([
     [100, "done"],
     [101, "blocked"]
   ] as const)(
-    "retrying a parent starts a new child that does not duplicate the terminated child's side effect (new child's payload: %s)",
+    "a retried parent does not duplicate the side effect of a child that was terminated (replacement child's payload: %s)",
     ([rate, status]) =>
       Effect.gen(function* () {
         const office = new Office()

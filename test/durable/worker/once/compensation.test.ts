@@ -180,8 +180,8 @@ describe("compensating a debit made with `Durable.once`", () => {
   )
 })
 
-describe.each(durableHosts)("`Durable.once` in a compensation (host: %s)", (host) => {
-  it.effect("a compensation commits its SQL only once when it is retried after a timeout", () =>
+describe.each(durableHosts)("`Durable.once` in a compensation (executed by: %s)", (host) => {
+  it.effect("a compensation commits its SQL only once when a timeout causes a retry", () =>
     Effect.gen(function* () {
       const Debit = Transfer.forEach(
         "Debit",
@@ -207,8 +207,9 @@ describe.each(durableHosts)("`Durable.once` in a compensation (host: %s)", (host
   )
 })
 
+// The child executes in memory, and the parent's step is retried.
 it.effect(
-  "retrying a call to an in-memory child workflow repeats the child's `Durable.once` transaction if the child was compensated",
+  "a compensated child workflow repeats its `Durable.once` transaction when the parent calls the child again",
   () =>
     Effect.gen(function* () {
       class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}

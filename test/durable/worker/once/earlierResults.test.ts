@@ -133,7 +133,8 @@ it.live("`Durable.retry` does not repeat a `Durable.once` transaction that commi
   }).pipe(withLedger)
 })
 
-it.live("trimming history during `Durable.retry` does not repeat a `Durable.once` transaction", () =>
+// The history is trimmed while the retry is in progress.
+it.live("a retried run does not repeat a committed `Durable.once` transaction after the run's history is trimmed", () =>
   Effect.gen(function* () {
     const real = make(new MemoryDatabase())
     let visits = 0
@@ -204,8 +205,9 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 })
 
 // Older Sluice releases did not record that outcome in the journal.
+// The run gets the status `blocked`.
 it.live.each(["written", "not written"])(
-  "a retried run is marked as blocked if the journal does not say whether a `Durable.once` transaction committed (the transaction's SQL was: %s)",
+  "a retried run waits for an operator if nobody knows whether a `Durable.once` transaction committed (actual state of the data: %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

@@ -63,7 +63,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
       )
   )
 
-  it.effect("a timed-out compensation rolls back both its SQL and its store changes", () => {
+  it.effect("the SQL and store changes are discarded if a compensation times out while making them", () => {
     let calls = 0
     const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
       yield* insert(yield* store.update("total", (total) => total - 100))
@@ -73,21 +73,24 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
   })
 
-  it.effect("a concurrent timer handler's store change survives when the `once` transaction is rolled back", () => {
-    const Book = Bill.task("Book", book(100, Effect.never))
-      .timeout("1 minute")
-      .retry({ times: 1 })
-      .after("1 second", ({ stay, store }) =>
-        Effect.as(
-          store.update("total", (total) => total + 5),
-          stay()
+  it.effect(
+    "rolling back a transaction keeps a change that a timer handler made to the run's store in the meantime",
+    () => {
+      const Book = Bill.task("Book", book(100, Effect.never))
+        .timeout("1 minute")
+        .retry({ times: 1 })
+        .after("1 second", ({ stay, store }) =>
+          Effect.as(
+            store.update("total", (total) => total + 5),
+            stay()
+          )
         )
+      const kept = { total: 205, log: [expect.stringContaining("keeps the changes of the store")] }
+      return Effect.map(play(Book), (result) =>
+        expect(result).toMatchObject(where === "memory" ? kept : { total: 105, log: [] })
       )
-    const kept = { total: 205, log: [expect.stringContaining("keeps the changes of the store")] }
-    return Effect.map(play(Book), (result) =>
-      expect(result).toMatchObject(where === "memory" ? kept : { total: 105, log: [] })
-    )
-  })
+    }
+  )
 
   // Both calls would share one idempotency key, so the second function's SQL would be skipped silently.
   it.effect("a run dies if one handler calls two different functions that are each wrapped in `Durable.once`", () =>

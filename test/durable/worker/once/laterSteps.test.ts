@@ -52,7 +52,8 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
   )
 
 // The row's key must keep the format of release 0.2.0.
-it.live("calls to `Durable.once` from signal handlers share one bookkeeping row while a task is executing", () =>
+// The handlers share one row, as they execute beside a task that is still working.
+it.live("signals do not each add a row to the `sluice_once` table when their handlers call `Durable.once`", () =>
   Effect.gen(function* () {
     let key = ""
     const Work = endless.on({
@@ -108,8 +109,9 @@ it.effect(
     }).pipe(withLedger)
 )
 
+// The child executes in memory.
 it.effect.each(["a retry", "a restart"])(
-  "a parent does not repeat an in-memory child's committed `Durable.once` transactions when repeating the step that calls the child (step repeated after: %s)",
+  "a child workflow does not repeat committed `Durable.once` transactions when its parent calls it again (called again after: %s)",
   (how) =>
     Effect.gen(function* () {
       const outer = (after: Effect.Effect<unknown, string>) =>
@@ -227,8 +229,9 @@ it.live.each(["in memory", "durable"])(
     }).pipe(withLedger)
 )
 
+// The task and the handler update the same store key.
 it.live.each(["during the commit", "before the repetition", "during a transaction that is repeated"])(
-  "committing a task's `Durable.once` transaction does not lose a signal handler's update to the same store key (when the signal is sent: %s)",
+  "a `Durable.once` transaction does not overwrite a concurrent store update by a signal handler (when the signal is sent: %s)",
   (when) => {
     const memory = new MemoryDatabase()
     type Hooks = Partial<Record<"before" | "check" | "after", Effect.Effect<unknown, Durable.JournalUnavailable>>>
@@ -271,8 +274,9 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
 )
 
 // The handler updates the store during the failed attempt, after the task's transaction has committed.
+// The run is in memory. The retry reuses the transaction's saved result.
 it.live(
-  "reusing a `Durable.once` result when an in-memory task is retried does not overwrite a signal handler's store update",
+  "a retried task does not overwrite a store update that a signal handler made after the task's `Durable.once` committed",
   () =>
     Effect.gen(function* () {
       const { halt, reached, resume } = newHalt()

@@ -68,7 +68,7 @@ const database = Effect.provide(
 
 // Ending the run would leave the committed SQL uncompensated, so the run is blocked instead.
 it.effect(
-  "a migration cannot move a run to an exit if an interrupted step has already committed a `Durable.once` transaction",
+  "a migration is refused if it would end a run whose interrupted step has committed a `Durable.once` transaction",
   () =>
     Effect.gen(function* () {
       const office = new Office()
@@ -83,7 +83,7 @@ it.effect.each([
   ["a committed debit is refunded if the new state uses no idempotency key", true, "Open"],
   ["the run may move to an exit if the debit had not committed", false, "Done"]
 ] as const)(
-  "a run completes when it is migrated after a crash in a step that uses `Durable.once` (rule checked: %s)",
+  "a migration leaves no SQL behind from a `Durable.once` step that crashed (scenario: %s)",
   ([, hasCommitted, place]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -102,11 +102,12 @@ const retried = (journal: Journal, isPaymentUndone = false) => {
   )
 }
 
+// The parameter applies to the second of the three steps.
 it.live.each([
   [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
   [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
 ] as const)(
-  "`Durable.retry` repeats a step's committed `Durable.once` transaction if the step was compensated, and skips it otherwise (the middle of three steps has a compensation: %s)",
+  "`Durable.retry` repeats a committed `Durable.once` transaction only if its step was compensated (the step has a compensation: %s)",
   ([isUndone, rows]) =>
     Effect.gen(function* () {
       assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])

@@ -130,30 +130,29 @@ describe.each([
   )
 })
 
-it.effect(
-  "`Durable.once` retries its transaction if the journal is unavailable for the check that precedes the commit",
-  () =>
-    Effect.gen(function* () {
-      const journal = make(new MemoryDatabase())
-      let calls = 0
-      let isAway = false
-      const find: Journal["find"] = (workflow, id) => {
-        if (!isAway) return journal.find(workflow, id)
-        isAway = false
-        return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
-      }
-      const before = Effect.sync(() => {
-        isAway = ++calls === 1
-      })
-      const book = yield* begin({ before, journal: { ...journal, find } })
-      assert.strictEqual((yield* book(1)).payload, 1)
-      assert.deepStrictEqual([calls, yield* booked], [2, [1]])
-    }).pipe(withAccount(inFile))
+// Before committing, `Durable.once` reads the journal to check that this process still owns the run.
+it.effect("`Durable.once` retries its transaction if the journal is unavailable just before the commit", () =>
+  Effect.gen(function* () {
+    const journal = make(new MemoryDatabase())
+    let calls = 0
+    let isAway = false
+    const find: Journal["find"] = (workflow, id) => {
+      if (!isAway) return journal.find(workflow, id)
+      isAway = false
+      return Effect.fail(new Durable.JournalUnavailable({ reason: "away" }))
+    }
+    const before = Effect.sync(() => {
+      isAway = ++calls === 1
+    })
+    const book = yield* begin({ before, journal: { ...journal, find } })
+    assert.strictEqual((yield* book(1)).payload, 1)
+    assert.deepStrictEqual([calls, yield* booked], [2, [1]])
+  }).pipe(withAccount(inFile))
 )
 
-// That record is a row in the `sluice_once` table.
+// The new owner commits the same transaction, and records that in the `sluice_once` table.
 it.effect.each(["exists", "is deleted"])(
-  "a stalled process cannot commit a `Durable.once` transaction after another process takes over the run (the other process's record of its commit: %s)",
+  "a stalled process cannot commit a `Durable.once` transaction after another process takes over the run (the new owner's `sluice_once` row: %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -192,7 +191,7 @@ it.effect("`Durable.once` retries its transaction if the journal does not respon
   }).pipe(withAccount(inFile))
 )
 
-it.effect("`Durable.once` fails with the handler's error, even if the database connection is lost", () =>
+it.effect("a lost database connection does not hide the error of a handler that fails inside `Durable.once`", () =>
   Effect.gen(function* () {
     const sql = yield* SqlClient.SqlClient
     const cut = Effect.ignore(sql`select pg_terminate_backend(pg_backend_pid())`)
@@ -206,8 +205,9 @@ it.effect("`Durable.once` fails with the handler's error, even if the database c
 )
 
 // The process stops right after the commit. The sender must still get the handler's reply.
+// The run either stays in its state or leaves it.
 it.live.each(["stays", "leaves"])(
-  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (whether the run stays in its state or leaves: %s)",
+  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (the run's response to the signal: %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

@@ -107,7 +107,7 @@ describe.each([
     { how: "timeout", state: "Limited", by: undefined },
     { how: "parked", state: "Limited", by: undefined }
   ] as const)(
-    "a run keeps its slot until an aborted step has stopped executing (scenario: $how, operator's command: $by)",
+    "a run keeps its slot while a step continues executing despite being aborted (scenario: $how, ended by operator: $by)",
     ({ by, how, state }) =>
       Effect.gen(function* () {
         const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
@@ -138,17 +138,15 @@ describe.each([
   )
 
   // The handler aborts the function by leaving the state. The signal's reply does not wait either.
-  it.effect(
-    "a run frees its slot without waiting for a step that was aborted when a signal changed the run's state",
-    () =>
-      Effect.gen(function* () {
-        const { ended, id, provided } = yield* twoRuns(kind, "handler")
-        expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
-        yield* ended
-      })
+  it.effect("a run does not keep its slot for a step that a signal handler aborted", () =>
+    Effect.gen(function* () {
+      const { ended, id, provided } = yield* twoRuns(kind, "handler")
+      expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
+      yield* ended
+    })
   )
 
-  it.effect("a queued run starts immediately if the aborted function obeys its `abortSignal`", () =>
+  it.effect("a cancelled run frees its slot right away if its step stops when `abortSignal` fires", () =>
     Effect.gen(function* () {
       const { ended, id, provided, warnings } = yield* twoRuns(kind, "obeys")
       yield* provided(Durable.cancel(Sync, id))
@@ -157,7 +155,7 @@ describe.each([
     })
   )
 
-  it.effect("a run frees its slot after 30 seconds if an aborted step is still executing", () =>
+  it.effect("a run frees its slot 30 seconds after aborting a step that ignores the abort", () =>
     Effect.gen(function* () {
       const { ended, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       expect(yield* untilWarnings(2)).toBe(31)
@@ -166,7 +164,8 @@ describe.each([
     })
   )
 
-  it.effect("a shutdown does not wait for a timed-out step that is still executing and holding a slot", () =>
+  // The step has timed out, and its run still holds the slot.
+  it.effect("a shutdown does not wait for a step that ignores being aborted", () =>
     Effect.gen(function* () {
       const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       yield* untilWarnings(1)

@@ -98,7 +98,7 @@ const byQueue = (rows: ReadonlyArray<Readonly<Record<string, unknown>>>) =>
 
 // With SQLite, only one process at a time executes runs, so PostgreSQL is the harder case.
 if (isLong)
-  it("concurrency and rate limits hold across process crashes in SQLite", ({ signal }) =>
+  it("concurrency and rate limits still hold when processes that use a SQLite journal crash", ({ signal }) =>
     inFolder(async (folder) => {
       const file = join(folder, "runs.db")
       const lines = await work({ file }, folder, signal)

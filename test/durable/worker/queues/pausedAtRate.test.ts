@@ -70,7 +70,7 @@ describe("pausing a rate-limited run", () => {
     ["at a date", DateTime.makeUnsafe(200)]
   ] as const)
     it.live(
-      `a paused run does not execute its rate-limited task until the run is resumed (start time: ${when})`,
+      `a paused run does not execute its rate-limited task until the run is resumed (when the run starts: ${when})`,
       () => {
         const { calls, task } = reading()
         return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
@@ -103,7 +103,7 @@ describe("pausing a rate-limited run", () => {
       })
     })
 
-  it.live("a failing task stops retrying until the run is resumed", () => {
+  it.live("a paused run does not retry a failed rate-limited task until the run is resumed", () => {
     const attempts: Array<number> = []
     const Read = Document.task("Read", ({ attempt }) => Effect.fail(attempts.push(attempt)))
       .guard(everySecond)
@@ -118,7 +118,7 @@ describe("pausing a rate-limited run", () => {
 })
 
 // Each run is waiting for a rate limit when it is paused.
-describe("delayed pauses of rate-limited runs", () => {
+describe("pause requests during rate-limit waits", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
@@ -143,7 +143,7 @@ describe("delayed pauses of rate-limited runs", () => {
   }
   for (const [what, handlerOf] of Object.entries(cases))
     it.live(
-      `a pause waits for the current state to finish if that state cannot safely be interrupted (reason: the state ${what})`,
+      `a run finishes its current state before pausing if interrupting that state is unsafe (reason: the state ${what})`,
       () => {
         const parts = reading()
         return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
@@ -154,7 +154,7 @@ describe("delayed pauses of rate-limited runs", () => {
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("a pause waits for a `split` to finish if one of the branches is executing a child workflow", () => {
+  it.live("a run finishes its `split` before pausing if a branch is executing a child workflow", () => {
     const { call, calls } = reading()
     const Read = Document.split("Read", {
       cover: Workflow.call(Cover, () => undefined),
@@ -169,22 +169,20 @@ describe("delayed pauses of rate-limited runs", () => {
     })
   })
 
-  it.live(
-    "a pause waits for a `split` to finish if one branch is waiting for another branch that is rate-limited",
-    () => {
-      const { call } = reading()
-      const isRead = Deferred.makeUnsafe<void>()
-      const Read = Document.split("Read", {
-        a: () => call(1),
-        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-        index: () => Deferred.await(isRead)
-      })
-        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-        .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
-        expect(yield* pauseSoon(1)).toBe("paused in File")
-      })
-    }
-  )
+  // The `index` branch waits for a `Deferred` that the rate-limited branch `b` completes.
+  it.live("a run finishes its `split` before pausing if one branch depends on a rate-limited branch", () => {
+    const { call } = reading()
+    const isRead = Deferred.makeUnsafe<void>()
+    const Read = Document.split("Read", {
+      a: () => call(1),
+      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+      index: () => Deferred.await(isRead)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+      .join(Join.all, toFile)
+    return play(Document.implement({ Read, File }), function* () {
+      expect(yield* pauseSoon(1)).toBe("paused in File")
+    })
+  })
 })

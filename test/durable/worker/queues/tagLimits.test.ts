@@ -226,7 +226,7 @@ it.effect("a tag with a `rate` of 2 per 10 minutes lets at most two runs per tag
   })
 )
 
-describe("replacing queued input with `latest: true`", () => {
+describe("tags with the option `latest: true`", () => {
   const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
   const live = () =>
     Layer.provide(
@@ -234,8 +234,9 @@ describe("replacing queued input with `latest: true`", () => {
       Layer.sync(Durable.Journal, () => make())
     )
 
+  // The tag value is computed from the input. Here it is the shop.
   it.effect(
-    "`Durable.start` replaces a queued run's input instead of adding a run if both inputs have the same tag value",
+    "`Durable.start` replaces the input of a queued run with the same tag value instead of creating a run",
     () =>
       Effect.gen(function* () {
         log.length = 0
@@ -269,7 +270,8 @@ describe("replacing queued input with `latest: true`", () => {
     }).pipe(Effect.provide(live()))
   )
 
-  it.effect("`Durable.start` rejects an explicit run `id`", () =>
+  // With `latest: true`, the input may go to an existing run, which already has an id.
+  it.effect("`Durable.start` rejects a run `id` chosen by the caller", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
       expect(exit).toMatchObject({ _tag: "Failure" })

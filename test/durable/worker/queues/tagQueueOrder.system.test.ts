@@ -85,12 +85,12 @@ const skipping = Effect.map(Clock.clockWith(Effect.succeed), (real) => {
 
 const kinds = { memory: memoryJournal, "a file": sqliteJournal, "a server": postgresJournal(() => server().url) }
 
-describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)", (_, kind) => {
+describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
   const open = Effect.flatten(kind)
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "sending a queued run a signal that expects a reply does not start the run early (limits: %j)",
+    "a signal does not start a queued run early to get a reply (limits: %j)",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -112,7 +112,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
   )
 
   // Resuming, retrying and timing out each wake the queued run, which must not start it.
-  it.live("a queued run still waits for a free slot when it is woken up and has an unread signal", () =>
+  it.live("an unread signal does not let a queued run bypass the concurrency limit", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
       const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
@@ -136,7 +136,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
     })
   )
 
-  it.live("a delayed run takes no concurrency slot when it is paused and resumed before its start time", () =>
+  it.live("pausing and resuming does not make a run take a concurrency slot before its scheduled start", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
       yield* gate.open
@@ -154,7 +154,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
     })
   )
 
-  it.live("a long queue does not delay runs with a different tag value", () =>
+  it.live("a backlog for one tag value does not delay runs with another value", () =>
     Effect.gen(function* () {
       const { Copy, begun, hasBegun, outside, start, taken, working } = yield* limited({ concurrency: 3 })
       const large = Array.from({ length: 300 }, (_, n) => n)
@@ -183,7 +183,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
       })
   )
 
-  it.live("a queued run gets the latest possible `Date` as its `wakeAt` time if the rate limit's window is huge", () =>
+  it.live("a queued run's `wakeAt` time is capped if a rate limit would delay the run beyond the largest `Date`", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({
         rate: { limit: 1, window: Number.MAX_SAFE_INTEGER }
@@ -198,10 +198,10 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
     })
   )
 
-  describe("replacing queued input with `latest: true`", () => {
+  describe("tags with the option `latest: true`", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
-    it.live("`Durable.start` does not replace the input of a run that `Durable.retry` has put back in the queue", () =>
+    it.live("`Durable.start` does not replace the input of a run that is queued for a retry", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
@@ -215,7 +215,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
     )
 
     // A run that `fork` has queued also counts as the last run, although its input is never replaced.
-    it.live("`Durable.start` replaces the input of the last queued run and leaves earlier runs unchanged", () =>
+    it.live("`Durable.start` gives its input to the last run in the queue, not to an earlier one", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -233,7 +233,8 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
       })
     )
 
-    it.live("a new run queues behind a paused run instead of replacing the paused run's input or starting first", () =>
+    // The new run does not start before the paused run either.
+    it.live("a new run queues behind a paused run instead of replacing that run's input", () =>
       Effect.gen(function* () {
         const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
         yield* working(
@@ -251,7 +252,9 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
       })
     )
 
-    it.live("a delayed run uses the input of a newer run with the same tag value, even after that run finishes", () =>
+    // The run is scheduled for an hour from now. In the meantime, a newer run with the same tag value starts and
+    // finishes.
+    it.live("a delayed run executes with the newest input that was submitted for its tag value", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -305,8 +308,9 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
         }).pipe(Effect.provide(live))
       })
 
+    // The parents are marked as stalled.
     it.live.each([1, 2])(
-      "parents are marked as stalled if they hold every concurrency slot that their children need (limit: %i)",
+      "a deadlock is reported if parents hold all the concurrency slots that their children need (limit: %i)",
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
@@ -318,7 +322,7 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
         })
     )
 
-    it.live("a parent is not marked as stalled if a concurrency slot is free for its child", () =>
+    it.live("no deadlock is reported if a concurrency slot is free for a child run", () =>
       Effect.gen(function* () {
         expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
         expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
@@ -328,20 +332,16 @@ describe.each(Object.entries(kinds))("queueing runs by tag value (journal: %s)",
 })
 
 // Only the last run in the queue may have its input replaced. A run queued in a transaction counts too.
-it.live(
-  "`latest: true` does not replace a queued run's input once an SQL transaction has queued another run behind that run",
-  () =>
-    Effect.gen(function* () {
-      const sql = yield* connect(server().url)
-      const journal = yield* openWith(sql, { schema: newSchema() })
-      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-      const last = yield* outside(
-        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
-      )
-      yield* gate.open
-      yield* working(reaches(last, "done"))
-      expect(begun).toEqual([0, 1, 2])
-    })
+it.live("the tag option `latest` preserves queue order when a run is started inside an SQL transaction", () =>
+  Effect.gen(function* () {
+    const sql = yield* connect(server().url)
+    const journal = yield* openWith(sql, { schema: newSchema() })
+    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
+    yield* gate.open
+    yield* working(reaches(last, "done"))
+    expect(begun).toEqual([0, 1, 2])
+  })
 )
 
 it.effect.each<readonly [TagOptions, number]>([

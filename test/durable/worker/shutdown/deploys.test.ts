@@ -15,8 +15,9 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
+// The old process starts before or after the new one. It is killed while a run that it executed is waiting.
 it.effect.each(["before", "after"])(
-  "waiting runs get a timer that a deploy adds, even if the process with the old code is killed (old process started before or after the new one: %s)",
+  "a deploy adds its new timer to runs that the old code leaves waiting (old process starts: %s)",
   (when) =>
     Effect.gen(function* () {
       const real = yield* Effect.flatten(memoryJournal)

@@ -159,9 +159,9 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(kinds)("steps with a never-settling Promise (kind of step: '%s')", (kind) => {
+describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
-    "the run is reported as stalled until the Promise settles (final status: %s)",
+    "the run is reported as stalled for as long as it waits for the Promise (final status: %s)",
     (status) =>
       Effect.gen(function* () {
         const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
@@ -190,11 +190,11 @@ describe.each(kinds)("steps with a never-settling Promise (kind of step: '%s')",
 })
 
 describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
-  "shutting down during a hung call (kind of step: '%s')",
+  "shutting down during a hung step (kind of step: '%s')",
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
     it.effect.each(["close", "work"] as const)(
-      "the next process repeats the call with the same idempotency key (shutdown through: %s)",
+      "the next process repeats the hung step with the same idempotency key (how the first process stops: %s)",
       (how) =>
         Effect.gen(function* () {
           const { answer, boot, get, seen, work } = yield* started(kind)
@@ -218,7 +218,7 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
 describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
   // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "`Durable.toUndo` lists a hung step for an operator to check after the run is cancelled or times out (how the run ends: %s)",
+    "a cancelled or timed-out run lists its hung step in `Durable.toUndo` for an operator to check (how the run ends: %s)",
     (how) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
@@ -239,7 +239,8 @@ describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kin
       })
   )
 
-  it.effect("cancelling a run compensates a hung step once the next process has repeated the step successfully", () =>
+  // The run is cancelled while the next process is repeating the step.
+  it.effect("a cancelled run compensates a hung step that succeeds after the restart", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -252,7 +253,7 @@ describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kin
 })
 
 // Nobody knows whether the abandoned step took effect, so an operator must check it.
-it.effect("a run fails for an operator to check if a signal moves it past a step that hung during shutdown", () =>
+it.effect("a run fails if a signal makes it skip a step that hung during a shutdown", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -270,7 +271,7 @@ it.effect.each([
   ["a successful retry with the same key completes the run", "Busy", "done"],
   ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
 ] as const)(
-  "a run cannot complete unless a step that hung during a shutdown succeeds after the restart (outcome: %s)",
+  "a run's outcome depends on whether a step that hung at shutdown succeeds after the restart (scenario: %s)",
   ([, kind, status]) =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
@@ -320,14 +321,14 @@ it.effect(
     })
 )
 
-// A process shuts down while the step's Promise is hung.
-describe("hung steps with compensation option `unfinished`", () => {
+// A process shuts down while the step's Promise is hung. Each step has an `unfinished` compensation.
+describe("compensating steps left hanging at shutdown", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "`Durable.toUndo` lists a cancelled run's hung step until an operator calls `Durable.resolve` (kind of step: '%s')",
+    "a hung step stays in a cancelled run's `Durable.toUndo` list until an operator resolves the step (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -344,7 +345,7 @@ describe("hung steps with compensation option `unfinished`", () => {
 
   // The run is cancelled while the next process is repeating the step.
   it.effect.each(covered)(
-    "`Durable.toUndo` lists nothing once the next process has repeated a hung step successfully (kind of step: '%s')",
+    "a hung step needs no manual compensation if it succeeds after the restart (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -361,8 +362,9 @@ describe("hung steps with compensation option `unfinished`", () => {
   )
 
   // When the next process repeats the step, the step loses a race or fails once.
+  // The run completes anyway, and the outcome of the hung call remains unknown.
   it.effect.each(["Race", "Busy"] as const)(
-    "`Durable.toUndo` still lists a step that hung during a shutdown, even after the run completes (kind of step: '%s')",
+    "a completed run still lists a hung step as possibly needing manual compensation (kind of step: '%s')",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -376,7 +378,7 @@ describe("hung steps with compensation option `unfinished`", () => {
       })
   )
 
-  it.effect("retrying a cancelled run gives a new idempotency key to a step that hung and was compensated", () =>
+  it.effect("retrying a cancelled run gives a new idempotency key to a hung step that was compensated", () =>
     Effect.gen(function* () {
       const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
       const { cancel, close } = yield* boot

@@ -106,7 +106,7 @@ describe.each([
 
   describe("rollbacks", () => {
     // The run later wakes up to retry a different compensation.
-    test("a compensation is not called again after using up its retries", () =>
+    test("reloading a run does not repeat a compensation that has used up its retries", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -122,7 +122,7 @@ describe.each([
         expect(reason).toContain("the compensations of 'Ship' failed")
       }))
 
-    test("a cancelled run leaves memory between the attempts of a failing compensation", () =>
+    test("a cancelled run is unloaded while it waits to retry a compensation", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
@@ -137,7 +137,8 @@ describe.each([
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
-    test("an unloaded run wakes up and fails if `compensationTimeout` expires while a compensation is waiting for a retry", () =>
+    // A compensation is waiting for a retry at that moment.
+    test("an unloaded run wakes up and fails when its `compensationTimeout` expires", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
@@ -163,8 +164,9 @@ describe.each([
       }))
   })
 
-  describe("reloading for a compensation's retry", () => {
-    test("a reloaded run finishes compensating a step's failed attempt without executing that attempt again", () =>
+  // Each run is unloaded while a compensation waits for a retry, and is reloaded when that retry is due.
+  describe("reloaded runs", () => {
+    test("reloading a run does not repeat a failed attempt that is being compensated", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -182,7 +184,8 @@ describe.each([
       }))
 
     // This relies on the branch's result being saved in the journal.
-    test("a finished branch is compensated once per timeout of its `split`, even if the run is reloaded during the compensation", () =>
+    // The `split` times out twice, and the branch is compensated once for each timeout.
+    test("reloading a run does not duplicate the compensation of a finished branch", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
@@ -197,7 +200,7 @@ describe.each([
       }))
 
     // The run wakes up to compensate the execution that lost.
-    test("a reloaded run does not repeat a step that a `.guard` has already executed twice in a race", () =>
+    test("reloading a run does not repeat a step whose `.guard` started two concurrent attempts", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -216,7 +219,8 @@ describe.each([
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
-    test("a reloaded run does not restart a `split` that a timer has ended, even if a signal is still unread", () =>
+    // A second signal is still unread when the run is reloaded.
+    test("reloading a run does not restart a `split` that was stopped by a timer", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -228,7 +232,7 @@ describe.each([
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
-    test("a `Join.any` race has the same winner after the run is reloaded as before", () =>
+    test("reloading a run does not change the winner of a `Join.any` race", () =>
       Effect.gen(function* () {
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
@@ -240,7 +244,7 @@ describe.each([
         expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
-    test("a reloaded run does not restart a child workflow that lost a `Join.any` race", () =>
+    test("reloading a run does not restart a child workflow that lost a `Join.any` race", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
@@ -255,7 +259,8 @@ describe.each([
   })
 
   describe("waiting branches", () => {
-    test("a finished branch changes the run's store exactly once, even if the run is reloaded to retry another branch", () =>
+    // The run is reloaded for each retry of another branch.
+    test("reloading a run does not apply a finished branch's store update a second time", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -274,7 +279,7 @@ describe.each([
         expect([lines, calls, end]).toEqual([["stored 0", "card 1: 0", "card 2: 1", "card 3: 2"], [0, 1, 2], "11"])
       }))
 
-    test("the run wakes up for each retry of a branch", () =>
+    test("an unloaded run wakes up each time a branch is due for a retry", () =>
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const Pay = Order.split("Pay", { card: () => flaky("card", 9), bank: () => flaky("bank", 9) })
@@ -299,7 +304,8 @@ describe.each([
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    test("unloading a run does not shorten the delay before a `forEach` item retries a failed child workflow", () =>
+    // Each item calls a child workflow, and the first item's child fails.
+    test("unloading a run does not shorten the retry delay of a `forEach` item", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.forEach(
@@ -352,7 +358,8 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
       }))
 
-    test("a signal wakes an unloaded run and completes its `split`, even if another branch does not save its result", () =>
+    // The other branch's result is not saved in the journal, which must not keep the run in memory.
+    test("an unloaded run completes its `split` when the signal that a branch is waiting for arrives", () =>
       Effect.gen(function* () {
         const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(
           Join.all,
@@ -364,7 +371,7 @@ describe.each([
       }))
   })
 
-  test("a parent leaves memory while waiting for a child workflow, even if a `.guard` wraps the call to the child", () =>
+  test("a parent is unloaded while waiting for a child workflow inside a `.guard`", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -398,7 +405,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "a step is not repeated forever when its `.guard` ends an attempt and a later `Durable.work` call retries the compensation (what the guard does: %s)",
+  "`Durable.work` does not repeat a step forever when compensating an attempt takes several calls (what the step's `.guard` does: %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -433,7 +440,7 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
       })
     )
 
-  it.effect("a failing compensation is retried on schedule", () =>
+  it.effect("restarts do not change the times at which a failing compensation is retried", () =>
     Effect.gen(function* () {
       const { flaky, lines } = diary()
       const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
@@ -446,7 +453,7 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
   )
 
   it.effect.each(["the same", "another"])(
-    "a parent's step still times out at its deadline while waiting for a child workflow (child's journal: %s)",
+    "restarts do not postpone the timeout of a step that waits for a child workflow (child's journal: %s)",
     (where) =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
@@ -465,7 +472,8 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
   )
 
   // The other branch's result is not saved in the journal, so each new process executes that branch again.
-  it.effect("a run is not marked as blocked while a branch waits for a signal", () =>
+  // A worker gives up on a run that keeps crashing by marking it as `blocked`.
+  it.effect("restarts do not make a worker give up on a run whose branch is waiting for a signal", () =>
     Effect.gen(function* () {
       const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
         to.Ship("")
@@ -477,7 +485,8 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
 })
 
 // Each new process also recovers the parent, which must not delay the child.
-it.effect("a child workflow repeats its interrupted step within a second each time a crashed worker restarts", () => {
+// The child repeats its interrupted step within a second of each restart.
+it.effect("a child workflow resumes promptly after each crash of its worker", () => {
   const { lines, note } = diary()
   const parcel = Parcel.implement({
     Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
@@ -513,10 +522,11 @@ it.effect("a failed branch's error is encoded before being saved if the journal 
   })
 )
 
+// Four of the five `forEach` items have such a compensation, and together they outlast the `timeout` of one call.
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "`Durable.work` compensates a `forEach` item even if the compensations of the other items are slow and keep failing (cause of the compensation: $why, retries: $times)",
+  "slow, failing compensations do not stop `Durable.work` from reaching the remaining ones (cause of the compensation: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

@@ -95,41 +95,40 @@ describe("isolating the cause of repeated crashes", () => {
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
   // The clock is frozen, so no suspect can become due just because time has passed.
-  it.effect(
-    "a worker keeps restarting the runs suspected of causing crashes, even if another worker has claimed one of them",
-    () =>
-      Effect.gen(function* () {
-        const open = yield* postgresJournal(() => server().url)
-        const [real, other] = [yield* open, yield* open]
-        yield* Effect.gen(function* () {
-          for (let n = 0; n < runs; n++) yield* Durable.start(Mail, undefined, { id: `mail-${n}` })
-          yield* dieTwice(open, "Mail")
-          yield* other.own(() => {})
-          const turn = Semaphore.makeUnsafe(1)
-          let isTaken = false
-          const journal: Journal = {
-            ...real,
-            take: (...given) => turn.withPermit(real.take(...given)),
-            // The other process takes the first suspect that becomes due, and keeps it.
-            bringForward: (...given) =>
-              Effect.gen(function* () {
-                yield* real.bringForward(...given)
-                if (!isTaken) isTaken = (yield* other.take({ Mail: [1] }, 0, 1)).length > 0
-              }).pipe((taking) => turn.withPermit(taking))
-          }
-          const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
-          yield* Layer.build(Layer.provide(Durable.layer(mail), on(journal)))
-          const counts = yield* TestClock.withLive(until(Durable.counts(Mail), ({ done = 0 }) => done >= runs - 1))
-          assert.deepStrictEqual(counts, { running: 1, done: runs - 1 })
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Mail), on(yield* open))))
-      })
+  it.effect("a worker goes on to the remaining suspected runs when another worker claims one of them", () =>
+    Effect.gen(function* () {
+      const open = yield* postgresJournal(() => server().url)
+      const [real, other] = [yield* open, yield* open]
+      yield* Effect.gen(function* () {
+        for (let n = 0; n < runs; n++) yield* Durable.start(Mail, undefined, { id: `mail-${n}` })
+        yield* dieTwice(open, "Mail")
+        yield* other.own(() => {})
+        const turn = Semaphore.makeUnsafe(1)
+        let isTaken = false
+        const journal: Journal = {
+          ...real,
+          take: (...given) => turn.withPermit(real.take(...given)),
+          // The other process takes the first suspect that becomes due, and keeps it.
+          bringForward: (...given) =>
+            Effect.gen(function* () {
+              yield* real.bringForward(...given)
+              if (!isTaken) isTaken = (yield* other.take({ Mail: [1] }, 0, 1)).length > 0
+            }).pipe((taking) => turn.withPermit(taking))
+        }
+        const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
+        yield* Layer.build(Layer.provide(Durable.layer(mail), on(journal)))
+        const counts = yield* TestClock.withLive(until(Durable.counts(Mail), ({ done = 0 }) => done >= runs - 1))
+        assert.deepStrictEqual(counts, { running: 1, done: runs - 1 })
+      }).pipe(Effect.provide(Layer.provide(Durable.client(Mail), on(yield* open))))
+    })
   )
 
+  // A worker normally postpones runs that may have caused a crash, so that each executes alone.
   it.effect.each([
     ["SQLite", sqliteJournal],
     ["PostgreSQL", postgresJournal(() => server().url)]
   ] as const)(
-    "a worker does not postpone runs suspected of causing crashes if a concurrency limit already keeps them apart (journal: %s)",
+    "a worker does not stagger suspected runs that a concurrency limit already executes one at a time (journal: %s)",
     ([, make]) =>
       Effect.gen(function* () {
         const open = yield* make

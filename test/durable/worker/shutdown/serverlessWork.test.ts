@@ -103,7 +103,8 @@ describe.each([
       expect(yield* (yield* Journal).list({}, undefined, 10)).toEqual([])
     }))
 
-  test("`Durable.work` trims a run's history to the `keep.visits` limit in the call after the one that wrote the history", () =>
+  // The history is trimmed to the `keep.visits` limit.
+  test("each `Durable.work` call trims the run history that the previous call wrote", () =>
     Effect.gen(function* () {
       class Count extends Workflow.define("Count")
         .state("Add", Schema.Number, ["Add", "Done"])
@@ -215,7 +216,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("`Durable.work` leaves a step's retry for a later call if the delay is more than half of the `timeout` option", () =>
+  test("a step's retry is left for the next `Durable.work` call if the wait would exceed half of this call's `timeout`", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -283,12 +284,13 @@ describe.each([
       expect(seen).toEqual([10, 20, 50])
     }))
 
+  // The unfinished run was started by an earlier `Durable.work` call.
   for (const [overlap, ticks, calls] of [
     ["skip", [10, 40], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
   ] as const)
-    test(`a scheduled job applies its overlap policy if its run from an earlier \`Durable.work\` call is still unfinished (policy: '${overlap}')`, () =>
+    test(`a scheduled job skips, queues or cancels as configured when its previous run is still unfinished (overlap: '${overlap}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         expect(yield* followWakeUps(scheduled(recordingTask(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
@@ -300,7 +302,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`a scheduled job applies its \`missed\` policy to the times that passed between two \`Durable.work\` calls (policy: '${missed}')`, () =>
+    test(`a scheduled job follows its \`missed\` option for starts that fell due between two \`Durable.work\` calls (missed: '${missed}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -324,7 +326,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
     }))
 
-  test("a failing job backs off, and stops at its failure limit", () =>
+  test("a scheduled job waits longer after a failure, and stops on reaching its failure limit", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const failing = Task.implement({
@@ -347,7 +349,8 @@ describe.each([
     return { Jobs, layer, operator }
   }
 
-  test("a scheduled job skips the times that pass while a failure has stopped it or an operator has paused it", () =>
+  // A failure stops the job, and later an operator pauses it.
+  test("a scheduled job does not make up for starts that it missed while stopped or paused", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
@@ -368,7 +371,8 @@ describe.each([
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
-  test("a scheduled job starts on time after being resumed, even while `Durable.work` is busy with another run's long step", () =>
+  // The call is busy with a long step of an unrelated run.
+  test("a paused job starts on schedule if it is resumed in the middle of a `Durable.work` call", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -388,27 +392,27 @@ describe("calling `Durable.work` and its Promise version", () => {
   const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 
-  it.effect(
-    "`Durable.work` dies with an explanation if given an unsuitable Layer or `timeout`, or if called inside a run",
-    () =>
-      Effect.gen(function* () {
-        const layer = Durable.layer(recordingTask([]))
-        expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
-        expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
+  // The mistakes are a Layer without durable workers, a `timeout` of zero, a job that is triggered while the Layer is
+  // built, and a call inside a run.
+  it.effect("`Durable.work` dies with an explanation when it is misused", () =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(recordingTask([]))
+      expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
+      expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
 
-        class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
-        const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
-        expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
-        const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
-          Layer.provide(Jobs.layer()),
-          Layer.provide(layer)
-        )
-        expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
+      class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
+      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
+      expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+      const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
+        Layer.provide(Jobs.layer()),
+        Layer.provide(layer)
+      )
+      expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
 
-        const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
-        const running = Effect.provide(Task.run(1), Durable.layer(nested))
-        expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
-      })
+      const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
+      const running = Effect.provide(Task.run(1), Durable.layer(nested))
+      expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
+    })
   )
 
   it("the Promise version of `work` executes due runs and returns the next wake-up `Date`", async () => {

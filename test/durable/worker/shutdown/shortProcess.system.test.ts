@@ -15,8 +15,8 @@ const server = serverOfTests()
 
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
-// The short-lived process is slow to record the workflow's definition.
-it.live("a newly deployed timer fires for a run left waiting by a short-lived process", () =>
+// The old process exits as soon as the run is waiting, and is slow to record the workflow's definition.
+it.live("a deploy adds its new timer to a run that is already waiting", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     const note: typeof journal.note = (name, text) =>
@@ -41,7 +41,7 @@ it.live.each([
   { name: "a `TextStorage`", kind: storedJournal },
   { name: "SQLite", kind: sqliteJournal },
   { name: "PostgreSQL", kind: postgresJournal(() => server().url) }
-])("`awaitEnd` fails instead of hanging when the journal is closed (storage: $name)", ({ kind }) =>
+])("waiting for a run to end fails if the journal closes during the wait (storage: $name)", ({ kind }) =>
   Effect.gen(function* () {
     const scope = yield* Scope.make()
     const journal = yield* Scope.provide(yield* kind, scope)
@@ -117,8 +117,9 @@ it.live.each([true, false])(
     })
 )
 
+// The outage makes the live process's last heartbeat look old.
 it.live.each([true, false])(
-  "a new process does not take over a live process's runs after a database outage (PostgreSQL option `sessions`: %s)",
+  "a database outage does not let a new process take runs from one that is still alive (PostgreSQL option `sessions`: %s)",
   (sessions) =>
     Effect.gen(function* () {
       const [{ url }, schema] = [server(), newSchema()]

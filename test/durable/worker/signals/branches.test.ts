@@ -49,7 +49,7 @@ const votes: Record<string, Workflow.Workflow<typeof Vote, unknown, never>> = {
 
 describe.each([true, false])("signals for a delayed branch (durable: %s)", (isDurable) => {
   it.effect.each(Object.entries(votes))(
-    "a branch receives a signal that arrived during a delay before the branch began listening (delayed by: %s)",
+    "a branch receives a signal that arrived while a retry or guard was delaying the branch (delayed by: %s)",
     ([, vote]) =>
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Vote.run(undefined, { id: "v" }))

@@ -16,7 +16,7 @@ const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.
 
 const immediateShutdown = { shutdownTimeout: 0 }
 
-describe("a task and a concurrent signal handler that change the same store key", () => {
+describe("concurrent changes to one store key", () => {
   class Bill extends Workflow.define("Bill")
     .signal("Tip", Schema.Int)
     .store({ total: Schema.Int }, { total: 0 })
@@ -33,31 +33,33 @@ describe("a task and a concurrent signal handler that change the same store key"
   const names = ["update", "set"] as const
   const cases = names.flatMap((work) => names.flatMap((tip) => [false, true].map((dies) => ({ work, tip, dies }))))
 
-  it.effect.each(cases)("both changes are applied exactly once: %j", ({ dies, tip, work }) =>
-    Effect.gen(function* () {
-      let starts = 0
-      const bill = Bill.implement({
-        Serve: Bill.task("Serve", function* ({ store, to }) {
-          starts++
-          yield* ways[work](store, 1000)
-          return yield* Effect.delay(Effect.succeed(to.Sum()), "1 hour")
-        }).on({ Tip: ({ signal, stay, store }) => Effect.as(ways[tip](store, signal), stay()) }),
-        Sum: ({ store, to }) => Effect.map(store.get("total"), to.Paid)
-      })
-      const paid = yield* beside(Durable.client(Bill), Durable.layer(bill), (up) =>
-        Effect.gen(function* () {
-          const kill = yield* up
-          const id = yield* Durable.start(Bill, undefined)
-          yield* Effect.delay(Bill.signal(id, "Tip", 50), "1 minute")
-          yield* Effect.sleep("1 minute")
-          if (dies) kill()
-          return yield* Durable.wait(Bill, id)
+  it.effect.each(cases)(
+    "a task's change and a signal handler's change are each applied exactly once (store methods and crash: %j)",
+    ({ dies, tip, work }) =>
+      Effect.gen(function* () {
+        let starts = 0
+        const bill = Bill.implement({
+          Serve: Bill.task("Serve", function* ({ store, to }) {
+            starts++
+            yield* ways[work](store, 1000)
+            return yield* Effect.delay(Effect.succeed(to.Sum()), "1 hour")
+          }).on({ Tip: ({ signal, stay, store }) => Effect.as(ways[tip](store, signal), stay()) }),
+          Sum: ({ store, to }) => Effect.map(store.get("total"), to.Paid)
         })
-      )
-      expect(paid?.payload).toBe(1050)
-      // The task restarts only if both sides use `set`, because two values derived from the same read cannot be merged.
-      expect(starts).toBe(1 + Number(dies) + Number(work === "set" && tip === "set"))
-    })
+        const paid = yield* beside(Durable.client(Bill), Durable.layer(bill), (up) =>
+          Effect.gen(function* () {
+            const kill = yield* up
+            const id = yield* Durable.start(Bill, undefined)
+            yield* Effect.delay(Bill.signal(id, "Tip", 50), "1 minute")
+            yield* Effect.sleep("1 minute")
+            if (dies) kill()
+            return yield* Durable.wait(Bill, id)
+          })
+        )
+        expect(paid?.payload).toBe(1050)
+        // The task restarts only if both sides use `set`. Two values derived from the same read cannot be merged.
+        expect(starts).toBe(1 + Number(dies) + Number(work === "set" && tip === "set"))
+      })
   )
 })
 
@@ -107,8 +109,7 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  // The step and the handler have both changed the key.
-  it.effect("the retry is rejected if it would repeat a step that changed the same store key as a signal handler", () =>
+  it.effect("the retry is rejected if a step to be repeated and a signal handler both changed the same store key", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
@@ -132,7 +133,7 @@ describe("timers while a run is paused", () => {
     ["point in time", "wait", 6],
     ["point in time", "second time", 6]
   ] as const)(
-    "pausing a run postpones a timer that waits for a duration, but not one that waits until a date (timer: %j)",
+    "pausing a run postpones a relative timer, but not a timer set for a fixed date (timer: %j)",
     ([limit, where, closes]) =>
       Effect.gen(function* () {
         const wait = Offer.wait("Open", { Accept: close })
@@ -216,7 +217,7 @@ describe("signal delivery and ordering", () => {
   )
 
   it.effect.each([false, true])(
-    "a signal handler does not overtake earlier signals that the items of a `forEach` are waiting for (items load slowly: %s)",
+    "signals for `forEach` items are processed before a later signal that has its own handler (`forEach` loads its items slowly: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -307,8 +308,9 @@ describe("`forEach` items waiting for signals", () => {
       )
     })
 
+  // The worker is down from before the deadline until after the last signal.
   it.effect.each([false, true])(
-    "a `forEach` accepts signals sent before its deadline and ignores later ones, even if the worker was down (items load slowly: %s)",
+    "a `forEach` counts just the signals sent before its deadline when a worker reads them late (items load slowly: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -331,55 +333,50 @@ describe("`forEach` items waiting for signals", () => {
       })
   )
 
-  it.effect(
-    "a `forEach` stops waiting for signals at its deadline, even if its `Stream` of items never emits one",
-    () =>
-      Effect.gen(function* () {
-        const poll = Poll.implement({
-          Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
-            Join.allSettled({ within: "1 second" }),
-            ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
-          )
-        })
-        const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
-          Effect.gen(function* () {
-            const id = yield* Durable.start(Poll, 1)
-            yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
-            return yield* Durable.wait(Poll, id)
-          })
+  it.effect("a `forEach` ends at its deadline when its `Stream` never produces an item", () =>
+    Effect.gen(function* () {
+      const poll = Poll.implement({
+        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+          Join.allSettled({ within: "1 second" }),
+          ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
         )
-        expect(counted?.payload).toEqual([1001])
       })
+      const counted = yield* beside(Durable.client(Poll), Durable.layer(poll), (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Poll, 1)
+          yield* Effect.andThen(Poll.signal(id, "Vote", 0), up)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect(counted?.payload).toEqual([1001])
+    })
   )
 
-  it.effect(
-    "finding the item for a signal takes one comparison if the signals arrive in the same order as the items",
-    () =>
-      Effect.gen(function* () {
-        let [asked, starts] = [0, 0]
-        const poll = pollWith(() => asked++)
-        const counting = Layer.effect(
+  it.effect("each signal is checked against just one waiting item when signals arrive in item order", () =>
+    Effect.gen(function* () {
+      let [asked, starts] = [0, 0]
+      const poll = pollWith(() => asked++)
+      const counting = Layer.effect(
+        Durable.Journal,
+        Effect.map(
           Durable.Journal,
-          Effect.map(
-            Durable.Journal,
-            (journal): Durable.Journal => ({
-              ...journal,
-              take: (...args) =>
-                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
-            })
-          )
-        )
-        const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
-          Effect.gen(function* () {
-            yield* up
-            const id = yield* Durable.start(Poll, 1000)
-            for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
-            return yield* Durable.wait(Poll, id)
+          (journal): Durable.Journal => ({
+            ...journal,
+            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
           })
         )
-        expect([counted?.payload.length, asked]).toEqual([1000, 1000])
-        expect(starts).toBeLessThan(10)
-      })
+      )
+      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Poll, 1000)
+          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+          return yield* Durable.wait(Poll, id)
+        })
+      )
+      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+      expect(starts).toBeLessThan(10)
+    })
   )
 })
 
@@ -420,7 +417,7 @@ it.effect("a signal handler that was compensated gets a new idempotency key each
   })
 )
 
-describe("effects of signal and timer handlers", () => {
+describe("side effects of signals and timers", () => {
   class Till extends Workflow.define("Till")
     .failure(CompensationFailed)
     .signal("Deposit", Schema.Int, { reply: Schema.Int })
@@ -452,33 +449,28 @@ describe("effects of signal and timer handlers", () => {
   const deposit = (id: string, cents: number) => Effect.delay(Till.signal(id, "Deposit", cents), "1 minute")
 
   // Those handlers returned `stay()`.
-  it.effect(
-    "cancelling a waiting run does not compensate signal handlers that have already finished and kept the run in its state",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Open = Till.wait("Open", {
-          Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
-        }).compensate({}, { unfinished: bank.refund })
-        yield* beside(
-          Durable.client(Till),
-          Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })),
-          (up) =>
-            Effect.gen(function* () {
-              yield* up
-              const id = yield* Durable.start(Till, undefined)
-              for (const cents of [10, 20]) yield* deposit(id, cents)
-              yield* Durable.cancel(Till, id)
-              yield* Effect.exit(Durable.wait(Till, id))
-            })
-        )
-        expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
-      })
+  it.effect("cancelling a run does not compensate signal handlers that finished without making a transition", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const Open = Till.wait("Open", {
+        Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
+      }).compensate({}, { unfinished: bank.refund })
+      yield* beside(Durable.client(Till), Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Till, undefined)
+          for (const cents of [10, 20]) yield* deposit(id, cents)
+          yield* Durable.cancel(Till, id)
+          yield* Effect.exit(Durable.wait(Till, id))
+        })
+      )
+      expect([bank.amounts(), bank.refunds()]).toEqual([[10, 20], 1])
+    })
   )
 
   // If the handler does not start the rollback, the test cancels the run.
   it.effect.each([true, false])(
-    "a completed step is compensated exactly once, even if the process crashes during a signal handler (the handler triggers the compensation: %s)",
+    "a crash during a signal handler does not cause a step to be compensated twice (the handler starts the rollback: %s)",
     (stops) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -504,7 +496,7 @@ describe("effects of signal and timer handlers", () => {
       })
   )
 
-  it.effect("a timer does not fire a second time when a deploy lengthens its delay", () =>
+  it.effect("a timer does not fire again if a deploy lengthens its delay after it has fired", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const withFeeAfter = (limit: "1 hour" | "3 hours") =>

@@ -57,27 +57,27 @@ const retry = Durable.retry(Till, "t")
 
 // A process crashes in a signal handler. An operator then ends the run and retries it.
 describe.each(["cancel", "terminate"] as const)(
-  "retrying after a signal handler's crash (operator's command before the retry: %s)",
+  "retrying after a signal handler's crash (run ended by: %s)",
   (name) => {
     const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
-    it.effect(
-      "a new signal does not inherit the crashed handler's idempotency key if the run was cancelled while loading its signals",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.hanging.add("Ann")
-          yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
-          office.paid.clear()
-          yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
-          yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
-          assert.deepStrictEqual([...office.paid], ["Bob"])
-          office.bank.check("Ann", "Bob")
-        })
+    // After the crash, the run is ended while a worker is still loading its signals. It is then retried and gets a new
+    // signal.
+    it.effect("the next signal's handler does not reuse the crashed handler's idempotency key", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), ask("Ann"), notes()]), "crash")
+        office.paid.clear()
+        yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.andThen(minute, end))
+        yield* office.process(tillOf(office), Effect.andThen(retry, ask("Bob")))
+        assert.deepStrictEqual([...office.paid], ["Bob"])
+        office.bank.check("Ann", "Bob")
+      })
     )
 
     it.effect(
-      "a new signal does not inherit the crashed handler's idempotency key, even if a migration of the run was interrupted",
+      "an interrupted migration does not cause the crashed handler's idempotency key to be reused for a new signal",
       () =>
         Effect.gen(function* () {
           const office = new Office()
@@ -91,18 +91,17 @@ describe.each(["cancel", "terminate"] as const)(
         })
     )
 
-    it.effect(
-      "a crashed handler is repeated with its original idempotency key, even if its signal is behind many unread ones",
-      () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          office.hanging.add("Ann")
-          yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-          yield* office.process(Durable.client(Till), end)
-          yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-          assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-          office.bank.check("Ann")
-        })
+    // The handler's signal comes after the backlog in the run's inbox.
+    it.effect("the crashed handler keeps its idempotency key when the run has a backlog of unread signals", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+        office.bank.check("Ann")
+      })
     )
   }
 )

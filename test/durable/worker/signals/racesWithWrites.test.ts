@@ -134,7 +134,7 @@ const processes = (delayed: (journal: Durable.Journal) => Partial<Durable.Journa
 /** Delays the journal's response. The write itself has already happened by then. */
 const late = <A, E>(answer: Effect.Effect<A, E>) => Effect.tap(answer, () => Effect.sleep("2 seconds"))
 
-it.effect("a run still executes if `Durable.start` is interrupted while the run is being written", () =>
+it.effect("a run still executes if `Durable.start` is interrupted while saving the run to the journal", () =>
   Effect.gen(function* () {
     const { process } = processes((journal) => ({ create: (run) => late(journal.create(run)) }))
     yield* Effect.gen(function* () {
@@ -200,7 +200,7 @@ it.effect.each(["create", "take"] as const)(
 )
 
 it.effect.each([true, false])(
-  "a run is cancelled even if the timer that would complete it has just become due (`compensate`: %s)",
+  "`Durable.cancel` wins over a timer that has just become due and would complete the run (`compensate`: %s)",
   (compensate) =>
     Effect.gen(function* () {
       class Sale extends Workflow.define("Sale")
