@@ -43,8 +43,9 @@ const followed = (looks: Layer.Layer<Count>) =>
   })
 
 describe("`Durable.follow`", () => {
+  // The run is followed from the worker's own Layer ("works") or from a separate client ("looks").
   it.effect.each(["works", "looks"] as const)(
-    "the stream emits each of a run's steps once, in order (caller's Layer: %s)",
+    "following a run emits each of its steps once, in order (followed from: %s)",
     (who) => {
       const layers = memory()
       return Effect.gen(function* () {

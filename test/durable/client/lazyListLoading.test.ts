@@ -51,7 +51,7 @@ it.each<[string, number, () => Promise<unknown>]>([
   ["the dashboard's run page", 1, page("/Chat/c")],
   ["`list`", 1, () => chats.list()]
 ])(
-  "a long list in a run's store is read from the journal only by operations that show the store (operation: %s, expected reads: %i)",
+  "a client loads a long stored list only when an operation returns the list's contents (operation: %s, expected reads: %i)",
   async (_, expected, use) => {
     await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
     reads = 0

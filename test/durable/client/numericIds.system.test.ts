@@ -46,7 +46,8 @@ it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server
   ({ kind }) => Effect.flatMap(Effect.flatten(kind), (journal) => countsOnce(journal, [id, "42"]))
 )
 
-it.live("a caller can pass a number to match a run id or signal id that an earlier release stored", () =>
+// The test writes the number straight to the journal, without first converting it to a string.
+it.live("a numeric id still matches a run or signal that an older version of Sluice saved", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(sqliteJournal)
     yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })

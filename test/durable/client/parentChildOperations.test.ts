@@ -88,7 +88,7 @@ const isRefused = Effect.gen(function* () {
   assert.include(message, "run 'o' of workflow 'Order' has repeated")
 })
 
-describe.each(durableHosts)("cancelling a parent run without compensation (workers: %s)", (host) => {
+describe.each(durableHosts)("cancelling a parent run without compensation (worker setup: %s)", (host) => {
   it.effect.each(calls)(
     "retrying the cancelled parent resumes its child without repeating a side effect (kind of child: %s)",
     ([, Ship]) =>
@@ -105,8 +105,9 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
   )
 
   // The `visit` option retries the parent from the step that calls the child.
+  // The cancelled parent is retried and then fails, which starts the rollback.
   it.effect.each(calls)(
-    "the parent and its child are both compensated if the parent is then retried and fails (kind of child: %s)",
+    "a later rollback still compensates both the parent and its child (kind of child: %s)",
     ([, Ship]) =>
       play(host, Ship, function* (bank) {
         yield* terminated
@@ -142,7 +143,8 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
     })
   )
 
-  it.effect("an operator cannot retry a failed child run once its parent has automatically started a replacement", () =>
+  // The child fails, and the parent's retry policy starts a new child.
+  it.effect("an operator cannot retry a child run that its parent has already replaced", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -150,7 +152,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
     })
   )
 
-  it.effect("retrying a child after its parent has failed warns that the child will continue without the parent", () =>
+  it.effect("retrying the child of a failed parent warns that the child will continue alone", () =>
     play("one process", Ship, function* (bank, logs) {
       yield* ended
       bank.isDown = false
@@ -180,7 +182,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
 ])(
-  "retrying or forking a run warns if it starts after a step that was already compensated (starting point: %s)",
+  "retrying or forking a run warns if doing so skips a step that has been compensated (starting point: %s)",
   ([, operation, warns]) =>
     play("one process", call, function* (_, logs) {
       yield* ended
@@ -205,9 +207,10 @@ const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
 const orderStatus = Effect.map(Durable.get(Order, "o"), ({ status }) => status)
 const caught = call.catch(({ to }) => to.Done.after("1 day"))
 
-describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
+describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   // An operator can still force the step's compensation with `undoAgain`.
-  it.effect("a run does not compensate a step whose result was reused by a successful fork of the run", () =>
+  // The fork starts after the step, and does not repeat it.
+  it.effect("a run does not compensate a step that a completed fork relies on", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -222,7 +225,7 @@ describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
   )
 
   // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
-  it.effect("a run does not compensate a step whose result was reused by a fork of its fork", () =>
+  it.effect("a run does not compensate a step that an indirect fork still relies on", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -250,7 +253,7 @@ describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
   ] as const)(
-    "cancelling a parent compensates its child, even if an operator has retried the child separately (situation when cancelled: %s)",
+    "cancelling a parent compensates a child that an operator has retried (situation when cancelled: %s)",
     ([, Ship, later]) =>
       play(host, Ship, function* (bank) {
         yield* Effect.sleep("2 hours")
@@ -264,8 +267,9 @@ describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
       })
   )
 
+  // The parent's `rollback` option is a function that returns false. The child is still cancelled.
   it.effect.each(calls)(
-    "if a parent's `rollback` option returns false, cancelling the parent cancels its child without compensating it (child: %s)",
+    "cancelling a parent does not compensate its child if the parent has turned rollback off (kind of child: %s)",
     ([, Ship]) =>
       play(
         host,
@@ -286,41 +290,39 @@ describe.each(durableHosts)("rolling back a run (workers: %s)", (host) => {
 })
 
 // The fork starts after the step, so it relies on the step's side effect.
-it.effect(
-  "cancelling a run does not compensate a step shared with a forked run that has reached a `final` state",
-  () => {
-    class Sale extends Workflow.define("Sale")
-      .failure(Schema.Unknown)
-      .state("Pay", Schema.Void, ["Ship"])
-      .state("Ship", Schema.Void, ["Thank"])
-      .state("Thank", Schema.Void, ["Done"], { final: true })
-      .exit("Done")
-      .start("Pay") {}
-    const bank = new Bank()
-    const sale = Sale.implement({
-      Pay: Sale.task("Pay", (context) =>
-        Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
-      ).compensate({
-        Ship: bank.refund
-      }),
-      Ship: ({ to }) => to.Thank(),
-      Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
-    })
-    return Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-      yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
-      yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
-      bank.check("goods")
-    }).pipe(
-      Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
-      passing
-    )
-  }
-)
+// The fork has failed in a `final` state, so it can no longer roll back.
+it.effect("cancelling a run does not compensate a step that a fork of the run still relies on", () => {
+  class Sale extends Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Thank"])
+    .state("Thank", Schema.Void, ["Done"], { final: true })
+    .exit("Done")
+    .start("Pay") {}
+  const bank = new Bank()
+  const sale = Sale.implement({
+    Pay: Sale.task("Pay", (context) =>
+      Effect.as(bank.pay("goods", context), context.to.Ship.after("1 day"))
+    ).compensate({
+      Ship: bank.refund
+    }),
+    Ship: ({ to }) => to.Thank(),
+    Thank: ({ to }) => Effect.as(Effect.fail("down"), to.Done())
+  })
+  return Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
+    yield* Effect.exit(Durable.wait(Sale, yield* Durable.fork(Sale, "s", { from: 1 })))
+    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
+    bank.check("goods")
+  }).pipe(
+    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+    passing
+  )
+})
 
 // Each schema accepts any value, so it also matches Sluice's own `CompensationFailed` error.
 it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
-  "calling `undoAgain` on a run retries a grandchild's failed compensation (grandchild's failure schema: %#)",
+  "retrying a run's failed rollback also retries the failed compensation of a grandchild run (schema number: %#)",
   (failure) => {
     class Letter extends Workflow.define("Letter")
       .failure(failure)
@@ -377,8 +379,9 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
     })
 )
 
+// A fork does not repeat the steps before its starting point, so it relies on their side effects.
 it.effect.each([0, 1])(
-  "`Durable.fork` warns if the new run skips a step that the original run may still compensate (fork starts at step: %i)",
+  "forking a run warns if the fork relies on a step that the original run may still compensate (fork starts at step: %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -405,23 +408,21 @@ it.effect("a retry gives a step a new idempotency key if an operator has compens
 )
 
 // The step finishes after the cancellation.
-it.effect(
-  "an uninterruptible step is still compensated if its run is cancelled without compensation, then is retried and fails",
-  () => {
-    const bank = new Bank()
-    const Ship = Order.task("Ship", (context) =>
-      bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
-    ).compensate({ Done: bank.refund }, { uninterruptible: true })
-    bank.isDown = false
-    return play("one process", Ship, function* () {
-      yield* terminated
-      bank.check("van")
-      bank.isDown = true
-      yield* retried
-      bank.check()
-    })
-  }
-)
+// The cancellation skips compensation. The run is then retried and fails, which starts the rollback.
+it.effect("a retried run can compensate an uninterruptible step that finished after the run was cancelled", () => {
+  const bank = new Bank()
+  const Ship = Order.task("Ship", (context) =>
+    bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
+  ).compensate({ Done: bank.refund }, { uninterruptible: true })
+  bank.isDown = false
+  return play("one process", Ship, function* () {
+    yield* terminated
+    bank.check("van")
+    bank.isDown = true
+    yield* retried
+    bank.check()
+  })
+})
 
 // The parent is cancelled during a deploy that changes the child's schema. The deploy is reverted before the retry.
 it.effect(

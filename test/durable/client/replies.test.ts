@@ -57,8 +57,9 @@ describe("requests to a durable run", () => {
   )
 
   // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
+  // The run has not yet reached the state that handles the request. Later, it is paused in that state.
   it.effect.each(["works", "looks"] as const)(
-    "a request fails with `NotWaiting` if the run is paused or is still in an earlier state (sent from: %s)",
+    "a request fails with `NotWaiting` if the run is not ready to handle requests (sender's Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {
@@ -80,7 +81,7 @@ describe("requests to a durable run", () => {
   )
 
   // The request arrives while the transition is still being committed.
-  it.effect("a request fails promptly if the run is entering a state that does not handle it", () => {
+  it.effect("a request fails promptly if the run is moving to a state with no handler for the request", () => {
     const busy = Onboarding.implement({
       Send,
       Confirm: ({ payload, to }) =>
@@ -106,8 +107,9 @@ describe("requests to a durable run", () => {
     )
   })
 
+  // The requests that are handled before the run moves on get their replies.
   it.effect(
-    "concurrent requests get replies until one moves the run to another state, and the rest fail with `NotWaiting`",
+    "a request fails with `NotWaiting` if a concurrent request has already moved the run to another state",
     () =>
       Effect.gen(function* () {
         yield* Durable.start(Onboarding, { token: "t" }, { id: "ada" })
@@ -145,8 +147,9 @@ describe("requests to a durable run", () => {
   })
 
   // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
+  // The defect starts a rollback that takes an hour. The sender gets `NotWaiting` without waiting for it.
   it.effect.each(["works", "looks"] as const)(
-    "a sender does not wait for the rollback when its request causes a defect in the run (sent from: %s)",
+    "a request fails promptly if its handler throws a defect (sender's Layer: %s)",
     (who) => {
       class Order extends Workflow.define("Order")
         .failure(CompensationFailed)

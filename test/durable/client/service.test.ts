@@ -40,7 +40,8 @@ it.effect(
   }
 )
 
-it.effect("`run` dies with the original defect if the first handler throws one", () => {
+// The defect comes from the handler of the workflow's start state.
+it.effect("`run` dies with the same error object that a handler threw as a defect", () => {
   const broken = new RangeError("no paper")
   const failing = Note.implement({
     Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))

@@ -46,7 +46,7 @@ describe("a client that shares its journal instance with a worker", () => {
   it.live.each([
     { name: "memory", journal: memoryJournal },
     { name: "SQLite", journal: sqliteJournal }
-  ])("the worker promptly picks up the client's starts, signals and retries (journal: $name)", ({ journal }) =>
+  ])("the worker reacts promptly when the client starts, signals or retries a run (journal: $name)", ({ journal }) =>
     Effect.gen(function* () {
       const working = Latch.makeUnsafe()
       let attempts = 0

@@ -92,7 +92,8 @@ describe.each([
       yield* Effect.provide(test(warnings), Layer.provideMerge(layer, below))
     }).pipe(Effect.scoped)
 
-  it.live("a rejected request can be resent with the same id, and is then handled only once", () => {
+  // Once the run accepts the request, further copies get the same reply and are not handled again.
+  it.live("a sender can reuse a request's id if the run was not ready for the request the first time", () => {
     const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let balance = 0
     const payment = Payment.implement({
@@ -230,7 +231,7 @@ describe.each([
 
   // The signals are resent with the same ids. After a retry with `from`, each one is ignored with a warning.
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "a retried run's branches accept the same signal ids again, unless the retry names a state to restart from (failure in: $failing, retry options: $retry)",
+    "after a plain retry, a sender can resend the signals that a run's branches had already received (failure in: $failing, retry options: $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -272,8 +273,9 @@ describe.each([
     { way: "Seal", isRefunded: false, retry: { visit: 0 } }
   ] as const
 
+  // The side effect belongs to the step that follows the signal's handler.
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "retrying a run and resending its signal does not duplicate the next step's side effect (state: $way, retry options: $retry, compensated: $isRefunded)",
+    "resending a signal to a retried run does not duplicate a side effect (state: $way, retry options: $retry, compensated: $isRefunded)",
     ({ isRefunded, retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
@@ -310,8 +312,9 @@ describe.each([
   const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
 
   // The `from` option sends the run back to the state that waits for the signal.
+  // The step performs its side effect, but dies or is cancelled before it finishes.
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "retrying a run and resending its signal does not repeat the side effect of a step that never finished (the step: %s)",
+    "resending a signal to a retried run does not repeat a step that may have already taken effect (what happened to the step: %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()
@@ -360,8 +363,9 @@ describe.each([
       { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
     ] as const
 
+    // The signal is sent with the same id before and after the retry.
     it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
-      "a signal takes effect once even if it is sent again (handler: $handler, retry options: $retry)",
+      "a signal takes effect once when it is sent twice (handler: $handler, retry options: $retry)",
       ({ captured, handler, isTaken, retry }) => {
         const bank = new Set<string>()
         let shipments = 0

@@ -48,13 +48,14 @@ const play = Effect.fnUntraced(function* (sent: "before the crash" | "after the 
   }).pipe(Effect.provide(Layer.provide(Durable.client(Till), Layer.succeed(Durable.Journal, make(memory)))))
 }, passing)
 
+// The signal has the `start` option, so passing it to a new run would give its handler a second key.
 it.effect.each([
   ["before the crash", "timeout", { runs: 1, leftOver: 1 }],
   ["before the crash", "timer", { runs: 1, leftOver: 0 }],
   ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
   ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
 ] as const)(
-  "a crash does not cause a signal to be handled again with a different idempotency key (signal sent: %s, wait ended by: %s)",
+  "a signal's handler keeps the same idempotency key across a worker crash (signal sent: %s, run stops waiting by: %s)",
   ([sent, ending, expected]) =>
     Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

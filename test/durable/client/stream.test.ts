@@ -66,7 +66,7 @@ it.effect("`Durable.stream` starts at the step given by `from`, or after the ent
   )
 )
 
-it.effect("`Durable.stream` rejects an unknown run id, and an `after` that is not a whole number", () =>
+it.effect("`Durable.stream` rejects an unknown run id or an invalid starting position", () =>
   inClient(() =>
     Effect.gen(function* () {
       expect((yield* Effect.flip(read()))._tag).toBe("RunNotFound")

@@ -65,7 +65,7 @@ it("the SSE endpoint sends an event id even if the stream has no new entries", a
   expect(await idsOf(await get({ "last-event-id": "2" }))).toEqual(["3", "4"])
 })
 
-it("reading a run's stream fails with `RunNotFound` if it resumes from an entry that the run never wrote", async () => {
+it("a reader gets `RunNotFound` when resuming a run's stream from an entry that does not exist", async () => {
   await complete("d", "ab")
   await expect(read("d", 3)).rejects.toMatchObject({
     _tag: "RunNotFound",

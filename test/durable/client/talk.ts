@@ -47,7 +47,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
   })
 
   // Two senders signal the same run id. Each time a run ends, a remaining signal starts the next run.
-  it.live("concurrent signals are each handled exactly once when they can start a run if none is active", () =>
+  it.live("concurrent signals with the `start` option are each handled exactly once", () =>
     Effect.gen(function* () {
       const { client, worker } = yield* processes
       const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
@@ -130,7 +130,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
 
   // A new run would repeat the handler's side effect under a different key. The signal is listed in `leftOver` instead.
   // The signal is sent with the `start` option. Reading the idempotency key counts as a possible side effect.
-  it.live("a signal is not passed to a new run if its handler failed after a possible side effect", () =>
+  it.live("a signal is not delivered again after its handler fails and may have caused a side effect", () =>
     Effect.gen(function* () {
       const journal = Layer.effect(Durable.Journal, yield* make)
       const keys = new Set<string>()

@@ -41,24 +41,22 @@ it.each(
   }
 )
 
+// A template can recycle the objects of a copy that is passed back to it, provided they are unchanged.
 it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]>([
   ["a field", (row) => row.n++],
   ["a list", (row) => row.tags.pop()],
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])(
-  "a copy function refuses to recycle an earlier copy's objects for a new copy once they have been mutated (mutated: %s)",
-  (_, change) => {
-    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-    const template = prepared(value)!
-    const first = template()!
-    const second = template(first)!
-    // The casts are sound because a copy has the same shape as its original.
-    const [one, other] = [first.value as typeof value, second.value as typeof value]
-    expect(one.pop()).toBe(other[0])
-    expect(template(() => undefined)).toBeUndefined()
-    change(other[0]!)
-    expect(template(second)).toBeUndefined()
-  }
-)
+])("copying a value does not reuse objects that were mutated in an earlier copy (mutated: %s)", (_, change) => {
+  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+  const template = prepared(value)!
+  const first = template()!
+  const second = template(first)!
+  // The casts are sound because a copy has the same shape as its original.
+  const [one, other] = [first.value as typeof value, second.value as typeof value]
+  expect(one.pop()).toBe(other[0])
+  expect(template(() => undefined)).toBeUndefined()
+  change(other[0]!)
+  expect(template(second)).toBeUndefined()
+})

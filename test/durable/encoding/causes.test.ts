@@ -70,7 +70,7 @@ const carriers: Record<string, (error: unknown) => unknown> = {
 
 // An error is undeclared if it is not in the workflow's failure schema.
 describe.each(Object.entries(carriers))(
-  "storing errors outside the failure schema (error wrapped in: %s)",
+  "storing errors that no schema describes (error wrapped in: %s)",
   (carrier, carry) => {
     it("an HTTP error is stored with its stack and cause, but without credentials", () => {
       const text = stored(carry(callPartner()))
@@ -86,7 +86,7 @@ describe.each(Object.entries(carriers))(
       expect(text).not.toContain(secret)
     })
 
-    it("a huge error is stored in fewer than 40,000 characters", () => {
+    it("a huge error is shortened to fewer than 40,000 characters when it is stored", () => {
       const long = "é".repeat(100_000)
       const errors = Array.from({ length: 100 }, () => new Error(long))
       const text = stored(carry(Object.assign(new AggregateError(errors, long), { long, bytes: new Uint8Array(1e6) })))
@@ -142,7 +142,7 @@ it("storing a declared error or `AllBranchesFailed` does not truncate long field
 })
 
 // The field has the schema `Unknown` or `Any`.
-describe.each(["error", "cause", "errors"])("untyped fields in a declared error (field: %s)", (name) => {
+describe.each(["error", "cause", "errors"])("error fields that accept any value (field name: %s)", (name) => {
   const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
   const read = (type: Schema.Top, value: unknown): unknown => {
     const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
@@ -154,11 +154,12 @@ describe.each(["error", "cause", "errors"])("untyped fields in a declared error 
     [Schema.Any, [body]],
     [Schema.Unknown, { ...body, param: undefined }],
     [Schema.Array(Schema.Unknown), [body, "a?b=c"]]
-  ])("plain JSON in the field is stored unchanged (case %#)", (type, value) => {
+  ])("a field's value is stored unchanged if it is plain JSON (example number: %#)", (type, value) => {
     expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
   })
 
-  it("storing an error removes credentials from a field that holds a nested `Error` or a circular object", () => {
+  // The field holds a nested `Error` or a circular object.
+  it("storing an error removes credentials from a field whose value is not plain JSON", () => {
     const circle: Record<string, unknown> = { request }
     circle.self = circle
     for (const value of [{ inner: callPartner() }, [callPartner()], circle])
@@ -280,7 +281,7 @@ it.each([
 
 // The error's `cause` field has the schema `Schema.Defect`.
 describe("storing errors with plain JSON causes", () => {
-  it("an error keeps its message and cause unchanged if they contain no credentials", () => {
+  it("storing an error does not redact a message or cause that is free of credentials", () => {
     const fields = { message: "Confirm at https://bank.test/confirm?payment=17", cause: { declines: [{ code: 65 }] } }
     expect(readBack(declared(fields))).toMatchObject(fields)
   })

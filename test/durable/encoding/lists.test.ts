@@ -201,7 +201,8 @@ test("after a fork or retry from an earlier step, a list in the run's store has 
     expect(yield* stored()).toEqual([0, 1])
   }).pipe(over(Durable.layer(chat))))
 
-test("trimming a run's history with `keep.visits` loses no appended list items", () =>
+// The `keep.visits` option makes the worker delete the old steps.
+test("deleting a run's old steps does not lose the items that they appended to a stored list", () =>
   Effect.gen(function* () {
     yield* start
     yield* next(...Array.range(1, 30))
@@ -265,7 +266,7 @@ test("after a migration converts a list in the store, the whole list is written 
   return Effect.andThen(over(Durable.layer(chat), journal)(Effect.andThen(start, next(1, 2))), later)
 })
 
-test("an old worker refuses to append to a store key that a newer version has migrated", () => {
+test("an old worker cannot append to a stored list that has been migrated to a newer workflow version", () => {
   class Second extends Workflow.define("Chat", { version: 2 })
     .store({ lines: z.array(z.number()) }, { lines: [] })
     .signal("Next", z.number())
@@ -292,7 +293,8 @@ test("an old worker refuses to append to a store key that a newer version has mi
   })
 })
 
-test("a run can append to a list in its store even if the journal can only write whole lists", () => {
+// Such a journal writes the whole list each time.
+test("appending to a stored list works with a journal that has no support for appends", () => {
   const real = make(new MemoryDatabase())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
   return over(Durable.layer(chat), journal)(Effect.all([start, next(1, 2), expectLines([0, 1, 2])]))
@@ -318,7 +320,7 @@ describe("`payloadLimit` for lists in the store", () => {
     }).pipe(over(Durable.layer(chat, { payloadLimit: 2000 }))))
 })
 
-describe("appending from a journaled `forEach`", () => {
+describe("appending to stored lists in `forEach`", () => {
   class Gather extends Workflow.define("Gather")
     .store({ lines: Lines }, { lines: [line(0)] })
     .state("Ask", z.void(), ["Done"])
@@ -341,12 +343,12 @@ describe("appending from a journaled `forEach`", () => {
     expect(numbers(store.lines).sort((one, other) => one - other)).toEqual(Array.range(0, 12))
   })
 
-  test("an append does not rewrite the whole list in the journal", () => {
+  test("appending an item does not rewrite the whole list in the journal", () => {
     const { items, journal } = counting()
     return Effect.map(over(Durable.layer(gather), journal)(gathered), () => expect(items.written).toBeLessThan(2 * 13))
   })
 
-  test("each item is appended exactly once despite repeated worker crashes", () =>
+  test("each item is added to the list exactly once when workers keep crashing", () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* keepUp(memory, Durable.layer(gather), undefined, everywhere())
@@ -361,7 +363,7 @@ describe.each([
   ["grows a little", (step: number) => step, 0]
 ])("the warning about growing payloads (payload: %s)", (_, lengthAt, expected) => {
   // The workflow is run twice, but the worker warns at most once.
-  test(`a worker warns if a state's payload keeps growing from one step to the next (expected warnings: ${expected})`, () => {
+  test(`a worker warns only about a payload that keeps growing quickly (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -384,8 +386,8 @@ describe.each<
   ["is trimmed on every other step", (lines, n) => [...lines, line(n)].slice(n % 2 === 0 ? -60 : 0), 0],
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
-])("the warning about constantly trimmed lists (the list: %s)", (_, next, expected) => {
-  test(`a worker warns if every step adds items to a stored list and drops old ones (expected warnings: ${expected})`, () => {
+])("warnings about trimming a stored list (what happens to the list: %s)", (_, next, expected) => {
+  test(`a worker warns only if every step both adds items to a list and drops old ones (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

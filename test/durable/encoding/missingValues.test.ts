@@ -44,7 +44,8 @@ it.each<readonly [Schema.Top, unknown]>([
   }
 )
 
-it("storing `Option.none()` throws if its schema encodes it as `undefined` and also allows `Option.some(null)`, because JSON cannot tell them apart", () => {
+// The schema encodes `Option.none()` as `undefined`, which JSON cannot tell apart from `null`.
+it("storing `Option.none()` throws if its JSON would be the same as that of `Option.some(null)`", () => {
   const schema = Schema.OptionFromUndefinedOr(Schema.NullOr(Schema.String))
   expect(() => readBack(schema, Option.none())).toThrow("an earlier member")
 })
@@ -57,7 +58,7 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
 ])(
-  "a schema that allows both `null` and `undefined` reads both back as the one listed first (schema: %#)",
+  "`null` and `undefined` are both read back as whichever comes first in the schema's union (schema number: %#)",
   (schema, value, read) => {
     expect(readBack(schema, value)).toStrictEqual(read)
   }

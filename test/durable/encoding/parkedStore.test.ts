@@ -30,11 +30,12 @@ const retrying = Import.implement({
   })
 })
 
+// The step's next attempt is a minute later. The log message must not wait for it.
 it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
-  "a worker logs an invalid store value right away, even if the step's next attempt is a minute later (kind of attempt: $work)",
+  "a worker warns right away when a step writes an invalid value to the run's store (step repeats by: $work)",
   ({ layer, line, status }) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -129,8 +129,9 @@ describe("reading a stored value with refinements", () => {
     expect(codecOf(schema).decode(JSON.stringify(day))).toEqual(day)
   })
 
+  // Custom refinements, in contrast, are skipped when a stored value is read.
   it.each(bookings)(
-    "built-in checks, such as a minimum, still reject a stored value even though custom refinements are skipped (schema: %s)",
+    "a stored value must still pass a schema's built-in checks, such as a minimum (schema: %s)",
     (_, schema) => {
       offer()
       expect(() => codecOf(schema).decode(JSON.stringify({ ...booking, seats: 0 }))).toThrow("seats")
@@ -151,7 +152,7 @@ describe("reading a stored value with refinements", () => {
   })
 
   // The pipe is wrapped in `toStandardJsonSchema`.
-  it("a failed refinement in a top-level Valibot pipe throws an error that suggests moving the pipe into a `v.object`", () => {
+  it("the error suggests using `v.object` when a top-level Valibot pipe rejects a stored value", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
@@ -216,38 +217,36 @@ describe.each(bookings)("durable runs with refinements and defaults (schema: %s)
     }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
   })
 
-  it.effect(
-    "repeating an earlier `start` or `signal` call succeeds even if a refinement has since become too strict for its payload",
-    () =>
-      Effect.gen(function* () {
-        const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
-        yield* Durable.start(Trip, booking, { id: "a" })
-        yield* change("first")
-        yield* withdraw
-        expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
-        yield* change("first")
-        expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
-        for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
-          expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
-            "is not offered"
-          )
-      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  // A refinement now rejects the payload, so the same calls fail with a new id.
+  it.effect("repeating a `start` or `signal` call still succeeds after the payload's schema becomes stricter", () =>
+    Effect.gen(function* () {
+      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+      yield* Durable.start(Trip, booking, { id: "a" })
+      yield* change("first")
+      yield* withdraw
+      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+      yield* change("first")
+      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+          "is not offered"
+        )
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 
-  it.effect(
-    "starting a run twice counts as a duplicate even if the input schema generates a different default each time",
-    () =>
-      Effect.gen(function* () {
-        const start = (id: string, more: object) =>
-          Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
-            Durable.start(Trip, input, { id })
-          ).pipe(Effect.catchTag("RunIdInUse", () => Effect.succeed("in use")))
-        expect([yield* start("a", {}), yield* start("a", {})]).toEqual(["a", "a"])
-        expect([yield* start("a", { seats: 2 }), yield* start("a", { ref: "mine" })]).toEqual(["in use", "in use"])
-        expect([yield* start("b", { ref: "mine" }), yield* start("b", {})]).toEqual(["b", "in use"])
-        const changed = Object.assign(yield* Trip.decodeInput({ on: day.toISOString() }), { seats: 5 })
-        expect(Exit.isFailure(yield* Effect.exit(Durable.start(Trip, changed, { id: "a" })))).toBe(true)
-      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  // Both calls use the same run id. The input schema generates a different default for each call.
+  it.effect("a generated default does not stop a repeated `start` call from returning the existing run", () =>
+    Effect.gen(function* () {
+      const start = (id: string, more: object) =>
+        Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
+          Durable.start(Trip, input, { id })
+        ).pipe(Effect.catchTag("RunIdInUse", () => Effect.succeed("in use")))
+      expect([yield* start("a", {}), yield* start("a", {})]).toEqual(["a", "a"])
+      expect([yield* start("a", { seats: 2 }), yield* start("a", { ref: "mine" })]).toEqual(["in use", "in use"])
+      expect([yield* start("b", { ref: "mine" }), yield* start("b", {})]).toEqual(["b", "in use"])
+      const changed = Object.assign(yield* Trip.decodeInput({ on: day.toISOString() }), { seats: 5 })
+      expect(Exit.isFailure(yield* Effect.exit(Durable.start(Trip, changed, { id: "a" })))).toBe(true)
+    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 })
 
@@ -256,45 +255,43 @@ describe("making a schema's refinement stricter", () => {
   const Booking = bookings[1]![1]
   const Day = z.string().refine(isOffered)
 
-  it.effect(
-    "a run can pass a value stored before the schema got stricter through a `forEach` and a child workflow",
-    () => {
-      const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
-      const Parent = Workflow.define("Parent")
-        .state("Plan", Booking, ["Each"])
-        .state("Each", Booking, ["Call"])
-        .state("Call", Booking, ["Done"])
-        .exit("Done", Booking)
-        .start("Plan")
-      const child = Child.implement({
-        Wait: Child.wait("Wait", {}).after("1 hour", ({ payload, to }) => to.Back(payload))
-      })
-      const parent = Parent.implement({
-        Plan: ({ payload, to }) => to.Each.after("1 hour", payload),
-        Each: Parent.forEach(
-          "Each",
-          ({ payload }) => [payload],
-          ({ item }) => item
-        )
-          .journal(Booking)
-          .join(Join.all, ({ results, to }) => to.Call(results[0]!)),
-        Call: Workflow.call(Child, ({ payload }) => payload, { Back: ({ result, to }) => to.Done(result) })
-      })
-      return Effect.gen(function* () {
-        const id = yield* Durable.start(Parent, booking)
-        yield* TestClock.adjust("1 minute")
-        yield* withdraw
-        yield* TestClock.adjust("3 hours")
-        expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "done", payload: booking })
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), Durable.layer(child))), inJournal)
-    }
-  )
+  // The run passes the value through a `forEach` and a child workflow.
+  it.effect("a run can keep using a value that it stored before the schema became stricter", () => {
+    const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
+    const Parent = Workflow.define("Parent")
+      .state("Plan", Booking, ["Each"])
+      .state("Each", Booking, ["Call"])
+      .state("Call", Booking, ["Done"])
+      .exit("Done", Booking)
+      .start("Plan")
+    const child = Child.implement({
+      Wait: Child.wait("Wait", {}).after("1 hour", ({ payload, to }) => to.Back(payload))
+    })
+    const parent = Parent.implement({
+      Plan: ({ payload, to }) => to.Each.after("1 hour", payload),
+      Each: Parent.forEach(
+        "Each",
+        ({ payload }) => [payload],
+        ({ item }) => item
+      )
+        .journal(Booking)
+        .join(Join.all, ({ results, to }) => to.Call(results[0]!)),
+      Call: Workflow.call(Child, ({ payload }) => payload, { Back: ({ result, to }) => to.Done(result) })
+    })
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(Parent, booking)
+      yield* TestClock.adjust("1 minute")
+      yield* withdraw
+      yield* TestClock.adjust("3 hours")
+      expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "done", payload: booking })
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), Durable.layer(child))), inJournal)
+  })
 
   it.effect.each([
     ["the run is migrated if the old version had the same refinement", Day, "done"],
     ["the run is blocked if the new version introduces the refinement", z.string(), "blocked"]
   ] as const)(
-    "a migration checks a stored value against new refinements, but not against those the old version had (outcome: %s)",
+    "migrating a run checks its stored values only against refinements that the new version adds (expected result: %s)",
     ([, before, status]) => {
       const [old, now] = [z.object({ on: before }), z.object({ on: Day })]
       const Old = Workflow.define("W").state("A", old, ["B"]).exit("B", old).start("A")
@@ -326,23 +323,20 @@ describe("making a schema's refinement stricter", () => {
   })
 
   // The client's schema lacks the refinement, so the client can send the signal. The run keeps waiting.
-  it.effect(
-    "a worker keeps a signal without handling it if the sender's schema lacked a refinement that the payload fails",
-    () => {
-      const hearing = (on: z.ZodType<string, string>) =>
-        Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
-      const [Sender, W] = [hearing(z.string()), hearing(Day)]
-      return Effect.gen(function* () {
-        const id = yield* Durable.start(W, undefined)
-        yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
-        yield* TestClock.adjust("1 minute")
-        expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
-      }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
-    }
-  )
+  it.effect("a worker sets a signal aside if the payload fails the worker's stricter schema", () => {
+    const hearing = (on: z.ZodType<string, string>) =>
+      Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
+    const [Sender, W] = [hearing(z.string()), hearing(Day)]
+    return Effect.gen(function* () {
+      const id = yield* Durable.start(W, undefined)
+      yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
+      yield* TestClock.adjust("1 minute")
+      expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
+    }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
+  })
 })
 
-it.effect("a `forEach` does not recheck the whole list for each item that fails a refinement", () => {
+it.effect("a `forEach` does not revalidate its whole input list each time an item fails a refinement", () => {
   let asked = 0
   const Line = Schema.Struct({
     id: Schema.Int,

@@ -98,7 +98,7 @@ describe("storing values with a Standard Schema", () => {
       paid
     ]
   ])(
-    "encoding throws if a Zod union or codec would silently lose a property that is declared in the schema (schema: %s)",
+    "encoding throws rather than let a Zod union or codec drop a declared property (schema: %s)",
     (_, schema, value) => {
       expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
     }
@@ -149,7 +149,7 @@ describe("storing values with a Standard Schema", () => {
   })
 
   // Sluice validates with a modified copy of a Zod 3 schema only if the schema has refinements or transforms.
-  it("validation uses a recursive Zod 3 schema itself, not a copy, if the schema has no refinements or transforms", () => {
+  it("validation does not copy a recursive Zod 3 schema that has no refinements or transforms", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -215,7 +215,7 @@ describe("Standard Schemas in an in-memory workflow", () => {
 describe("definition fingerprints with Zod schemas", () => {
   const of = (schema: StandardSchema) => fingerprint(definitionOf(schema).graph).places.A
 
-  it("a fingerprint stays the same when a field's default function returns a different value", () => {
+  it("a fingerprint does not depend on a default value that a function computes", () => {
     const make = (id: string) => z.object({ id: z.string().default(() => id) })
     expect(of(make("1"))).toEqual(of(make("2")))
   })
@@ -262,28 +262,30 @@ const order = Order.implement({
 it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("a durable run keeps its Dates, bigints and codec values across a restart (journal: %s)", ([, kind]) =>
-  Effect.gen(function* () {
-    const layer = Durable.layer(order, { tags: ({ input }) => ({ shop: input.shop }) })
-    const process = Effect.provide(Layer.provide(layer, Layer.effect(Journal, yield* kind)), { local: true })
-    for (const [id, price] of [
-      ["paid", 250],
-      ["free", 0]
-    ] as const)
-      yield* Durable.start(Order, { shop: 5, price }, { id }).pipe(
-        Effect.andThen(Durable.wait(Order, id, { until: "Approve" })),
-        process
-      )
-    const approve = (id: string) => Durable.signal(Order, id, { signal: "Approval", payload: { at } })
-    yield* Effect.gen(function* () {
-      expect(yield* approve("paid")).toBe(7n)
-      expect(yield* Durable.wait(Order, "paid")).toEqual({ _tag: "Done", payload: { dates: [at, at], total: 250 } })
-      yield* approve("free")
-      expect(yield* Effect.flip(Durable.wait(Order, "free"))).toEqual({ _tag: "Late", at })
-      expect(yield* Durable.list(Order, { tags: { shop: 5 } })).toMatchObject([
-        { events: { Progress: 1 } },
-        { events: { Progress: 1 } }
-      ])
-    }).pipe(process)
-  })
+] as const)(
+  "a run keeps Dates, bigints and values transformed by a schema across a worker restart (journal: %s)",
+  ([, kind]) =>
+    Effect.gen(function* () {
+      const layer = Durable.layer(order, { tags: ({ input }) => ({ shop: input.shop }) })
+      const process = Effect.provide(Layer.provide(layer, Layer.effect(Journal, yield* kind)), { local: true })
+      for (const [id, price] of [
+        ["paid", 250],
+        ["free", 0]
+      ] as const)
+        yield* Durable.start(Order, { shop: 5, price }, { id }).pipe(
+          Effect.andThen(Durable.wait(Order, id, { until: "Approve" })),
+          process
+        )
+      const approve = (id: string) => Durable.signal(Order, id, { signal: "Approval", payload: { at } })
+      yield* Effect.gen(function* () {
+        expect(yield* approve("paid")).toBe(7n)
+        expect(yield* Durable.wait(Order, "paid")).toEqual({ _tag: "Done", payload: { dates: [at, at], total: 250 } })
+        yield* approve("free")
+        expect(yield* Effect.flip(Durable.wait(Order, "free"))).toEqual({ _tag: "Late", at })
+        expect(yield* Durable.list(Order, { tags: { shop: 5 } })).toMatchObject([
+          { events: { Progress: 1 } },
+          { events: { Progress: 1 } }
+        ])
+      }).pipe(process)
+    })
 )

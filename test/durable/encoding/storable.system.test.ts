@@ -292,7 +292,7 @@ describe.each([
 
 describe.each(["input", "signal", "reply", "branch", "store"])("an unstorable value in a run's %s", (where) => {
   it.live.each<unknown>([z.unknown(), Schema.Any])(
-    "an object with private fields is rejected, and the error names its class and path (case %#)",
+    "storing an object with private fields fails with an error that names the object's class and location (schema number: %#)",
     (given) => {
       // The cast is sound because both schemas accept any value.
       const schema = given as Schema.Unknown
@@ -416,7 +416,7 @@ describe("encoding a value for the journal", () => {
     ["NaN in Any of a class", Schema.Option(Note), Option.some(new Note({ about: Number.NaN })), '["about"]'],
     ["undefined in a required Any", Schema.Struct({ a: Schema.Any }), { a: undefined }, '["a"]']
   ])(
-    "encoding throws an error that points to the problem if a value could not be read back unchanged (value: %s)",
+    "encoding throws a helpful error if a value cannot be stored without changing it (value: %s)",
     (_, schema, value, problem) => {
       expect(() => codecOf(schema).encode(value)).toThrow(problem)
     }

@@ -51,7 +51,8 @@ describe("checking a workflow for storage problems", () => {
     ])
   })
 
-  it("`storageProblems` reports a `.journal` argument that is not a schema", () => {
+  // The schemas are passed to the `.journal` method of a `split` or a `forEach`.
+  it("`storageProblems` finds branch results that have no valid schema", () => {
     // The cast imitates untyped JavaScript.
     const notSchemas = { hotel: "a text", flight: undefined } as never
     const untyped = Trip.implement({

@@ -85,23 +85,26 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   return { Payroll, Report, leaves, names, without }
 }
 
-describe.each(Object.entries(forms))("objects in the store (container: %s)", (_, form) => {
+describe.each(Object.entries(forms))("objects in the store (collection type: %s)", (_, form) => {
   const { rows } = form
 
   describe.each(["memory", "a journal"])("object identity (backend: %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect("a handler gets the same object references before and after a store update", () => {
-      const Pay = Payroll.task("Pay", function* ({ store, to }) {
-        const [first, second, third] = rows(yield* store.get("due"))
-        expect(names(yield* store.update("due", without(first)))).toBe("b,a")
-        expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
-        yield* store.set("due", without(third)(yield* store.get("due")))
-        yield* store.update("due", without(second))
-        return to.Report()
-      })
-      return leaves("", Payroll.implement({ Pay, Report }))
-    })
+    it.effect(
+      "a stored object keeps its identity when a handler removes another object from the same collection",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ store, to }) {
+          const [first, second, third] = rows(yield* store.get("due"))
+          expect(names(yield* store.update("due", without(first)))).toBe("b,a")
+          expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
+          yield* store.set("due", without(third)(yield* store.get("due")))
+          yield* store.update("due", without(second))
+          return to.Report()
+        })
+        return leaves("", Payroll.implement({ Pay, Report }))
+      }
+    )
 
     it.effect("repeated `store.get` calls return the same object references", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
@@ -114,7 +117,7 @@ describe.each(Object.entries(forms))("objects in the store (container: %s)", (_,
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a `forEach` item is the same reference that `store.get` returns", () => {
+    it.effect("a `forEach` iterates over the objects in the store, not over copies of them", () => {
       const Pay = Payroll.forEach(
         "Pay",
         ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
@@ -137,7 +140,7 @@ describe.each(Object.entries(forms))("objects in the store (container: %s)", (_,
     })
 
     // The task has already updated the store, and is still executing when the signal arrives.
-    it.effect("a signal handler gets the same references from `get` and `update` during a task", () => {
+    it.effect("a signal handler gets the same objects from `store.get` as it sees inside `store.update`", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.update("due", without(rows(yield* store.get("due"))[0]))
         yield* Effect.sleep("2 seconds")
@@ -170,7 +173,7 @@ describe.each(Object.entries(forms))("objects in the store (container: %s)", (_,
       return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a branch does not see another branch's mutations", () => {
+    it.effect("a branch does not see changes that another branch makes to a stored object in place", () => {
       const Pay = Payroll.forEach(
         "Pay",
         () => ["x", "y"],
@@ -200,7 +203,7 @@ describe.each(Object.entries(forms))("objects in the store (container: %s)", (_,
       return leaves("a,b", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a mutated object stays changed when removed from the store and added back", () => {
+    it.effect("an object keeps its mutations when it is removed from the store and added back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []
@@ -214,20 +217,23 @@ describe.each(Object.entries(forms))("objects in the store (container: %s)", (_,
       return leaves("b,a,x", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("mutations inside `store.update` do not change an earlier `store.get` result", () => {
-      const Pay = Payroll.task("Pay", function* ({ store, to }) {
-        const before = yield* store.get("due")
-        const after = yield* store.update("due", (due) => {
-          rows(due)[0]!.to = "x"
-          return due
+    it.effect(
+      "mutating an object inside `store.update` does not affect a value that `store.get` returned earlier",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ store, to }) {
+          const before = yield* store.get("due")
+          const after = yield* store.update("due", (due) => {
+            rows(due)[0]!.to = "x"
+            return due
+          })
+          const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
+          expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
+          expect(rows(yield* store.get("due"))).toContain(taken)
+          return to.Report()
         })
-        const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
-        expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
-        expect(rows(yield* store.get("due"))).toContain(taken)
-        return to.Report()
-      })
-      return leaves("x,y,a", Payroll.implement({ Pay, Report }))
-    })
+        return leaves("x,y,a", Payroll.implement({ Pay, Report }))
+      }
+    )
   })
 })
 

@@ -129,7 +129,7 @@ describe("`forEach` items whose properties come in a different order on each att
   )
 })
 
-it.effect("a step keeps its idempotency key when a retry gives it the same Set payload in a different order", () => {
+it.effect("a step keeps its idempotency key if a retry only changes the order of a Set in its payload", () => {
   class Order extends Workflow.define("Order")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.Void, ["Pay"])
@@ -195,7 +195,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
 
   // A signal is handled while the items are running.
   it.effect(
-    "a `forEach` passes objects from the run's input through to its results as the same references, not copies",
+    "a `forEach` returns the original input objects, not copies, when its handler returns them unchanged",
     () => {
       const Pay = Batch.forEach(
         "Pay",

@@ -20,7 +20,8 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
-it("the fixtures contain every name that Sluice reserves for its journal records, except the `late/` prefix", () => {
+// The one exception is the `late/` prefix, which no sample journal contains.
+it("the saved sample journals cover the record names that Sluice reserves", () => {
   const all = {
     ...engineNames,
     ...journalNames,

@@ -60,19 +60,17 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])(
-  "stored runs no longer resume as expected if a string that the storage format relies on is renamed (string: %s)",
-  (mark) =>
-    Effect.gen(function* () {
-      const filename = yield* copyOf(stored, age)
-      const db = new DatabaseSync(filename)
-      for (const [table, column] of [
-        ["cell", "name"],
-        ["cell", "value"],
-        ["run", "notes"]
-      ])
-        db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
-      db.close()
-      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
-    }).pipe(Effect.scoped)
+])("the compatibility tests notice when a marker string in a saved journal is renamed (string: %s)", (mark) =>
+  Effect.gen(function* () {
+    const filename = yield* copyOf(stored, age)
+    const db = new DatabaseSync(filename)
+    for (const [table, column] of [
+      ["cell", "name"],
+      ["cell", "value"],
+      ["run", "notes"]
+    ])
+      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+    db.close()
+    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+  }).pipe(Effect.scoped)
 )

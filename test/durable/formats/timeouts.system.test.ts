@@ -9,11 +9,12 @@ import { Offer, offers } from "./timeouts/runs.ts"
 const stored = { name: "format-7-timeouts", written: "2026-12-29T11:01:03Z" }
 const server = serverOfTests()
 
+// The run comes from a saved journal. The error's duration must not include the delay.
 it.live.each([
   ["SQLite", inFile(stored, "25 days")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
 ] as const)(
-  "a `RunTimeout` error gives a stored run's time limit without adding the delay before the run started (database: %s)",
+  "a `RunTimeout` error states the configured time limit for a run that had a delayed start (database: %s)",
   ([, copy]) =>
     Effect.gen(function* () {
       const error = yield* Effect.provide(Effect.flip(Durable.wait(Offer, "o")), Layer.provide(offers, yield* copy))

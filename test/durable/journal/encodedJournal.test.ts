@@ -46,7 +46,8 @@ const examine = Effect.gen(function* () {
   return yield* Durable.get(Diagnosis, "d-1")
 }).pipe(Effect.provideService(Durable.Operator, "a secret operator"), Effect.provide(Durable.layer(diagnosis)))
 
-it.live("with a codec, a run's payloads, signals, errors and operator names cannot be read in the SQLite file", () =>
+// The data includes payloads, signals, errors and the names of the people who operate on the run.
+it.live("a journal's codec keeps a run's data from appearing as plain text in the SQLite file", () =>
   Effect.gen(function* () {
     const folder = yield* Effect.acquireRelease(
       Effect.sync(() => mkdtempSync(join(tmpdir(), "sluice-encoded-"))),
@@ -72,7 +73,7 @@ it.live("with a codec, a run's payloads, signals, errors and operator names cann
   })
 )
 
-it.effect("a write to an `encodedJournal` happens once, even if the Effect that it returns is executed twice", () =>
+it.effect("an `encodedJournal` writes once when the same write Effect is executed twice", () =>
   Effect.gen(function* () {
     const memory = make()
     const called: Array<string> = []
