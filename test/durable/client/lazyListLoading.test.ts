@@ -42,6 +42,7 @@ const page = (path: string) => async () =>
     "Listen"
   )
 
+// The number in each row is how many times the operation should load the list.
 it.each<[string, number, () => Promise<unknown>]>([
   ["`summary`", 0, () => chats.summary()],
   ["`actions`", 0, () => chats.actions("c")],
@@ -51,7 +52,7 @@ it.each<[string, number, () => Promise<unknown>]>([
   ["the dashboard's run page", 1, page("/Chat/c")],
   ["`list`", 1, () => chats.list()]
 ])(
-  "a client loads a long stored list only when an operation returns the list's contents (operation: %s, expected reads: %i)",
+  "a client skips loading a long list from a run's store when the operation does not need it (operation: %s)",
   async (_, expected, use) => {
     await expect.poll(() => chats.get("c"), { timeout: 60_000 }).toMatchObject({ status: "waiting" })
     reads = 0

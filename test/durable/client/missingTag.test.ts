@@ -12,12 +12,12 @@ class Sync extends Workflow.define("Sync")
 
 const syncs = Durable.client(Sync, { tags: ({ input }) => ({ customer: JSON.parse(input).customer }) })
 
-// The tag is declared with `latest: true`. Two runs that both lack the tag do not replace each other.
+// A new run replaces a queued run that has the same value for the tag. The first row checks that.
 it.effect.each([
   [{ customer: "c" }, 1],
   [{}, 2]
 ] as const)(
-  "a new run replaces a queued run only if both have the same value for a `latest` tag (input: %j)",
+  "a tag declared with `latest: true` does not deduplicate runs that have no value for the tag (input of both runs: %j)",
   ([webhook, runs]) =>
     Effect.gen(function* () {
       for (const name of ["Ada", "Bob"]) yield* Durable.start(Sync, JSON.stringify({ ...webhook, name }))

@@ -47,7 +47,7 @@ it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server
 )
 
 // The test writes the number straight to the journal, without first converting it to a string.
-it.live("a numeric id still matches a run or signal that an older version of Sluice saved", () =>
+it.live("starting or signalling with a numeric id creates no duplicate of what an older Sluice release saved", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(sqliteJournal)
     yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })

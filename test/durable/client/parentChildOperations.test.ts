@@ -105,9 +105,8 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
   )
 
   // The `visit` option retries the parent from the step that calls the child.
-  // The cancelled parent is retried and then fails, which starts the rollback.
   it.effect.each(calls)(
-    "a later rollback still compensates both the parent and its child (kind of child: %s)",
+    "the parent and its child are both compensated if the parent is later retried and fails (kind of child: %s)",
     ([, Ship]) =>
       play(host, Ship, function* (bank) {
         yield* terminated
@@ -117,7 +116,7 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
       })
   )
 
-  it.effect("retrying the parent does not resume a child that an operator cancelled directly", () =>
+  it.effect("a child stays cancelled through a retry of its parent if an operator cancelled the child directly", () =>
     play(host, call, function* () {
       yield* Durable.pause(Order, "o")
       yield* Durable.cancel(Parcel, yield* firstParcel, { compensate: false })
@@ -144,7 +143,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
   )
 
   // The child fails, and the parent's retry policy starts a new child.
-  it.effect("an operator cannot retry a child run that its parent has already replaced", () =>
+  it.effect("an operator cannot retry a child run after its parent has started a new child in its place", () =>
     play("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
@@ -152,7 +151,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
     })
   )
 
-  it.effect("retrying the child of a failed parent warns that the child will continue alone", () =>
+  it.effect("retrying the child of a failed parent warns that the child will continue without the parent", () =>
     play("one process", Ship, function* (bank, logs) {
       yield* ended
       bank.isDown = false
@@ -182,7 +181,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
   ["`from` repeats the step", Durable.retry(Order, "o", { from: { Pay: undefined } }), false],
   ["a plain retry", Durable.retry(Order, "o"), false]
 ])(
-  "retrying or forking a run warns if doing so skips a step that has been compensated (starting point: %s)",
+  "retrying or forking a run warns if execution would start after a step that has been compensated (operation: %s)",
   ([, operation, warns]) =>
     play("one process", call, function* (_, logs) {
       yield* ended
@@ -191,16 +190,18 @@ it.effect.each<readonly [string, Operation, boolean]>([
     })
 )
 
-it.effect.each(calls)("retrying a child and then its parent does not repeat a payment (%s)", ([, Ship]) =>
-  play("one process", Ship, function* (bank) {
-    yield* ended
-    bank.isDown = false
-    yield* Durable.retry(Parcel, yield* firstParcel)
-    yield* Durable.retry(Order, "o")
-    yield* Effect.sleep("3 hours")
-    assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
-    bank.check("goods", "postage")
-  })
+it.effect.each(calls)(
+  "retrying a child run and then its parent does not repeat their side effects (kind of child: %s)",
+  ([, Ship]) =>
+    play("one process", Ship, function* (bank) {
+      yield* ended
+      bank.isDown = false
+      yield* Durable.retry(Parcel, yield* firstParcel)
+      yield* Durable.retry(Order, "o")
+      yield* Effect.sleep("3 hours")
+      assert.strictEqual((yield* Durable.get(Order, "o")).status, "done")
+      bank.check("goods", "postage")
+    })
 )
 
 const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
@@ -210,7 +211,7 @@ const caught = call.catch(({ to }) => to.Done.after("1 day"))
 describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   // An operator can still force the step's compensation with `undoAgain`.
   // The fork starts after the step, and does not repeat it.
-  it.effect("a run does not compensate a step that a completed fork relies on", () =>
+  it.effect("a run does not compensate a step whose result was reused by a successful fork of the run", () =>
     play(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
@@ -225,7 +226,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   )
 
   // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
-  it.effect("a run does not compensate a step that an indirect fork still relies on", () =>
+  it.effect("a run does not compensate a step whose result was reused by a fork of its fork", () =>
     play(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -253,7 +254,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
     ["parent waiting to retry", call.retry({ schedule: Schedule.spaced("1 day") }), "2 hours"],
     ["parent has called the child again", all.retry({ schedule: Schedule.spaced("4 hours") }), "210 minutes"]
   ] as const)(
-    "cancelling a parent compensates a child that an operator has retried (situation when cancelled: %s)",
+    "cancelling a parent compensates a child that an operator has retried (progress before the cancellation: %s)",
     ([, Ship, later]) =>
       play(host, Ship, function* (bank) {
         yield* Effect.sleep("2 hours")
@@ -370,7 +371,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
   ["a plain retry", ended, retried, undefined],
   ["`from` past the last step", ended, Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
 ])(
-  "`Durable.retry` logs a warning that lists exactly the states whose side effects may be repeated (%s)",
+  "`Durable.retry` warns about exactly those states whose side effects may be repeated (kind of retry: %s)",
   ([, before, operation, states]) =>
     play("one process", call, function* (_, logs) {
       yield* before
@@ -381,7 +382,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
 
 // A fork does not repeat the steps before its starting point, so it relies on their side effects.
 it.effect.each([0, 1])(
-  "forking a run warns if the fork relies on a step that the original run may still compensate (fork starts at step: %i)",
+  "forking a run warns if the fork reuses a completed step that the original run may still compensate (index of the fork's first step: %i)",
   (from) =>
     play("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
@@ -409,7 +410,7 @@ it.effect("a retry gives a step a new idempotency key if an operator has compens
 
 // The step finishes after the cancellation.
 // The cancellation skips compensation. The run is then retried and fails, which starts the rollback.
-it.effect("a retried run can compensate an uninterruptible step that finished after the run was cancelled", () => {
+it.effect("an uninterruptible step can still be compensated after it outlasts a cancellation", () => {
   const bank = new Bank()
   const Ship = Order.task("Ship", (context) =>
     bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())

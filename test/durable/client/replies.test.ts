@@ -59,7 +59,7 @@ describe("requests to a durable run", () => {
   // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
   // The run has not yet reached the state that handles the request. Later, it is paused in that state.
   it.effect.each(["works", "looks"] as const)(
-    "a request fails with `NotWaiting` if the run is not ready to handle requests (sender's Layer: %s)",
+    "a request fails with `NotWaiting` if the run is paused or its current state does not handle the request (name of the sending Layer: %s)",
     (who) => {
       const { [who]: mine, works } = layers()
       return Effect.gen(function* () {

@@ -51,7 +51,7 @@ describe.each([
 ] as const)("repeated calls to a child workflow (journal: %s)", (_, kind) => {
   // Retrying the first child would do its work twice. That child can still be forked.
   it.live.each(families)(
-    "an operator cannot retry a child run that its parent has already replaced (kind of parent: %s)",
+    "an operator cannot retry a child run after its parent has started a new child in its place (kind of parent: %s)",
     ([, parents]) => {
       let isDown = true
       const logs: Array<string> = []

@@ -25,7 +25,7 @@ it.live.each([
   { how: "a retry with `from`", options: { from: { Reserve: undefined } } },
   { how: "a retry with `visit`", options: { visit: 0 } },
   { how: "a retry after a delayed start", options: {}, at: new Date(24 * hour) }
-])("a timed-out run gets its full timeout again on every retry ($how)", ({ at, options }) =>
+])("a timed-out run gets its full timeout again on every retry (kind of retry: $how)", ({ at, options }) =>
   Effect.gen(function* () {
     yield* Durable.start(Offer, undefined, { id: "o", at, timeout: "1 hour" })
     yield* Effect.exit(Durable.wait(Offer, "o"))

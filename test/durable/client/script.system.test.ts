@@ -27,7 +27,7 @@ const script = [
 ]
 
 it.live.each(["a file", "a server"])(
-  "a script stays alive while it waits for another process's run, and exits afterwards (journal in %s)",
+  "a script stays alive until another process finishes the run that the script is waiting for (location of the journal: %s)",
   (kind) => {
     const place = kind === "a file" ? join(folder, "runs.db") : server().url
     return Effect.gen(function* () {

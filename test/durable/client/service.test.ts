@@ -30,7 +30,7 @@ it.effect("`run` with an existing id returns that run's outcome, or fails with `
 )
 
 it.effect(
-  "when the journal cannot be written, `run` dies with `JournalUnavailable`, while `Durable.start` returns it as a failure",
+  "a failed journal write is a defect for a workflow's `run` method, but a typed error for `Durable.start`",
   () => {
     const full = new Durable.JournalUnavailable({ reason: "the disk is full" })
     return Effect.gen(function* () {
@@ -41,7 +41,7 @@ it.effect(
 )
 
 // The defect comes from the handler of the workflow's start state.
-it.effect("`run` dies with the same error object that a handler threw as a defect", () => {
+it.effect("a workflow's `run` method dies with the same error object that a handler raised as a defect", () => {
   const broken = new RangeError("no paper")
   const failing = Note.implement({
     Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))

@@ -93,7 +93,7 @@ describe.each([
     }).pipe(Effect.scoped)
 
   // Once the run accepts the request, further copies get the same reply and are not handled again.
-  it.live("a sender can reuse a request's id if the run was not ready for the request the first time", () => {
+  it.live("a sender can reuse the id of a request that the run rejected with `NotWaiting`", () => {
     const [creating, created] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
     let balance = 0
     const payment = Payment.implement({
@@ -203,24 +203,27 @@ describe.each([
     }
   )
 
-  it.live("a blocked run lists its unhandled signals in `leftOver` after it is cancelled", () => {
-    const order = Order.implement({
-      Reserve: ({ to }) => to.Await(),
-      Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
-      Ship: ({ to }) => to.Shipped()
-    })
-    return inProcess(Durable.layer(order), (warnings) =>
-      Effect.gen(function* () {
-        const stored = yield* Durable.Journal
-        yield* stored.create(newRun("o", { place: "Removed", wakeAt: 0 }))
-        yield* Order.signal("o", "Paid", 4711)
-        yield* until(Durable.get(Order, "o"), ({ status }) => status === "blocked")
-        yield* Durable.cancel(Order, "o", { compensate: false })
-        yield* until(Effect.succeed(warnings), (lines) => lines.some((line) => line.includes("left over")))
-        expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "cancelled", leftOver: [{ payload: 4711 }] })
+  it.live(
+    "cancelling a blocked run lists its unhandled signals in the `leftOver` field that `Durable.get` returns",
+    () => {
+      const order = Order.implement({
+        Reserve: ({ to }) => to.Await(),
+        Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
+        Ship: ({ to }) => to.Shipped()
       })
-    )
-  })
+      return inProcess(Durable.layer(order), (warnings) =>
+        Effect.gen(function* () {
+          const stored = yield* Durable.Journal
+          yield* stored.create(newRun("o", { place: "Removed", wakeAt: 0 }))
+          yield* Order.signal("o", "Paid", 4711)
+          yield* until(Durable.get(Order, "o"), ({ status }) => status === "blocked")
+          yield* Durable.cancel(Order, "o", { compensate: false })
+          yield* until(Effect.succeed(warnings), (lines) => lines.some((line) => line.includes("left over")))
+          expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "cancelled", leftOver: [{ payload: 4711 }] })
+        })
+      )
+    }
+  )
 
   const approvals = [
     { failing: "Pay", retry: {}, isTaken: true },
@@ -231,7 +234,7 @@ describe.each([
 
   // The signals are resent with the same ids. After a retry with `from`, each one is ignored with a warning.
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
-    "after a plain retry, a sender can resend the signals that a run's branches had already received (failure in: $failing, retry options: $retry)",
+    "a retried run's branches accept resent signals, except after a retry with the `from` option (failing step and retry options: $failing, $retry)",
     ({ failing, isTaken, retry }) => {
       let attempts = 0
       const attempt = (where: typeof failing) =>
@@ -275,7 +278,7 @@ describe.each([
 
   // The side effect belongs to the step that follows the signal's handler.
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "resending a signal to a retried run does not duplicate a side effect (state: $way, retry options: $retry, compensated: $isRefunded)",
+    "resending a signal to a retried run does not duplicate the side effect that the signal triggered (next state, retry options and whether compensated: $way, $retry, $isRefunded)",
     ({ isRefunded, retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
@@ -314,7 +317,7 @@ describe.each([
   // The `from` option sends the run back to the state that waits for the signal.
   // The step performs its side effect, but dies or is cancelled before it finishes.
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
-    "resending a signal to a retried run does not repeat a step that may have already taken effect (what happened to the step: %s)",
+    "resending a signal to a retried run does not trigger a step again if it may have already taken effect (what happened to the step: %s)",
     (how) => {
       const bank = new Set<string>()
       const booked = Latch.makeUnsafe()
@@ -352,7 +355,7 @@ describe.each([
     }
   )
 
-  describe.each(["Paid", "Confirmed"] as const)("resending to a retried run (signal: %s)", (signal) => {
+  describe.each(["Paid", "Confirmed"] as const)("resending signals after a retry (signal: %s)", (signal) => {
     const cases = [
       { handler: "sets", retry: {}, isTaken: true, captured: 0 },
       { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
@@ -363,9 +366,9 @@ describe.each([
       { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
     ] as const
 
-    // The signal is sent with the same id before and after the retry.
+    // Both copies of the signal have the same id.
     it.live.each(kind === "memory" || isLong ? cases : cases.slice(0, 1))(
-      "a signal takes effect once when it is sent twice (handler: $handler, retry options: $retry)",
+      "a signal takes effect once when it is sent both before and after the retry (handler and retry options: $handler, $retry)",
       ({ captured, handler, isTaken, retry }) => {
         const bank = new Set<string>()
         let shipments = 0

@@ -55,7 +55,7 @@ it.effect.each([
   ["after the timeout", "timeout", { runs: 2, leftOver: 0 }],
   ["after the timeout", "timer", { runs: 2, leftOver: 0 }]
 ] as const)(
-  "a signal's handler keeps the same idempotency key across a worker crash (signal sent: %s, run stops waiting by: %s)",
+  "a worker crash does not give a signal's handler a second idempotency key (time of the signal and kind of deadline: %s, %s)",
   ([sent, ending, expected]) =>
     Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

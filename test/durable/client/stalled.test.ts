@@ -17,7 +17,8 @@ class Note2 extends Workflow.define("Note", { version: 2 })
   .exit("Done", Schema.Void)
   .start("Show") {}
 
-it.effect("`stalled` explains that no worker is running, or that no worker accepts the run's version", () => {
+// Either no worker is running, or no worker accepts the run's version.
+it.effect("a run's `stalled` field explains why no worker is executing the run", () => {
   const memory = new MemoryDatabase()
   const journal = Layer.sync(Durable.Journal, () => make(memory))
   const stalled = Effect.map(Durable.get(Note, "n"), ({ stalled }) => stalled)

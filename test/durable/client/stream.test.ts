@@ -50,7 +50,8 @@ const say = (text: string) => Effect.andThen(Chat.signal("c", "Say", text), Test
 const begin = Effect.andThen(Durable.start(Chat, "ab", { id: "c" }), TestClock.adjust("2 seconds"))
 const read = (options?: Durable.StreamOptions) => Stream.runCollect(Durable.stream(Chat, "c", options))
 
-it.effect("`Durable.stream` starts at the step given by `from`, or after the entry given by `after`", () =>
+// `from` is the number of the first step to include. `after` is the number of the last stream entry to skip.
+it.effect("`Durable.stream` skips a run's earlier events when it is given the `from` or `after` option", () =>
   inClient(() =>
     Effect.gen(function* () {
       yield* begin

@@ -48,8 +48,7 @@ it("a client can resume a run's stream and keep reading into newer runs that reu
   for (const after of all) expect((await read("c", after)).map(({ n }) => n)).toEqual(all.slice(after + 1))
 })
 
-// A client needs the id to resume the stream when it reconnects.
-it("the SSE endpoint sends an event id even if the stream has no new entries", async () => {
+it("the SSE endpoint gives a client an id to resume from when there are no new events to send", async () => {
   const handler = chats.handler({ api: "/chats", endpoints: ["stream"] })
   const get = (headers = {}) =>
     handler(

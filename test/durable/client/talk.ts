@@ -47,20 +47,22 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
   })
 
   // Two senders signal the same run id. Each time a run ends, a remaining signal starts the next run.
-  it.live("concurrent signals with the `start` option are each handled exactly once", () =>
-    Effect.gen(function* () {
-      const { client, worker } = yield* processes
-      const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
-      const all = Array.from({ length: 30 }, (_, n) => n)
-      const sending = senders.map((sender) =>
-        Effect.provide(
-          Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
-          sender
+  it.live(
+    "concurrent signals are each handled exactly once when they use the `start` option to create a missing run",
+    () =>
+      Effect.gen(function* () {
+        const { client, worker } = yield* processes
+        const senders = [yield* Layer.build(worker), yield* Layer.build(client)]
+        const all = Array.from({ length: 30 }, (_, n) => n)
+        const sending = senders.map((sender) =>
+          Effect.provide(
+            Effect.forEach(all, (n) => say(n), { concurrency: 3 }),
+            sender
+          )
         )
-      )
-      yield* Effect.all(sending, { concurrency: 2 })
-      expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
-    })
+        yield* Effect.all(sending, { concurrency: 2 })
+        expect((yield* Effect.provide(heard, senders[0]!)).sort((a, b) => a - b)).toEqual(all)
+      })
   )
 
   it.live("`wait` and `follow` keep watching the original run when a new run starts with the same id", () =>
@@ -130,7 +132,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
 
   // A new run would repeat the handler's side effect under a different key. The signal is listed in `leftOver` instead.
   // The signal is sent with the `start` option. Reading the idempotency key counts as a possible side effect.
-  it.live("a signal is not delivered again after its handler fails and may have caused a side effect", () =>
+  it.live("a signal is not delivered again if its failed handler may have caused a side effect", () =>
     Effect.gen(function* () {
       const journal = Layer.effect(Durable.Journal, yield* make)
       const keys = new Set<string>()
@@ -158,7 +160,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     })
   )
 
-  it.live("a cancelled run cannot be retried once a new run has taken its id", () =>
+  it.live("a cancelled run cannot be retried after a new run has started with the same id", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         yield* Durable.start(Talk, "first", { id: "t" })

@@ -27,6 +27,7 @@ it.each(
   for (const [at, copy] of nestedObjects(one, 9).entries()) expect(paired.get(copy)).toBe(parts[at])
 })
 
+// A template can copy a tree of plain data, but nothing else.
 it.each(
   Object.entries({
     "the same object twice": [row, row],
@@ -35,7 +36,7 @@ it.each(
     "an object as a Map key": new Map([[row, 1]])
   })
 )(
-  "`templateOf` returns `undefined` instead of a copy function if a value is not a tree of plain data (the value contains: %s)",
+  "`templateOf` returns `undefined` for a value that is too complex to copy from a template (content of the value: %s)",
   (_, value) => {
     expect(prepared(value)).toBeUndefined()
   }
@@ -48,15 +49,18 @@ it.each<[string, (row: { n: number; tags: Array<object>; at: Date }) => unknown]
   ["a Date", (row) => row.at.setTime(1)],
   ["an inner object", (row) => Object.assign(row.tags[0]!, { more: 1 })],
   ["the identity of a nested object", (row) => row.tags.fill({})]
-])("copying a value does not reuse objects that were mutated in an earlier copy (mutated: %s)", (_, change) => {
-  const value = [{ n: 1, tags: [{}], at: new Date(0) }]
-  const template = prepared(value)!
-  const first = template()!
-  const second = template(first)!
-  // The casts are sound because a copy has the same shape as its original.
-  const [one, other] = [first.value as typeof value, second.value as typeof value]
-  expect(one.pop()).toBe(other[0])
-  expect(template(() => undefined)).toBeUndefined()
-  change(other[0]!)
-  expect(template(second)).toBeUndefined()
-})
+])(
+  "a template for copying values refuses to recycle an earlier copy that has been mutated (mutated part: %s)",
+  (_, change) => {
+    const value = [{ n: 1, tags: [{}], at: new Date(0) }]
+    const template = prepared(value)!
+    const first = template()!
+    const second = template(first)!
+    // The casts are sound because a copy has the same shape as its original.
+    const [one, other] = [first.value as typeof value, second.value as typeof value]
+    expect(one.pop()).toBe(other[0])
+    expect(template(() => undefined)).toBeUndefined()
+    change(other[0]!)
+    expect(template(second)).toBeUndefined()
+  }
+)

@@ -105,7 +105,8 @@ it("a stored error is read back as a plain `Error` if the workflow's failure sch
   expect(JSON.parse(stored(read))).toEqual(JSON.parse(stored(original)))
 })
 
-it("an error that is not in the workflow's failure schema keeps its Duration and date fields after being stored and read back twice", () => {
+// The error is not in the workflow's failure schema. It is stored and read back, and then that result is too.
+it("an unexpected error keeps the values of its duration and date fields when it is stored", () => {
   const late = Object.assign(new Error("late"), {
     after: Duration.millis(5),
     at: DateTime.makeUnsafe(0),
@@ -127,7 +128,8 @@ it("an error can be stored even if it is circular, has a field that throws, or d
   expect(readBack(new DOMException("late", "TimeoutError"))).toMatchObject({ name: "TimeoutError", code: 23 })
 })
 
-it("storing a declared error or `AllBranchesFailed` does not truncate long fields or lists", () => {
+// The same holds for the list of failures in `AllBranchesFailed`.
+it("storing an error does not truncate long strings or lists in the fields that its schema declares", () => {
   const error = callPartner()
   const read = readBack(
     declared({ message: error.message, lines: [`?a=${"b".repeat(5000)}`], first: Option.some(error) })
@@ -142,7 +144,7 @@ it("storing a declared error or `AllBranchesFailed` does not truncate long field
 })
 
 // The field has the schema `Unknown` or `Any`.
-describe.each(["error", "cause", "errors"])("error fields that accept any value (field name: %s)", (name) => {
+describe.each(["error", "cause", "errors"])("untyped fields of an error (field name: %s)", (name) => {
   const body = { code: "declined", intent: { id: "pi_1", tries: [1, null] }, text: "Ask your bank" }
   const read = (type: Schema.Top, value: unknown): unknown => {
     const { decode, encode } = causeCodec(Schema.TaggedStruct("Declined", { [name]: type }))
@@ -158,8 +160,8 @@ describe.each(["error", "cause", "errors"])("error fields that accept any value 
     expect(read(type, value)).toEqual({ _tag: "Declined", [name]: value })
   })
 
-  // The field holds a nested `Error` or a circular object.
-  it("storing an error removes credentials from a field whose value is not plain JSON", () => {
+  // The field holds a nested `Error` or a circular object. Plain JSON would be stored unchanged.
+  it("storing an error removes HTTP credentials from the complex objects in such a field", () => {
     const circle: Record<string, unknown> = { request }
     circle.self = circle
     for (const value of [{ inner: callPartner() }, [callPartner()], circle])
@@ -200,12 +202,12 @@ it.each([
     CompensationFailed
   ],
   ["a large payload", notUndone("no", [Array.from({ length: 200_000 }, String)]), CompensationFailed]
-])("a failure with %s is stored in at most 256 KiB", (_, error, type) => {
+])("a huge failure takes up at most 256 KiB in the journal (content of the failure: %s)", (_, error, type) => {
   expect(Buffer.byteLength(stored(error))).toBeLessThanOrEqual(256 * 1024)
   expect(readBack(error)).toBeInstanceOf(type)
 })
 
-it("`failureDetails` shows an HTTP error's stack trace but hides the HTTP request that an older Sluice release stored with it", () => {
+it("`failureDetails` does not reveal an HTTP request that an older Sluice release saved inside an error", () => {
   const cause = {
     name: "AxiosError",
     message: "401",
@@ -232,7 +234,7 @@ it.each([
     "Basic authentication failed: invalid token: expired. Why? a=b",
     "at file:///app/node_modules/@scope/a.js:1:2 and http://a.test:80/@b"
   ].map((text) => [text, text])
-])("`redactSecrets` hides credentials and leaves other text unchanged (input: %j, output: %j)", (text, expected) => {
+])("`redactSecrets` hides credentials and leaves other text unchanged (input: %j)", (text, expected) => {
   expect(redactSecrets(text, 200)).toBe(expected)
   expect(redactSecrets(expected, 200)).toBe(expected)
 })
@@ -242,7 +244,7 @@ describe("printing Sluice's errors with `console.error`", () => {
     .flatMap((module) => Object.entries<unknown>(module))
     .filter(([, value]) => typeof value === "function" && value.prototype instanceof Error)
 
-  it.each(classes)("the output for %s includes the message and the stack", (name, type) => {
+  it.each(classes)("the output includes the error's message and stack (error class: %s)", (name, type) => {
     const error = Object.setPrototypeOf(new Error("what is wrong"), (type as typeof Error).prototype)
     expect(inspect(error)).toMatch(new RegExp(`^(${name}|JournalUnavailable): what is wrong\\n {4}at `))
   })
@@ -267,12 +269,13 @@ it.each([Schema.Any, Schema.Unknown])(
   }
 )
 
+// The HTTP error is the `cause` of the failure that is stored.
 it.each([
   [{ status: 402, config: request, data: secret }, { status: 402 }],
   [new Response(secret, { status: 402 }), { status: 402 }],
   [{ statusCode: 402, status: secret }, { statusCode: 402 }]
 ])(
-  "when an HTTP client's error is stored as the cause of a failure, its `response` is reduced to the status code (case %#)",
+  "storing an HTTP client's error reduces its `response` field to the status code (example number: %#)",
   (response, kept) => {
     const error = new Rejected({ cause: Object.assign(new Error("Request failed"), { response }) })
     expect(readBack(readBack(error))).toHaveProperty("cause.response", kept)

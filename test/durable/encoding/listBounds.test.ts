@@ -27,9 +27,12 @@ it.each(
     "Valibot, wrapped": toStandardJsonSchema(items),
     ArkType: type({ at: "string.date.iso.parse" }).array()
   })
-)("`listBoundsOf` recognizes an array schema with no length limits (%s)", (_, schema) => {
-  expect(bounds(schema)).toEqual({ min: 0, max: Number.POSITIVE_INFINITY })
-})
+)(
+  "`listBoundsOf` returns 0 and infinity for an array schema with no length limits (schema library: %s)",
+  (_, schema) => {
+    expect(bounds(schema)).toEqual({ min: 0, max: Number.POSITIVE_INFINITY })
+  }
+)
 
 it.each(
   Object.entries<unknown>({
@@ -42,7 +45,7 @@ it.each(
     "Valibot, wrapped": toStandardJsonSchema(v.pipe(items, v.minLength(1), v.maxLength(50))),
     ArkType: type("1 <= string[] <= 50")
   })
-)("`listBoundsOf` reads the minimum and maximum length of an array schema (%s)", (_, schema) => {
+)("`listBoundsOf` reads the minimum and maximum length of an array schema (schema library: %s)", (_, schema) => {
   expect(bounds(schema)).toEqual({ min: 1, max: 50 })
 })
 

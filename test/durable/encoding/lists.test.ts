@@ -293,8 +293,8 @@ test("an old worker cannot append to a stored list that has been migrated to a n
   })
 })
 
-// Such a journal writes the whole list each time.
-test("appending to a stored list works with a journal that has no support for appends", () => {
+// This journal ignores the `appended` field of a commit.
+test("appending to a stored list still works when the journal can save nothing smaller than the whole list", () => {
   const real = make(new MemoryDatabase())
   const journal: Journal = { ...real, commit: (change) => real.commit({ ...change, appended: undefined }) }
   return over(Durable.layer(chat), journal)(Effect.all([start, next(1, 2), expectLines([0, 1, 2])]))
@@ -361,9 +361,9 @@ describe.each([
   ["is large", () => 100_000, 0],
   ["grows and shrinks", (step: number) => 40_000 + 4000 * (step % 5), 0],
   ["grows a little", (step: number) => step, 0]
-])("the warning about growing payloads (payload: %s)", (_, lengthAt, expected) => {
+])("warnings about growing payloads (behavior of the payload: %s)", (_, lengthAt, expected) => {
   // The workflow is run twice, but the worker warns at most once.
-  test(`a worker warns only about a payload that keeps growing quickly (expected warnings: ${expected})`, () => {
+  test(`a worker warns only if a state's payload keeps growing by kilobytes per step (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk").state("Say", Line, ["Say", "Done"]).exit("Done").start("Say") {}
     const talk = Talk.implement({
       Say: ({ payload: { n }, to }) =>
@@ -387,7 +387,7 @@ describe.each<
   ["only shrinks", (lines) => lines.slice(1), 0],
   ["has a line replaced", (lines, n) => lines.with(0, line(n)), 0]
 ])("warnings about trimming a stored list (what happens to the list: %s)", (_, next, expected) => {
-  test(`a worker warns only if every step both adds items to a list and drops old ones (expected warnings: ${expected})`, () => {
+  test(`a worker warns only if a run trims a list every time it adds an item (expected warnings: ${expected})`, () => {
     class Talk extends Workflow.define("Talk")
       .store({ lines: Lines }, { lines: Array.makeBy(60, line) })
       .state("Say", z.int(), ["Say", "Done"])

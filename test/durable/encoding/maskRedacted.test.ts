@@ -60,7 +60,7 @@ const cases: Record<string, readonly [schema: Schema.Codec<unknown, unknown>, va
 
 describe("`maskRedacted`", () => {
   it.each(Object.entries(cases))(
-    "`Redacted` values are masked when encoded, and the masked JSON can still be decoded (%s)",
+    "`Redacted` values are encoded as masked JSON that can still be decoded (schema: %s)",
     (_, [schema, value, shown]) => {
       const json = Schema.toCodecJson(maskRedacted(schema))
       const encoded = Schema.encodeSync(json)(value)

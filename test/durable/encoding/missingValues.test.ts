@@ -24,7 +24,7 @@ it.each<Schema.Top>([
   Schema.OptionFromOptionalNullOr(Schema.String),
   Schema.OptionFromOptionalNullOr(Schema.String, { onNoneEncoding: undefined }),
   Schema.OptionFromOptionalNullOr(Schema.String, { onNoneEncoding: null })
-])("an `Option` property is read back unchanged, however its schema encodes `None` (case %#)", (a) => {
+])("an `Option` property is read back unchanged, however its schema encodes `None` (example number: %#)", (a) => {
   for (const value of [{ a: Option.none() }, { a: Option.some("x") }])
     expect(readBack(Schema.Struct({ a }), value)).toEqual(value)
 })
@@ -38,7 +38,7 @@ it.each<readonly [Schema.Top, unknown]>([
   [Schema.Record(Schema.String, Schema.Unknown), { coupon: undefined, b: null }],
   [Schema.Record(Schema.String, Schema.NullishOr(Schema.String)), { coupon: undefined, b: null }]
 ])(
-  "`None` and `undefined` are read back unchanged, whether top-level or inside a container (case %#)",
+  "`None` and `undefined` are read back unchanged, whether top-level or inside a container (example number: %#)",
   (schema, value) => {
     expect(readBack(schema, value)).toEqual(value)
   }
@@ -58,7 +58,7 @@ it.each<readonly [Schema.Top, unknown, unknown]>([
   [Schema.Array(Schema.UndefinedOr(Schema.NullOr(Schema.Date))), [undefined], [null]],
   [Schema.NullOr(Schema.UndefinedOr(Schema.String)), null, undefined]
 ])(
-  "`null` and `undefined` are both read back as whichever comes first in the schema's union (schema number: %#)",
+  "a schema with both `null` and `undefined` reads either value back as the one that it lists first (example number: %#)",
   (schema, value, read) => {
     expect(readBack(schema, value)).toStrictEqual(read)
   }

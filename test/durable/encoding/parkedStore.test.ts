@@ -35,7 +35,7 @@ it.effect.each([
   { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
-  "a worker warns right away when a step writes an invalid value to the run's store (step repeats by: $work)",
+  "a worker warns right away when a step writes an invalid value to the run's store (kind of step: $work)",
   ({ layer, line, status }) => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

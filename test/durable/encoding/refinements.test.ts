@@ -59,6 +59,7 @@ describe("reading a stored value with refinements", () => {
   const tree = { on: text, all: [{ on: text, all: [] }] }
   const tagged = { kind: "a", on: text }
 
+  // Storing the same value anew does throw.
   it.each<readonly [string, unknown, unknown]>([
     ...bookings.map(([library, schema]) => [library, schema, booking] as const),
     ["a class", Slot, Slot.make({ on: text }, { disableChecks: true })],
@@ -97,7 +98,7 @@ describe("reading a stored value with refinements", () => {
     ["`property`", z.object({ on: z.string() }).check(z.property("on", zodDay)), { on: text }],
     ["`properties`", z.object({ on: z.string() }).check(z.properties({ on: zodDay })), { on: text }],
     ["a refinement that throws", z.string().refine((on) => isOffered(on) || JSON.parse("")), text]
-  ])("a value that a refinement now rejects can be read but not newly stored (%s)", (_, schema, value) => {
+  ])("a stored value stays readable after a refinement starts to reject it (schema: %s)", (_, schema, value) => {
     const codec = codecOf(schema)
     const stored = codec.encode(value)
     offer()
@@ -106,12 +107,13 @@ describe("reading a stored value with refinements", () => {
     expect(() => codec.encode(value)).toThrow()
   })
 
+  // Reading skips custom refinements, but must not skip the built-in checks next to them.
   it.each([
     ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
     ["the length in a `property`", zodDay.check(z.property("length", z.number().min(3).refine(Boolean))), "b"],
     ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b"]
   ])(
-    "built-in pattern and length checks are applied on reading, even though custom refinements are skipped (%s)",
+    "reading a stored value still applies the schema's built-in pattern and length checks (check: %s)",
     (_, schema, value) => {
       expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow()
     }
@@ -125,7 +127,7 @@ describe("reading a stored value with refinements", () => {
       v.pipe(v.string(), v.toDate(), v.minValue(otherDay)),
       type("string.date.iso.parse").to(type.Date.laterThan(otherDay))
     ].map((schema) => [schema])
-  )("a stored date stays readable after the schema's minimum date has moved past it (case %#)", (schema) => {
+  )("a stored date stays readable after the schema's minimum date has moved past it (example number: %#)", (schema) => {
     expect(codecOf(schema).decode(JSON.stringify(day))).toEqual(day)
   })
 
@@ -152,7 +154,7 @@ describe("reading a stored value with refinements", () => {
   })
 
   // The pipe is wrapped in `toStandardJsonSchema`.
-  it("the error suggests using `v.object` when a top-level Valibot pipe rejects a stored value", () => {
+  it("reading fails with advice to use `v.object` when a top-level Valibot pipe rejects a stored value", () => {
     const codec = codecOf(toStandardJsonSchema(v.pipe(valibotDay, v.toDate())))
     expect(() => codec.decode('"2000"')).toThrow("put the pipe into a `v.object`")
   })
@@ -218,35 +220,39 @@ describe.each(bookings)("durable runs with refinements and defaults (schema: %s)
   })
 
   // A refinement now rejects the payload, so the same calls fail with a new id.
-  it.effect("repeating a `start` or `signal` call still succeeds after the payload's schema becomes stricter", () =>
-    Effect.gen(function* () {
-      const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
-      yield* Durable.start(Trip, booking, { id: "a" })
-      yield* change("first")
-      yield* withdraw
-      expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
-      yield* change("first")
-      expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
-      for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
-        expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
-          "is not offered"
-        )
-    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  it.effect(
+    "a stricter payload schema does not reject a duplicate of a `start` or `signal` call that already succeeded",
+    () =>
+      Effect.gen(function* () {
+        const change = (id: string) => Durable.signal(Trip, "a", { signal: "Change", payload: booking, id })
+        yield* Durable.start(Trip, booking, { id: "a" })
+        yield* change("first")
+        yield* withdraw
+        expect(yield* Durable.start(Trip, booking, { id: "a" })).toBe("a")
+        yield* change("first")
+        expect((yield* Effect.flip(Durable.start(Trip, { ...booking, seats: 9 }, { id: "a" })))._tag).toBe("RunIdInUse")
+        for (const refused of [Durable.start(Trip, booking, { id: "b" }), change("second")])
+          expect(String(yield* Effect.exit<unknown, unknown, Effect.Services<typeof refused>>(refused))).toContain(
+            "is not offered"
+          )
+      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 
-  // Both calls use the same run id. The input schema generates a different default for each call.
-  it.effect("a generated default does not stop a repeated `start` call from returning the existing run", () =>
-    Effect.gen(function* () {
-      const start = (id: string, more: object) =>
-        Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
-          Durable.start(Trip, input, { id })
-        ).pipe(Effect.catchTag("RunIdInUse", () => Effect.succeed("in use")))
-      expect([yield* start("a", {}), yield* start("a", {})]).toEqual(["a", "a"])
-      expect([yield* start("a", { seats: 2 }), yield* start("a", { ref: "mine" })]).toEqual(["in use", "in use"])
-      expect([yield* start("b", { ref: "mine" }), yield* start("b", {})]).toEqual(["b", "in use"])
-      const changed = Object.assign(yield* Trip.decodeInput({ on: day.toISOString() }), { seats: 5 })
-      expect(Exit.isFailure(yield* Effect.exit(Durable.start(Trip, changed, { id: "a" })))).toBe(true)
-    }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
+  // Both calls use the same run id.
+  it.effect(
+    "repeating a `start` call returns the existing run when the input schema generates a different default each time",
+    () =>
+      Effect.gen(function* () {
+        const start = (id: string, more: object) =>
+          Effect.flatMap(Trip.decodeInput({ on: day.toISOString(), ...more }), (input) =>
+            Durable.start(Trip, input, { id })
+          ).pipe(Effect.catchTag("RunIdInUse", () => Effect.succeed("in use")))
+        expect([yield* start("a", {}), yield* start("a", {})]).toEqual(["a", "a"])
+        expect([yield* start("a", { seats: 2 }), yield* start("a", { ref: "mine" })]).toEqual(["in use", "in use"])
+        expect([yield* start("b", { ref: "mine" }), yield* start("b", {})]).toEqual(["b", "in use"])
+        const changed = Object.assign(yield* Trip.decodeInput({ on: day.toISOString() }), { seats: 5 })
+        expect(Exit.isFailure(yield* Effect.exit(Durable.start(Trip, changed, { id: "a" })))).toBe(true)
+      }).pipe(Effect.provide(Durable.client(Trip)), inJournal)
   )
 })
 
@@ -288,10 +294,10 @@ describe("making a schema's refinement stricter", () => {
   })
 
   it.effect.each([
-    ["the run is migrated if the old version had the same refinement", Day, "done"],
-    ["the run is blocked if the new version introduces the refinement", z.string(), "blocked"]
+    ["the old version of the workflow", Day, "done"],
+    ["the new version of the workflow", z.string(), "blocked"]
   ] as const)(
-    "migrating a run checks its stored values only against refinements that the new version adds (expected result: %s)",
+    "migrating a run checks its stored values against new refinements and skips those that already existed (origin of the refinement: %s)",
     ([, before, status]) => {
       const [old, now] = [z.object({ on: before }), z.object({ on: Day })]
       const Old = Workflow.define("W").state("A", old, ["B"]).exit("B", old).start("A")
@@ -323,17 +329,20 @@ describe("making a schema's refinement stricter", () => {
   })
 
   // The client's schema lacks the refinement, so the client can send the signal. The run keeps waiting.
-  it.effect("a worker sets a signal aside if the payload fails the worker's stricter schema", () => {
-    const hearing = (on: z.ZodType<string, string>) =>
-      Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
-    const [Sender, W] = [hearing(z.string()), hearing(Day)]
-    return Effect.gen(function* () {
-      const id = yield* Durable.start(W, undefined)
-      yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
-      yield* TestClock.adjust("1 minute")
-      expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
-    }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
-  })
+  it.effect(
+    "a worker keeps a signal in the run's `setAside` list if its payload fails the worker's stricter schema",
+    () => {
+      const hearing = (on: z.ZodType<string, string>) =>
+        Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
+      const [Sender, W] = [hearing(z.string()), hearing(Day)]
+      return Effect.gen(function* () {
+        const id = yield* Durable.start(W, undefined)
+        yield* Effect.provide(Durable.signal(Sender, id, { signal: "Go", payload: "2000" }), Durable.client(Sender))
+        yield* TestClock.adjust("1 minute")
+        expect(yield* Durable.get(W, id)).toMatchObject({ status: "waiting", setAside: [{ payload: "2000" }] })
+      }).pipe(Effect.provide(Durable.layer(W.implement({ A: W.wait("A", { Go: ({ to }) => to.B() }) }))), inJournal)
+    }
+  )
 })
 
 it.effect("a `forEach` does not revalidate its whole input list each time an item fails a refinement", () => {

@@ -155,8 +155,9 @@ const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies:
   }).pipe(passing, Effect.scoped, Effect.provide([patientClock, Logger.layer([])]), Effect.runPromise)
 }
 
+// The run restarts after a crash, or after it is removed from memory during a long wait.
 it.each(seeds)(
-  "a run's handlers see the same data and idempotency keys even if the run crashes or is removed from memory while it waits (seed %s)",
+  "restarting a run does not change the data or idempotency keys that its handlers see (seed: %s)",
   (seed) =>
     fc.assert(
       fc.asyncProperty(cases, async (given) => {

@@ -46,7 +46,7 @@ describe("storing values with a Standard Schema", () => {
     ["an undefined property", z.object({ a: z.string().optional() }), { a: undefined }],
     ["a value in place of a default", type({ n: "number = 1" }), { n: 2 }],
     ["undeclared properties that the schema keeps", type({ a: "string" }), { a: "a", b: 1 }]
-  ])("the value is read back unchanged (%s)", (_, schema, value) => {
+  ])("a supported value is read back unchanged (kind of value: %s)", (_, schema, value) => {
     const { decode, encode } = codecOf(schema)
     expect(decode(encode(value))).toEqual(value)
   })
@@ -66,9 +66,12 @@ describe("storing values with a Standard Schema", () => {
     ["undefined where null is also allowed", z.string().nullish(), undefined],
     ["undefined in a list", v.array(v.nullish(v.string())), [undefined]],
     ["a missing value with a default", z.object({ a: z.string().default("x").optional() }), {}]
-  ])("encoding throws if the value would be read back differently (%s)", (_, schema, value) => {
-    expect(() => codecOf(schema).encode(value)).toThrow("would read the stored value as another one")
-  })
+  ])(
+    "encoding throws if the value would be read back differently (source of the difference: %s)",
+    (_, schema, value) => {
+      expect(() => codecOf(schema).encode(value)).toThrow("would read the stored value as another one")
+    }
+  )
 
   it.each<Row>([
     ["Zod", z.object({ first_name: z.string().optional() }).transform(renamed), { firstName: "Ada" }],
@@ -86,6 +89,7 @@ describe("storing values with a Standard Schema", () => {
   const paid = { id: 1, cents: 500 }
   const tree: z.ZodType = z.object({ leaf: z.union([short, long]), children: z.array(z.lazy(() => tree)) })
 
+  // For example, a union drops a property if an earlier member matches the value but lacks that property.
   it.each<Row>([
     ["a union", z.union([short, long]), paid],
     ["a union in a tuple", z.object({ a: z.tuple([z.union([short, long]).nullable()]) }), { a: [paid] }],
@@ -98,7 +102,7 @@ describe("storing values with a Standard Schema", () => {
       paid
     ]
   ])(
-    "encoding throws rather than let a Zod union or codec drop a declared property (schema: %s)",
+    "encoding throws if a Zod schema would lose a property that the schema itself declares (schema: %s)",
     (_, schema, value) => {
       expect(() => codecOf(schema).encode(value)).toThrow(/would drop this property[\s\S]*cents/)
     }
@@ -110,15 +114,18 @@ describe("storing values with a Standard Schema", () => {
   ])
 
   it.each<Row>([
-    ["no member declares it", z.union([long, short]), { ...paid, extra: 1 }],
-    ["only a member with another tag declares it", tagged, { ...paid, is: "free" }],
+    ["declared by no member of a union", z.union([long, short]), { ...paid, extra: 1 }],
+    ["declared by a union member with another tag", tagged, { ...paid, is: "free" }],
     ["within a list", z.array(short.nullable()), [paid]],
     ["within a record", z.record(z.string(), short), { a: paid }],
-    ["an intersection", short.and(long), { ...paid, extra: 1 }],
+    ["within an intersection", short.and(long), { ...paid, extra: 1 }],
     ["within a recursive schema", tree, { leaf: { id: 1 }, children: [{ leaf: { id: 1, extra: 1 }, children: [] }] }]
-  ])("an undeclared property is dropped, exactly as Zod's `parse` drops it (%s)", (_, schema, value) => {
-    expect(JSON.parse(codecOf(schema).encode(value))).toEqual((schema as z.ZodType).parse(value))
-  })
+  ])(
+    "encoding drops the same undeclared properties as Zod's `parse` does (kind of property: %s)",
+    (_, schema, value) => {
+      expect(JSON.parse(codecOf(schema).encode(value))).toEqual((schema as z.ZodType).parse(value))
+    }
+  )
 
   it.each<Row>([
     ["JSON has `null` in place of `undefined`", z.string().nullish(), undefined],
@@ -127,7 +134,7 @@ describe("storing values with a Standard Schema", () => {
     ["it has a default for this missing value", z.string().default("x"), undefined],
     ["JSON has no NaN", z.unknown(), Number.NaN],
     ["declare a type that it reads from JSON", z.unknown(), at]
-  ])("the error for an unstorable value explains the cause: %s", (cause, schema, value) => {
+  ])("an encoding error explains why the value cannot be stored (expected explanation: %s)", (cause, schema, value) => {
     expect(() => codecOf(schema).encode(value)).toThrow(cause)
   })
 
@@ -149,7 +156,7 @@ describe("storing values with a Standard Schema", () => {
   })
 
   // Sluice validates with a modified copy of a Zod 3 schema only if the schema has refinements or transforms.
-  it("validation does not copy a recursive Zod 3 schema that has no refinements or transforms", () => {
+  it("decoding uses a recursive Zod 3 schema directly if the schema has no refinements or transforms", () => {
     const tree: z3.ZodTypeAny = z3.lazy(() => z3.object({ children: tree.array() }))
     const { decodeStrict: admit } = codecOf(tree)
     const parse = vi.spyOn(tree, "_parse")
@@ -157,12 +164,12 @@ describe("storing values with a Standard Schema", () => {
     expect(parse).toHaveBeenCalled()
   })
 
-  it("a wrapper around a Zod 3 schema is validated with the wrapper's own `validate`", () => {
+  it("decoding uses a wrapper's own `validate` function rather than that of the Zod 3 schema it wraps", () => {
     const wrapper = { ...refined, "~standard": z3.string()["~standard"] }
     expect(codecOf(wrapper).decodeStrict('"a"')).toBe("a")
   })
 
-  // Vitest fails if a rejection is not handled.
+  // There must be no unhandled rejection either. Vitest fails if there is one.
   it.each<Row>([
     ["Zod", z.object({ a: z.string().refine(() => Promise.reject(new Error("down"))) }), { a: "a" }],
     [
@@ -179,14 +186,11 @@ describe("storing values with a Standard Schema", () => {
     ["`custom` of Zod 3", z3.string().pipe(z3.custom(down)), "a"],
     ["two throws in Zod 3", z3.object({ a: throwing, b: throwing }), { a: "a", b: "b" }],
     ["a throw", type("string").narrow((text) => JSON.parse(text)), "a"]
-  ])(
-    "a schema that is asynchronous or throws causes a clear error, and no unhandled rejection (%s)",
-    (_, schema, value) => {
-      const { decodeStrict: admit, encode } = codecOf(schema)
-      expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
-      expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
-    }
-  )
+  ])("validation fails with a clear error if the schema is asynchronous or throws (schema: %s)", (_, schema, value) => {
+    const { decodeStrict: admit, encode } = codecOf(schema)
+    expect(() => encode(value)).toThrow("The schema is asynchronous, or has thrown: do such checks in a state")
+    expect(() => admit(JSON.stringify(value))).toThrow("The schema is asynchronous")
+  })
 })
 
 describe("Standard Schemas in an in-memory workflow", () => {

@@ -249,7 +249,7 @@ describe.each([
   ["PostgreSQL", postgresJournal(() => server().url)]
 ] as const)("values across a restart (journal: %s)", (_, kind) => {
   it.live.each(libraries)(
-    "a value either survives a restart intact or fails its run with `PayloadNotStorable` (%s)",
+    "a value either survives a restart intact or fails its run with `PayloadNotStorable` (schema library: %s)",
     ([library, schemaOf]) =>
       Effect.gen(function* () {
         const cases = [...accepted, ...refused]
@@ -290,9 +290,9 @@ describe.each([
   )
 })
 
-describe.each(["input", "signal", "reply", "branch", "store"])("an unstorable value in a run's %s", (where) => {
+describe.each(["input", "signal", "reply", "branch", "store"])("unstorable values (part of the run: %s)", (where) => {
   it.live.each<unknown>([z.unknown(), Schema.Any])(
-    "storing an object with private fields fails with an error that names the object's class and location (schema number: %#)",
+    "storing an object with private fields fails with an error that names the object's class and property path (example number: %#)",
     (given) => {
       // The cast is sound because both schemas accept any value.
       const schema = given as Schema.Unknown
@@ -378,7 +378,7 @@ describe("encoding a value for the journal", () => {
     ["a union in which the longer member is first", Tree, [[{ id: 1, cents: 2 }], { id: 1 }]],
     ["a union of a literal and a string", Schema.Union([Schema.Literal("a"), Schema.String]), "a"],
     ["a class of Effect", Schema.Option(Note), Option.some(new Note({ about: [1] }))]
-  ])("the value is read back unchanged (%s)", (_, schema, value) => {
+  ])("a storable value is read back unchanged (kind of value: %s)", (_, schema, value) => {
     const { decode, encode } = codecOf(schema)
     expect(decode(encode(value))).toEqual(value)
   })
@@ -435,7 +435,7 @@ describe("encoding a value for the journal", () => {
     Schema.fromJsonString(Schema.StructWithRest(Short, [Counts])),
     Schema.ReadonlyMap(Schema.String, Schema.OptionFromNullOr(Counts)),
     Schema.Record(Schema.FiniteFromString, Schema.Result(Schema.NullOr(Schema.Date), Schema.Duration))
-  ])("a storable value is encoded to the same JSON as with Effect's codec (case %#)", (schema) =>
+  ])("a storable value is encoded to the same JSON as with Effect's codec (example number: %#)", (schema) =>
     Effect.map(Arbitrary.sampleEffect(Arbitrary.schema(schema), { count: 40, seed: 1 }), (values) => {
       const plain = Schema.encodeSync(Schema.toCodecJson(schema))
       expect(values.map((value) => codecOf(schema).encode(value))).toEqual(
@@ -445,7 +445,7 @@ describe("encoding a value for the journal", () => {
   )
 
   it.each(libraries.slice(0, 5))(
-    "a property that the schema does not declare, such as a password, is not stored (%s)",
+    "encoding drops a property that the schema does not declare (schema library: %s)",
     (_, schemaOf) => {
       expect(codecOf(schemaOf("row")).encode({ value: { ...row, password: "secret" } })).not.toContain("secret")
     }

@@ -85,26 +85,23 @@ const payrollOf = (form: Form, isDurable: boolean) => {
   return { Payroll, Report, leaves, names, without }
 }
 
-describe.each(Object.entries(forms))("objects in the store (collection type: %s)", (_, form) => {
+describe.each(Object.entries(forms))("objects in a run's store (collection type: %s)", (_, form) => {
   const { rows } = form
 
   describe.each(["memory", "a journal"])("object identity (backend: %s)", (where) => {
     const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
 
-    it.effect(
-      "a stored object keeps its identity when a handler removes another object from the same collection",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          const [first, second, third] = rows(yield* store.get("due"))
-          expect(names(yield* store.update("due", without(first)))).toBe("b,a")
-          expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
-          yield* store.set("due", without(third)(yield* store.get("due")))
-          yield* store.update("due", without(second))
-          return to.Report()
-        })
-        return leaves("", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("removing an object from a stored collection does not replace the remaining objects with copies", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        const [first, second, third] = rows(yield* store.get("due"))
+        expect(names(yield* store.update("due", without(first)))).toBe("b,a")
+        expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
+        yield* store.set("due", without(third)(yield* store.get("due")))
+        yield* store.update("due", without(second))
+        return to.Report()
+      })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
 
     it.effect("repeated `store.get` calls return the same object references", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
@@ -117,7 +114,7 @@ describe.each(Object.entries(forms))("objects in the store (collection type: %s)
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a `forEach` iterates over the objects in the store, not over copies of them", () => {
+    it.effect("a `forEach` iterates over the original objects in the run's store, not over copies of them", () => {
       const Pay = Payroll.forEach(
         "Pay",
         ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
@@ -140,7 +137,7 @@ describe.each(Object.entries(forms))("objects in the store (collection type: %s)
     })
 
     // The task has already updated the store, and is still executing when the signal arrives.
-    it.effect("a signal handler gets the same objects from `store.get` as it sees inside `store.update`", () => {
+    it.effect("`store.get` and `store.update` give a signal handler the same object references", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.update("due", without(rows(yield* store.get("due"))[0]))
         yield* Effect.sleep("2 seconds")
@@ -203,7 +200,7 @@ describe.each(Object.entries(forms))("objects in the store (collection type: %s)
       return leaves("a,b", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("an object keeps its mutations when it is removed from the store and added back", () => {
+    it.effect("a mutation is saved if a step mutates an object, removes it from the store and adds it back", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
         yield* store.get("due")
         const taken: Array<Row> = []

@@ -94,7 +94,7 @@ describe("a run's initial store values", () => {
   })
 })
 
-describe("`forEach` items whose properties come in a different order on each attempt", () => {
+describe("`forEach` items with reordered properties", () => {
   class Batch extends Workflow.define("Batch")
     .failure(Schema.String)
     .state("Pay", Schema.Void, ["Paid"])
@@ -118,7 +118,7 @@ describe("`forEach` items whose properties come in a different order on each att
   }
 
   it.effect.each(["memory", "journal"] as const)(
-    "each item keeps its idempotency key when the step is retried (%s)",
+    "each item keeps its idempotency key when a retry of the whole `forEach` reorders the item's properties (backend: %s)",
     (where) =>
       Effect.gen(function* () {
         const keys = new Set<string>()
@@ -129,7 +129,7 @@ describe("`forEach` items whose properties come in a different order on each att
   )
 })
 
-it.effect("a step keeps its idempotency key if a retry only changes the order of a Set in its payload", () => {
+it.effect("a step keeps its idempotency key when it is retried with the same Set payload in a different order", () => {
   class Order extends Workflow.define("Order")
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.Void, ["Pay"])
@@ -210,7 +210,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
 })
 
 it.effect.each(["memory", "journal"] as const)(
-  "each run gets its own copy of a class instance in the initial store (%s)",
+  "each run gets its own copy of a class instance in the initial store (backend: %s)",
   (where) => {
     class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
     class Shop extends Workflow.define("Shop")

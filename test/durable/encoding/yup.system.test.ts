@@ -29,7 +29,7 @@ const ordered = yup.object({ item: yup.string().required() })
 it.each([
   ["an object", ordered],
   ["a lazy schema", yup.lazy(() => ordered)]
-])("a durable run accepts a valid input and rejects an invalid one when it uses Yup (%s)", async (_, schema) => {
+])("a durable run validates its input with a Yup schema (kind of schema: %s)", async (_, schema) => {
   expect(await roundTrip(schema, "lamp")).toEqual({ item: "lamp" })
   await expect(roundTrip(schema, "")).rejects.toThrow("item is a required field")
 })

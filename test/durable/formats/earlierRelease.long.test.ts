@@ -36,7 +36,7 @@ for await (const id of createInterface(process.stdin)) {
 }`
 
 it.live.each(["a file", "a server"])(
-  "release 0.1.0c can no longer write to a journal that was upgraded to format 7 (journal in %s)",
+  "release 0.1.0c can no longer write to a journal that was upgraded to format 7 (location of the journal: %s)",
   (kind) =>
     Effect.gen(function* () {
       const file = yield* newFile

@@ -21,7 +21,7 @@ const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
 // The one exception is the `late/` prefix, which no sample journal contains.
-it("the saved sample journals cover the record names that Sluice reserves", () => {
+it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {
   const all = {
     ...engineNames,
     ...journalNames,

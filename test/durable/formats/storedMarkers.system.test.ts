@@ -60,17 +60,19 @@ it.live.each([
   "moving signals",
   "signals behind",
   "endedWithCaller"
-])("the compatibility tests notice when a marker string in a saved journal is renamed (string: %s)", (mark) =>
-  Effect.gen(function* () {
-    const filename = yield* copyOf(stored, age)
-    const db = new DatabaseSync(filename)
-    for (const [table, column] of [
-      ["cell", "name"],
-      ["cell", "value"],
-      ["run", "notes"]
-    ])
-      db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
-    db.close()
-    expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
-  }).pipe(Effect.scoped)
+])(
+  "runs from an older release behave differently if a special string in their journal is renamed (string: %s)",
+  (mark) =>
+    Effect.gen(function* () {
+      const filename = yield* copyOf(stored, age)
+      const db = new DatabaseSync(filename)
+      for (const [table, column] of [
+        ["cell", "name"],
+        ["cell", "value"],
+        ["run", "notes"]
+      ])
+        db.prepare(`update sluice_${table} set ${column} = replace(${column}, ?, '/unknown')`).run(mark)
+      db.close()
+      expect(yield* Effect.provide(continued, journalAt(filename))).not.toEqual(expected)
+    }).pipe(Effect.scoped)
 )
