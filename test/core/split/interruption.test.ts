@@ -27,7 +27,7 @@ import { Timeline } from "../../support/timeline.ts"
 const boom = new Error("boom")
 const finalizerDied = new Error("a finalizer died")
 
-describe("stopping branches that the join no longer needs", () => {
+describe("stopping unneeded branches", () => {
   it.effect(
     "`Join.any` interrupts the losing branches and waits for their finalizers before the join handler runs",
     () =>
@@ -131,7 +131,7 @@ describe("stopping branches that the join no longer needs", () => {
   )
 
   it.effect.each(everyStrategy)(
-    "every branch's finalizer runs exactly once before the join handler (join rule $name)",
+    "every branch is finalized exactly once before the join handler is called (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const finalized: Array<string> = []
@@ -215,7 +215,7 @@ describe("a branch that is still releasing its resources", () => {
   )
 })
 
-describe("branches that are just starting", () => {
+describe("newly started branches", () => {
   /** The first branch waits on a Deferred, which the second branch completes synchronously as it starts. */
   const letGo = <E>(first: Effect.Effect<string, E>, time: Timeline) => {
     const gate = Deferred.makeUnsafe<void>()
@@ -246,7 +246,7 @@ describe("branches that are just starting", () => {
   )
 
   // Another item wins `Join.any` just as the queued item starts.
-  it.effect("the join handler waits for a losing `forEach` item to stop, even if that item had barely started", () =>
+  it.effect("`Join.any` waits for a newly started item to stop after another item succeeds", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const gate = yield* Deferred.make<void>()
@@ -283,8 +283,9 @@ describe("finalizer defects in interrupted branches", () => {
     { name: "partialTimeout", strategy: Join.partialTimeout("50 millis"), winner: succeedAfter(10, "won") }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; winner: Effect.Effect<string, Boom> }>
 
+  // The run's cause must contain that defect and no other.
   it.effect.each(deciding)(
-    "the run dies with the finalizer's defect and no other defect (join rule $name)",
+    "a run dies if an interrupted branch has a defect in its finalizer (join rule: $name)",
     ({ strategy, winner }) =>
       Effect.gen(function* () {
         const workflow = implement(
@@ -331,7 +332,7 @@ describe("finalizer defects in interrupted branches", () => {
 
 describe("a defect in a branch", () => {
   it.effect.each(everyStrategy)(
-    "the defect stops the other branches and bypasses `catch` (join rule $name)",
+    "a defect in one branch stops the other branches and cannot be caught (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -415,9 +416,10 @@ describe("a defect in a branch", () => {
   )
 })
 
-describe("a branch that interrupts itself", () => {
+describe("self-interruption in a branch", () => {
+  // The other branches are interrupted too. Neither `retry` nor `catch` applies.
   it.effect.each(everyStrategy)(
-    "the other branches and the run are interrupted, bypassing `retry` and `catch` (join rule $name)",
+    "a branch interrupts the whole run by interrupting itself (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -459,7 +461,7 @@ describe("a branch that interrupts itself", () => {
 
 describe("interrupting a run during a split", () => {
   it.effect.each(everyStrategy)(
-    "every branch is interrupted, and the interruption waits for their finalizers (join rule $name)",
+    "interrupting a run stops every branch and waits for their finalizers (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -489,7 +491,7 @@ describe("interrupting a run during a split", () => {
     { name: "all", strategy: Join.all },
     { name: "allSettled within", strategy: Join.allSettled({ within: "1 hour" }) }
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy }>)(
-    "the interruption waits until the branches have released their resources (join rule $name)",
+    "interrupting a run waits until the branches have released their resources (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -540,7 +542,7 @@ describe("interrupting a run during a split", () => {
       })
   )
 
-  it.effect("the other branches are stopped even if a branch interrupts the run as its very first action", () =>
+  it.effect("if a branch interrupts the run on starting, the other branches are stopped", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const interruptRun = Effect.sync(() => fiber.interruptUnsafe())

@@ -35,27 +35,25 @@ describe("retrying a `forEach`", () => {
     ["the values of a Set", () => new Set(numbers()).values()],
     ["a stream of Node", () => Readable.from(numbers())],
     ["a web stream", () => Readable.toWeb(Readable.from(numbers()))]
-  ])(
-    "Sluice reports a problem if the first attempt used up an iterator or stream of items (source: %s)",
-    async (kind, open) => {
-      const reading = (items: () => Items) =>
-        Job.implement({
-          Work: Job.forEach("Work", items, ({ attempt, item }) =>
-            attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
-          )
-            .join(Join.all, done)
-            .retry({ times: 1 })
-        }).run(0)
-      const source = open()
-      const again = play(reading(() => source))
-      if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
-      else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-      expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
-    }
-  )
+  ])("a retry warns or fails if the first attempt used up the source of items (source: %s)", async (kind, open) => {
+    const reading = (items: () => Items) =>
+      Job.implement({
+        Work: Job.forEach("Work", items, ({ attempt, item }) =>
+          attempt === 1 ? Effect.fail("busy") : Effect.succeed(item)
+        )
+          .join(Join.all, done)
+          .retry({ times: 1 })
+      }).run(0)
+    const source = open()
+    const again = play(reading(() => source))
+    if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
+    else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
+    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+  })
 
   // The first attempt reads from the iterator, and the retry gets the same iterator.
-  it("a used-up iterator of items causes a warning with `Join.all` but not with `Join.any`", async () => {
+  // `Join.all` needs every item, so it does warn.
+  it("`Join.any` does not warn when a retry continues reading the first attempt's iterator", async () => {
     const [rows, mirrors] = [numbers(), [1, 2].values()]
     const commit = ({ attempt, to }: Workflow.Context<typeof Job, "Work">) =>
       attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Done(attempt))
@@ -104,7 +102,7 @@ describe("retrying a `forEach`", () => {
 
   // The warning is logged even though no handler reads an idempotency key.
   it.each(["up", "down"])(
-    "Sluice warns if an item from the first attempt is missing in the second (missing item: '%s')",
+    "a retry warns if its list lacks an item that the first attempt had (name of the item: '%s')",
     async (gone) => {
       const Work = Job.forEach(
         "Work",
@@ -117,7 +115,7 @@ describe("retrying a `forEach`", () => {
     }
   )
 
-  describe.each(["by itself", "by its parent"])("comparing items between attempts (retried %s)", (by) => {
+  describe.each(["by itself", "by its parent"])("item lists across attempts (workflow retried: %s)", (by) => {
     class Parent extends Workflow.define("Parent")
       .state("Call", Workflow.type<void>(), ["Done"])
       .exit("Done")
@@ -132,7 +130,7 @@ describe("retrying a `forEach`", () => {
         .warnings
     }
 
-    it("Sluice warns about skipped work if the first attempt used up the generator of items", async () => {
+    it("a retry warns about skipped work if the first attempt used up the generator of items", async () => {
       const source = numbers()
       expect(await warningsOf(flaky(() => source))).toEqual([expect.stringContaining("may have skipped work")])
     })
@@ -140,14 +138,14 @@ describe("retrying a `forEach`", () => {
     it.each([
       ["a", "b", "c"],
       [{ id: 1 }, { id: 2 }, { id: 3 }]
-    ])("Sluice warns if a completed item is missing from the second attempt (missing item: %j)", async (...rows) => {
+    ])("a retry warns if its list lacks an item that the first attempt completed (item: %j)", async (...rows) => {
       let reads = 0
       expect(await warningsOf(flaky(() => rows.slice(reads++)))).toEqual([
         expect.stringMatching(/may have (lost results|repeated work)/)
       ])
     })
 
-    it("Sluice warns if one of two equal items is missing from the second attempt", async () => {
+    it("a retry warns if an item was listed twice in the first attempt but is now listed once", async () => {
       let [reads, calls] = [0, 0]
       const Work = Job.forEach(
         "Work",
@@ -158,7 +156,7 @@ describe("retrying a `forEach`", () => {
     })
 
     // One item succeeds in the first attempt, and the other in the second.
-    it("two equal items get different idempotency keys", async () => {
+    it("two equal items in a list do not share an idempotency key after a retry", async () => {
       const keys: Array<string> = []
       let calls = 0
       const Work = Job.forEach(
@@ -175,7 +173,7 @@ describe("retrying a `forEach`", () => {
     })
 
     // There is no warning if the `name` option identifies the items, or if the contents stay the same.
-    it("Sluice warns if an item gets a new idempotency key after its contents change", async () => {
+    it("a retry warns if a change to an item's fields gives the item a new idempotency key", async () => {
       let reads = 0
       const rows = () => [1, 2, 3].map((id) => ({ id, readAt: reads++ }))
       expect(await warningsOf(flaky(rows))).toEqual([expect.stringContaining("under a new idempotency key")])
@@ -195,7 +193,7 @@ it("every `forEach` item gets its own idempotency key, even if some items are eq
   expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
 })
 
-describe("an async generator as the source of a `forEach`", () => {
+describe("`forEach` items from an async generator", () => {
   const counting = (key: "sum" | "unset") =>
     Job.implement({
       Work: Job.forEach(
@@ -209,7 +207,8 @@ describe("an async generator as the source of a `forEach`", () => {
       ).join(Join.all, done)
     }).run(0)
 
-  it("store operations in the generator take effect whether or not they are awaited", async () => {
+  // A failing `store.get` that is not awaited still fails the run.
+  it("the generator can update the run's store without awaiting the update", async () => {
     expect((await play(counting("sum"))).result).toEqual([11])
     await expect(play(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
   })

@@ -282,7 +282,7 @@ describe("`Join.percentage`", () => {
     { share: 1, items: 5, required: 5 },
     { share: 1e-9, items: 5, required: 1 }
   ])(
-    "the required number of successes is rounded up (items: $items, share: $share, required: $required)",
+    "the join rounds the required number of successes up to a whole number (required fraction: $share)",
     ({ share, items, required }) =>
       Effect.gen(function* () {
         const every = Array.from({ length: items }, (_, index) => index)
@@ -460,7 +460,7 @@ describe("`Join.tolerate`", () => {
     { rate: 0.1, items: 9, tolerated: 0 },
     { rate: 0.999, items: 3, tolerated: 2 }
   ])(
-    "the tolerated number of failures is rounded down (failure rate: $rate, tolerated: $tolerated, items: $items)",
+    "the join rounds the tolerated number of failures down to a whole number (tolerated failure rate: $rate)",
     ({ rate, items, tolerated }) =>
       Effect.gen(function* () {
         const join = (failing: number) =>

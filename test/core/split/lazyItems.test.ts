@@ -78,9 +78,9 @@ const sources: ReadonlyArray<{ readonly name: string; readonly from: (numbers: N
   { name: "a Stream", from: (numbers) => numbers.stream() }
 ]
 
-describe.each(sources)("`forEach` over a lazy source (source: $name)", ({ from }) => {
+describe.each(sources)("reading `forEach` items on demand (source: $name)", ({ from }) => {
   it.live.each(everyStrategy)(
-    "a lazy source gives the same result as an array of the same items (join rule: $name)",
+    "reading items on demand gives the same result as passing them in an array (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         for (const concurrency of [1, 2, "unbounded"] as const) {
@@ -101,20 +101,22 @@ describe.each(sources)("`forEach` over a lazy source (source: $name)", ({ from }
       })
   )
 
-  it.live.each([1, 3])("with concurrency %s, an item is pulled only when a slot is free", (concurrency) =>
-    Effect.gen(function* () {
-      const numbers = new Numbers(5_000)
-      const workflow = implement(
-        Fan.forEach(
-          "Work",
-          () => from(numbers),
-          ({ item }) => numbers.finish(item % 2 === 0 ? Effect.succeed(item) : Effect.as(Effect.yieldNow, item)),
-          { concurrency }
-        ).join(Join.all, ({ results, to }) => to.Done(results.length))
-      )
-      expect((yield* workflow.run()).payload).toBe(5_000)
-      expect(numbers).toMatchObject({ pulled: 5_000, ahead: concurrency, closed: 1 })
-    })
+  it.live.each([1, 3])(
+    "the next item is not read until a concurrency slot is free (concurrency limit: %s)",
+    (concurrency) =>
+      Effect.gen(function* () {
+        const numbers = new Numbers(5_000)
+        const workflow = implement(
+          Fan.forEach(
+            "Work",
+            () => from(numbers),
+            ({ item }) => numbers.finish(item % 2 === 0 ? Effect.succeed(item) : Effect.as(Effect.yieldNow, item)),
+            { concurrency }
+          ).join(Join.all, ({ results, to }) => to.Done(results.length))
+        )
+        expect((yield* workflow.run()).payload).toBe(5_000)
+        expect(numbers).toMatchObject({ pulled: 5_000, ahead: concurrency, closed: 1 })
+      })
   )
 
   it.live("an infinite source is closed as soon as the join rule is met", () =>
@@ -238,7 +240,7 @@ describe.each(sources)("`forEach` over a lazy source (source: $name)", ({ from }
 })
 
 describe("join rules and item counts", () => {
-  it.effect("a join waits for a Stream of items to end if the join rule is based on a percentage", () =>
+  it.effect("a join waits for a Stream to end if a percentage of the Stream's items must succeed", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const items = Stream.fromEffectRepeat(succeedAfter(10, "item")).pipe(Stream.take(4))
@@ -314,7 +316,7 @@ describe("a `forEach` over an endless Stream", () => {
 
 describe("errors while producing `forEach` items", () => {
   it.effect.each(everyStrategy)(
-    "a Stream error interrupts the running items and fails the state (join rule $name)",
+    "an error in the Stream of items interrupts the running items and fails the state (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()

@@ -74,7 +74,7 @@ describe("a `forEach` with fewer items than the quorum", () => {
 
 describe("a split with no branches", () => {
   // `Join.any` and `Join.partialTimeout` require one, so they fail.
-  it.effect("a join succeeds with empty results if it does not require a branch to finish", () =>
+  it.effect("an empty split succeeds under join rules that can be met with zero results", () =>
     Effect.gen(function* () {
       const split = Fan.split("Work", {})
       expect((yield* implement(split.join(Join.all, ({ results, to }) => to.Done(results))).run()).payload).toEqual({})

@@ -67,7 +67,7 @@ it("mutating a `forEach` item does not change the item's idempotency key on a re
 })
 
 // The retry's list is shorter, so the second item moves into the position of the completed first one.
-it("a retried `forEach` skips no item when all items have the same `name`", async () => {
+it("a retried `forEach` does not mistake an unfinished item for a completed item with the same `name`", async () => {
   const sent = new Map<string, string>()
   const Work = Job.forEach(
     "Work",
@@ -84,7 +84,7 @@ it("a retried `forEach` skips no item when all items have the same `name`", asyn
 })
 
 // An idempotency key is derived from its item, so this handler must not read one.
-it("a `forEach` can retry items that cannot be serialized", async () => {
+it("retrying a `forEach` does not require its items to be serializable", async () => {
   const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
   const Work = Job.forEach(
     "Work",

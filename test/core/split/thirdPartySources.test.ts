@@ -52,7 +52,7 @@ it.each([
   ["bd", "abd"],
   ["aabc", "abac"]
 ])(
-  "`forEach` items with different `Redacted` values keep distinct idempotency keys across a retry (list in the second attempt: '%s')",
+  "two `forEach` items never share an idempotency key if their `Redacted` values differ (items in the retry: '%s')",
   async (again, paid) => {
     const bank = new Map<string, string>()
     const Work = Job.forEach(

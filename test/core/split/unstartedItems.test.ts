@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
 it.each(["in memory", "durable"])(
-  "`results.interrupted` includes items that a `forEach` took from a queue but never started (kind of run: %s)",
+  "a `forEach` lists items as interrupted if it read them from their source but never started them (kind of run: %s)",
   async (how) => {
     const queue = Effect.runSync(Queue.unbounded<number>())
     Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
@@ -50,7 +50,7 @@ it.each(["generator", "async generator"])(
   }
 )
 
-it("a run fails with a hint to use `Promise.all` if a branch returns an array of Promises", async () => {
+it("returning an array of Promises from a branch causes an error that recommends `Promise.all`", async () => {
   const Work = Job.split("Work", { pay: (): unknown => [Promise.resolve(), Promise.reject("declined")] }).join(
     Join.all,
     done

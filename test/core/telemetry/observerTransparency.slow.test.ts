@@ -100,7 +100,7 @@ describe("observing or tracing a run", () => {
   const cases = Object.entries(runs).flatMap(([what, run]) => somebody.map((watcher) => ({ what, run, ...watcher })))
 
   it.effect.each(cases)(
-    "watching a run changes neither its result nor its timing (scenario: $what, watched by: $who)",
+    "watching a run changes neither its result nor its timing (run and watcher: $what, $who)",
     ({ context, run }) =>
       Effect.gen(function* () {
         const unwatched = yield* endOf(run)
@@ -111,7 +111,7 @@ describe("observing or tracing a run", () => {
 
 describe("observing or tracing a long loop", () => {
   it.effect.each(somebody)(
-    "50,000 transitions neither overflow the stack nor leak memory when watched by $who",
+    "watching 50,000 transitions does not overflow the stack or leak memory (watcher: $who)",
     ({ context }) =>
       Effect.gen(function* () {
         const last = 50_000
@@ -145,27 +145,30 @@ describe("observing or tracing a long loop", () => {
     })
   )
 
-  it.effect.each(somebody)("a busy loop does not block other fibers or interruption (watched by $who)", ({ context }) =>
-    Effect.gen(function* () {
-      // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
-      const many = 2_000_000
-      let steps = 0
-      const workflow = Loop.implement({
-        Again: ({ payload, to }) => {
-          steps++
-          return payload < many ? to.Again(payload + 1) : to.Done(payload)
+  // The loop can also be interrupted.
+  it.effect.each(somebody)(
+    "a busy loop lets other fibers execute while it is being watched (watcher: $who)",
+    ({ context }) =>
+      Effect.gen(function* () {
+        // The loop is finite, so that starving the other fibers fails the test instead of hanging it.
+        const many = 2_000_000
+        let steps = 0
+        const workflow = Loop.implement({
+          Again: ({ payload, to }) => {
+            steps++
+            return payload < many ? to.Again(payload + 1) : to.Done(payload)
+          }
+        })
+        const fiber = yield* Effect.forkChild(Effect.provideContext(workflow.run(0), yield* context))
+        const seen: Array<number> = []
+        for (let turn = 0; turn < 5; turn++) {
+          yield* Effect.yieldNow
+          seen.push(steps)
         }
+        expect(new Set(seen).size).toBeGreaterThan(2)
+        yield* Fiber.interrupt(fiber)
+        expect(steps).toBeLessThan(many)
+        expect(Exit.hasInterrupts(yield* Fiber.await(fiber))).toBe(true)
       })
-      const fiber = yield* Effect.forkChild(Effect.provideContext(workflow.run(0), yield* context))
-      const seen: Array<number> = []
-      for (let turn = 0; turn < 5; turn++) {
-        yield* Effect.yieldNow
-        seen.push(steps)
-      }
-      expect(new Set(seen).size).toBeGreaterThan(2)
-      yield* Fiber.interrupt(fiber)
-      expect(steps).toBeLessThan(many)
-      expect(Exit.hasInterrupts(yield* Fiber.await(fiber))).toBe(true)
-    })
   )
 })

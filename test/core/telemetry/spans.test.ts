@@ -279,7 +279,7 @@ describe("the spans of interrupted steps", () => {
     { by: "the timeout of a run", run: trialOf(hanging).run("x", { timeout: 10 }) }
   ]
 
-  it.effect.each(cuts)("all spans are closed when a `split` is stopped by $by", ({ run }) =>
+  it.effect.each(cuts)("stopping a `split` closes all of its spans (cause of the stop: $by)", ({ run }) =>
     Effect.gen(function* () {
       const spans = yield* spansOf(run)
       expect(spans.tree()).toEqual([

@@ -67,7 +67,7 @@ export const holdRows = (of: string, rows: ReadonlyArray<Row>): void => {
 
   const named = rows.map((row) => ({ ...row, name: row.by === undefined ? row.what : `${row.what}, by ${row.by}` }))
   it.effect.each(named)(
-    `a run emits the events that \`event-order.md\` lists, in that order (section: ${of}, case: $name)`,
+    `a run emits its events in the order that \`event-order.md\` documents (table row: ${of} / $name)`,
     ({ run, told: expected, visit = "Work", what }) =>
       Effect.gen(function* () {
         const events = yield* eventsOf(Effect.scoped(run))

@@ -129,7 +129,7 @@ describe("a form workflow in browser storage", () => {
   )
 })
 
-it.effect("after a page reload, a run waits for free storage space before resuming", () =>
+it.effect("if browser storage is full after a reload, a run resumes once space is freed", () =>
   Effect.gen(function* () {
     class Upload extends Workflow.define("Upload")
       .state("Send", Schema.Void, ["Sent"])
@@ -157,8 +157,9 @@ it.effect("after a page reload, a run waits for free storage space before resumi
   })
 )
 
-describe("the journal's entry in browser storage", () => {
-  it.effect("a run stored in format 1 by an earlier release can be resumed", () =>
+describe("journal data in browser storage", () => {
+  // The fixture uses storage format 1.
+  it.effect("a run can be resumed from data that an earlier Sluice release saved", () =>
     Effect.gen(function* () {
       const browser = new Browser()
       browser.texts.set("form", readFileSync(new URL("../formats/storage-1.json", import.meta.url), "utf8"))
@@ -203,7 +204,7 @@ describe("the journal's entry in browser storage", () => {
   )
 
   it.effect.each(["{", "[]", "null", '{"format":1}', '{"format":99,"runs":[]}'])(
-    "an entry that is not a valid journal (%s) causes an error and is not overwritten",
+    "the journal rejects unreadable data in storage instead of overwriting it (stored text: %s)",
     (text) =>
       Effect.gen(function* () {
         const browser = new Browser()
@@ -320,7 +321,8 @@ describe("running out of browser storage", () => {
     })
   )
 
-  it.effect("the `keep` option trims a run's history even if the browser tab is reloaded every two seconds", () =>
+  // The `keep` option limits the history. Here the page is reloaded every two seconds.
+  it.effect("frequent page reloads do not let a run's history grow without bound", () =>
     Effect.gen(function* () {
       const shared = new Shared()
       for (let n = 0; n < 5; n++) {
@@ -335,7 +337,7 @@ describe("running out of browser storage", () => {
   )
 
   it.effect.each([0, 4])(
-    "cancelling a stuck run frees enough space for a new run (steps already stored: %i)",
+    "when storage is full, cancelling a run frees enough space for a new run (steps already stored: %i)",
     (steps) =>
       Effect.gen(function* () {
         const shared = new Shared()
@@ -355,7 +357,7 @@ describe("running out of browser storage", () => {
 
   // The cancellation completes once space is freed, or once it is repeated with `compensate: false`.
   it.effect.each(["room", "no compensation"])(
-    "a run stuck on a result too large to store can be cancelled (remedy: %s)",
+    "a run can be cancelled when a step's result does not fit in storage (way to finish the cancellation: %s)",
     (way) =>
       Effect.gen(function* () {
         class Booking extends Workflow.define("Booking")

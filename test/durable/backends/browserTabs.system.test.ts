@@ -158,7 +158,8 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
   it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>
     goBack({}, false)
   )
-  it.effect("a duplicated window whose `opener` is null does not repeat the original window's running step", () =>
+  // The copy's `opener` is null, so the copy has no reference to the original window.
+  it.effect("opening a copy of a browser window does not repeat the step that the original window is executing", () =>
     openWindow("localhost", "window.open(location.href).opener = null")
   )
   it.effect(

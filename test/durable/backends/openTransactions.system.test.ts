@@ -153,7 +153,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
     { way: "Seal", end: "commit", status: "cancelled", balance: 0 },
     { way: "Charge", end: "rollback", status: "done", balance: 1 }
   ] as const)(
-    "an uncommitted cancellation keeps a run from ending (state: $way, transaction outcome: $end)",
+    "a run does not end while an open transaction is cancelling it (run's state and transaction outcome: $way, $end)",
     ({ balance, end, status, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -182,7 +182,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
   )
 
   it.live.each(["Await", "Pack"] as const)(
-    "a signal sent in time prevents a timeout despite a late commit (state: %s)",
+    "a waiting run accepts a signal that is sent before the run's deadline but committed afterwards (run's state: %s)",
     (way) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -218,7 +218,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
     { way: "Pack", by: "its deadline", state: "Expired" },
     { way: "Seal", by: "its work", state: "Shipped" }
   ] as const)(
-    "a constant flow of uncommitted signals cannot stall a run (state: $way, advanced by: $by)",
+    "a run still finishes while overlapping transactions keep sending it signals (run's state and reason to move on: $way, $by)",
     ({ by, state, way }) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -236,7 +236,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
   )
 
   // The run has finished its work, and a second transaction cancels it before the first one commits.
-  it.live("a run can be cancelled while it waits for a signal's transaction to commit", () =>
+  it.live("a run can be cancelled while an open transaction is sending it a signal", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Charge", { id: "o" })
@@ -257,7 +257,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
 
   // The error is `JournalUnavailable`. A new transaction sees that the run has ended.
   it.live.each(strict)(
-    "a transaction fails if it writes to a run that ended after the transaction began (write: $message, isolation: $isolation)",
+    "a transaction cannot signal or cancel a run that ended after the transaction took its snapshot (isolation level: $isolation)",
     (given) =>
       withShop((shop) =>
         Effect.gen(function* () {
@@ -283,7 +283,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
       )
   )
 
-  it.live("a repeatable read transaction can cancel a run that changed state after the transaction began", () =>
+  it.live("a `REPEATABLE READ` transaction can cancel a run that changed state after the transaction began", () =>
     withShop((shop) =>
       Effect.gen(function* () {
         const sql = yield* SqlClient.SqlClient
@@ -322,7 +322,7 @@ describe.each(["PostgreSQL", "SQLite"] as const)("runs and open application tran
   )
 
   it.live.each(["Charge", "Seal"] as const)(
-    "a cancellation takes effect if the worker restarts before the transaction commits (run state: %s)",
+    "cancelling a run in a transaction survives a worker restart before the commit (run's state: %s)",
     (way) =>
       withShop((shop, restart) =>
         Effect.gen(function* () {

@@ -39,20 +39,19 @@ it.live("a `journal.find` call fails on a non-string id without affecting concur
 )
 
 // Concurrent calls are combined into one query.
-it.live(
-  "concurrent `journal.find` calls find a run even if the database's character encoding changes a character in its id",
-  () =>
-    Effect.gen(function* () {
-      yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
-      const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
-      const ids = ["a¦b", "o"]
-      const created = yield* Effect.forEach(ids, (id) => journal.create(newRun(id, { wakeAt: 1000 })))
-      const found = yield* Effect.forEach(ids, (id) => journal.find("Order", id), concurrently)
-      expect(found.map((run) => run?.key)).toEqual(created.map(({ key }) => key))
-    })
+it.live("`journal.find` finds a run whose id is altered by the database's character encoding", () =>
+  Effect.gen(function* () {
+    yield* (yield* connect(server().url)).unsafe("create database japanese encoding 'EUC_JP' template template0")
+    const journal = yield* openIn(Object.assign(new URL(server().url), { pathname: "japanese" }).href, {})
+    const ids = ["a¦b", "o"]
+    const created = yield* Effect.forEach(ids, (id) => journal.create(newRun(id, { wakeAt: 1000 })))
+    const found = yield* Effect.forEach(ids, (id) => journal.find("Order", id), concurrently)
+    expect(found.map((run) => run?.key)).toEqual(created.map(({ key }) => key))
+  })
 )
 
-it.live("if one transition in a batch is rejected as stale, the others are still written exactly once", () =>
+// The writes share one batch. The outdated one has the wrong sequence number.
+it.live("an outdated write to one run does not affect concurrent writes to other runs", () =>
   Effect.gen(function* () {
     const journal = yield* owning
     const runs = yield* Effect.forEach(["a", "b", "c"], (id) => journal.create(newRun(id)))
@@ -80,7 +79,8 @@ it.live.each([{ sizes: [1] }, { sizes: [1, 100_000] }, { sizes: [1, 2, 3, 4, 5, 
     })
 )
 
-it.live("a signal notifies every worker if it wakes a waiting run, and otherwise at most the run's owner", () =>
+// A signal that wakes no run notifies at most the worker that is executing the run.
+it.live("waking a waiting run with a signal notifies every worker", () =>
   Effect.gen(function* () {
     const [owner, sender, other] = yield* Effect.replicateEffect(yield* inServer, 3)
     const notifications: Array<Array<number | undefined>> = [[], [], []]

@@ -157,7 +157,7 @@ describe("failover to a replica", () => {
   ])
   for (const [route, fate, isBehind] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs that reached the replica finish correctly (connection: ${route}, replica: ${isBehind ? "was behind" : "has everything"}, old primary server: ${fate})`,
+      `replicated runs finish after a replica replaces the primary server (setup: connected ${route}, replica ${isBehind ? "was behind" : "has everything"}, old primary ${fate})`,
       () => failOver(route, fate, isBehind)
     )
 })
@@ -191,7 +191,7 @@ if (isLong)
 describe("a database server losing recent writes", () => {
   // The worker has not noticed the loss yet, so the rollback is the first operation to report it.
   it.live.each(isLong ? ["cancel", "undo"] : ["cancel"])(
-    "a worker cannot start compensating a child run once the worker's earlier writes are lost (operation: %s)",
+    "a worker cannot roll back a child run after the database loses the worker's recent writes (request to the child: %s)",
     (how) =>
       Effect.gen(function* () {
         const primary = yield* started(() => startServer())
@@ -234,7 +234,7 @@ long.describe("restoring a backup while workers are running", () => {
   // The runs must use the data and the idempotency keys that the backup holds.
   for (const [kind, isPooled] of isLong ? all : all.slice(0, 1))
     it.live(
-      `runs continue correctly after the database is restored from a backup (backup: ${kind}, workers connect: ${isPooled ? "through a pooler" : "directly"})`,
+      `runs resume from their backed-up state after the database is restored (setup: ${kind}, workers connected ${isPooled ? "through a pooler" : "directly"})`,
       () =>
         Effect.gen(function* () {
           const server = yield* started(() => startServer())

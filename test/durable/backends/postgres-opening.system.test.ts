@@ -53,7 +53,7 @@ describe("replacing a killed process", () => {
   )
 
   // For such a process, `own` does not wait for the runs of dead processes to be released.
-  it.live("a long-lived process is notified once it can claim the killed process's runs", () =>
+  it.live("the journal notifies a process when a killed process's runs become available to claim", () =>
     Effect.gen(function* () {
       const { journal, key } = yield* afterKill
       const changed = Latch.makeUnsafe(true)
@@ -74,7 +74,7 @@ describe("replacing a killed process", () => {
 describe("the journal's PostgreSQL schema", () => {
   const names = ["user", "order", "public", "My runs", "a.b", `it's "quoted"`, "back\\slash", "Größe", "x".repeat(63)]
 
-  it.live.each(names)("the journal works in an existing schema named '%s'", (schema) =>
+  it.live.each(names)("the journal works in an existing schema with an unusual name (name: '%s')", (schema) =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       if (schema !== "public") yield* client.unsafe(`create schema ${quoteIdentifier(schema)}`)
@@ -91,9 +91,12 @@ describe("the journal's PostgreSQL schema", () => {
     ["ö".repeat(32), /`schema` must have 1 to 63 bytes, not 64/],
     ["pg_runs", /`schema` must be a name that PostgreSQL does not reserve, not 'pg_runs'/],
     ["$user", /`schema` must be a name that PostgreSQL does not reserve/]
-  ])("`PostgresJournal.layer` rejects the schema name '%s'", (schema, message) => {
-    expect(() => PostgresJournal.layer({ schema })).toThrow(message)
-  })
+  ])(
+    "`PostgresJournal.layer` rejects a schema name that is empty, too long or reserved (name: '%s')",
+    (schema, message) => {
+      expect(() => PostgresJournal.layer({ schema })).toThrow(message)
+    }
+  )
 
   it.live("ten processes can open a new schema concurrently without errors", () =>
     Effect.gen(function* () {

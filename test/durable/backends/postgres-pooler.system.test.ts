@@ -203,7 +203,7 @@ describe("the `sessions` option", () => {
     ["in session mode", undefined, false],
     ["in session mode", true, true]
   ] as const)(
-    "the option decides whether a worker holds a PostgreSQL session lock (connection: %s, `sessions`: %s)",
+    "the `sessions` option decides whether a worker holds a PostgreSQL session lock (connection and option value: %s, %s)",
     ([route, sessions, hasLocks]) =>
       Effect.gen(function* () {
         const settings = { pool_mode: "session", default_pool_size: 20 }
@@ -228,7 +228,7 @@ describe("taking over another worker's runs", () => {
   const all = (["SIGSTOP", "SIGKILL"] as const).flatMap((signal) => pairs.map((pair) => [signal, ...pair] as const))
 
   it.live.each(isLong ? all : all.slice(0, 1))(
-    "a second worker takes over a stopped worker's run (stopped by: %s, first connection: %s, second connection: %s)",
+    "a worker takes over a run from a killed or frozen worker (setup: %s, %s old worker, %s new worker)",
     ([signal, from, next]) =>
       Effect.gen(function* () {
         const schema = newSchema()
@@ -283,53 +283,52 @@ describe("taking over another worker's runs", () => {
 })
 
 if (isLong)
-  it.live(
-    "three processes calling `Durable.work` finish every run with one idempotency key per payment, even if one process is killed and another frozen",
-    () =>
-      Effect.gen(function* () {
-        const schema = newSchema()
-        const front = yield* program(Durable.client(Sale), pooler.url, { schema })
-        const ids = idsOf("sale", 200)
-        yield* front.run(Effect.forEach(ids, (id) => Durable.start(Sale, undefined, { id }), { concurrency: 10 }))
+  // Three processes share the runs. A repeated step must keep its idempotency key.
+  it.live("`Durable.work` finishes every run when other worker processes are killed or frozen", () =>
+    Effect.gen(function* () {
+      const schema = newSchema()
+      const front = yield* program(Durable.client(Sale), pooler.url, { schema })
+      const ids = idsOf("sale", 200)
+      yield* front.run(Effect.forEach(ids, (id) => Durable.start(Sale, undefined, { id }), { concurrency: 10 }))
 
-        const charges: Array<{ readonly by: string; readonly run: string; readonly key: string }> = []
-        const allCharge = Latch.makeUnsafe()
-        const functions = yield* Effect.forEach(["killed", "frozen", "last"], (by) =>
-          Effect.gen(function* () {
-            const execArgv = ["--import", join(import.meta.dirname, "../../support/register.mjs")]
-            const child = yield* Effect.acquireRelease(
-              Effect.sync(() => fork(join(import.meta.dirname, "charging.ts"), [pooler.url, schema], { execArgv })),
-              (child) => Effect.promise(() => kill(child))
-            )
-            // Each call listens for the end of the process.
-            child.setMaxListeners(0)
-            let answer = () => {}
-            child.on("message", async (said: ChildMessage) => {
-              if (said._tag === "Answer") return answer()
-              charges.push({ by, ...said })
-              if (new Set(charges.map(({ by }) => by)).size === 3) allCharge.openUnsafe()
-              await Effect.runPromise(allCharge.await)
-              if (by === "killed") child.kill("SIGKILL")
-              else child.send(said.key)
-            })
-            const call = Effect.promise(() => {
-              child.send("work")
-              return whileAlive(child, new Promise<void>((resolve) => (answer = resolve)))
-            })
-            return { child, call }
+      const charges: Array<{ readonly by: string; readonly run: string; readonly key: string }> = []
+      const allCharge = Latch.makeUnsafe()
+      const functions = yield* Effect.forEach(["killed", "frozen", "last"], (by) =>
+        Effect.gen(function* () {
+          const execArgv = ["--import", join(import.meta.dirname, "../../support/register.mjs")]
+          const child = yield* Effect.acquireRelease(
+            Effect.sync(() => fork(join(import.meta.dirname, "charging.ts"), [pooler.url, schema], { execArgv })),
+            (child) => Effect.promise(() => kill(child))
+          )
+          // Each call listens for the end of the process.
+          child.setMaxListeners(0)
+          let answer = () => {}
+          child.on("message", async (said: ChildMessage) => {
+            if (said._tag === "Answer") return answer()
+            charges.push({ by, ...said })
+            if (new Set(charges.map(({ by }) => by)).size === 3) allCharge.openUnsafe()
+            await Effect.runPromise(allCharge.await)
+            if (by === "killed") child.kill("SIGKILL")
+            else child.send(said.key)
           })
-        )
-        const [killed, frozen, last] = [functions[0]!, functions[1]!, functions[2]!]
-        const freeze = Effect.sync(() => frozen.child.kill("SIGSTOP"))
-        yield* Effect.all([Effect.exit(killed.call), Effect.andThen(frozen.call, freeze), last.call], {
-          concurrency: 3
+          const call = Effect.promise(() => {
+            child.send("work")
+            return whileAlive(child, new Promise<void>((resolve) => (answer = resolve)))
+          })
+          return { child, call }
         })
-        expect(killed.child.signalCode).toBe("SIGKILL")
-        yield* until(Effect.andThen(last.call, front.run(Durable.counts(Sale))), ({ done }) => done === ids.length)
-
-        expect(new Set(charges.map(({ key }) => key)).size).toBe(ids.length)
-        const confirmed = charges.filter(({ by }) => by !== "killed")
-        expect(confirmed.map(({ run }) => run).toSorted()).toEqual(ids.toSorted())
-        expect(charges.length).toBeGreaterThan(ids.length)
+      )
+      const [killed, frozen, last] = [functions[0]!, functions[1]!, functions[2]!]
+      const freeze = Effect.sync(() => frozen.child.kill("SIGSTOP"))
+      yield* Effect.all([Effect.exit(killed.call), Effect.andThen(frozen.call, freeze), last.call], {
+        concurrency: 3
       })
+      expect(killed.child.signalCode).toBe("SIGKILL")
+      yield* until(Effect.andThen(last.call, front.run(Durable.counts(Sale))), ({ done }) => done === ids.length)
+
+      expect(new Set(charges.map(({ key }) => key)).size).toBe(ids.length)
+      const confirmed = charges.filter(({ by }) => by !== "killed")
+      expect(confirmed.map(({ run }) => run).toSorted()).toEqual(ids.toSorted())
+      expect(charges.length).toBeGreaterThan(ids.length)
+    })
   )

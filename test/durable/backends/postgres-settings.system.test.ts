@@ -89,8 +89,9 @@ describe.each(["directly", "through a pooler"] as const)(
 
     const all = Object.entries(settings)
     const together = ["all settings at once", all.flatMap(([, own]) => own)] as const
+    // The runs are under a concurrency limit.
     it.live.each(isLong ? [...all, together] : [together])(
-      "runs under a concurrency limit finish with the correct data when the database uses %s",
+      "runs finish with the correct data when the database's default settings are changed (settings: %s)",
       ([, own]) =>
         Effect.gen(function* () {
           const { url } = yield* database(own)
@@ -131,7 +132,7 @@ describe.each(["directly", "through a pooler"] as const)(
     )
 
     it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
-      "a database with %s encoding stores payloads and error messages that contain any Unicode character",
+      "payloads and error messages keep their Unicode characters in a database that does not use UTF-8 (encoding: %s)",
       (encoding) =>
         Effect.gen(function* () {
           const { url } = yield* database([], `encoding '${encoding}' template template0`)
@@ -212,7 +213,7 @@ describe.each(["directly", "through a pooler"] as const)(
     )
 
     it.live.each(["sluice_step", "sluice_run"])(
-      "starting a run waits instead of failing while the table %s is locked",
+      "starting a run waits instead of failing while a journal table is locked (table: %s)",
       (table) =>
         Effect.gen(function* () {
           const { direct, url } = yield* database([])

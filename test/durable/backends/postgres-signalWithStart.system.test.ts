@@ -57,7 +57,7 @@ describe("starting runs by signal in transactions", () => {
     ["commit", "1: 1,2"],
     ["rollback", "2: 2"]
   ] as const)(
-    "a signal starts a new run if its target ends before handling it (transaction outcome: %s)",
+    "a signal starts a new run if the existing run ends without handling the signal (outcome of a concurrent transaction: %s)",
     ([outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, key, leaveOpen, next, send } = yield* begun
@@ -78,7 +78,7 @@ describe("starting runs by signal in transactions", () => {
     ["new", "commit", "1: 1,2"],
     ["new", "rollback", "2: 2"]
   ] as const)(
-    "concurrent signals start just one run per id (id: '%s', first signal's transaction: %s)",
+    "two concurrent signals to the same id start one run (id and outcome of the first sender's transaction: '%s', %s)",
     ([id, outcome, expected]) =>
       Effect.gen(function* () {
         const { end, journal, leaveOpen, next, send, someoneWaits } = yield* begun
@@ -116,7 +116,7 @@ describe("characters outside the database's encoding", () => {
 
   // Two processes add the strings to the same list in a run's store.
   it.live.each(["append", "update"] as const)(
-    "a run's store preserves a list of strings that the database's character encoding cannot represent (method: `store.%s`)",
+    "a workflow can save and read back strings that the database's encoding cannot represent (method: `store.%s`)",
     (how) =>
       Effect.gen(function* () {
         const chat = Chat.implement({

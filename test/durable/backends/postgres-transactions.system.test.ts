@@ -201,7 +201,7 @@ const codec = {
 }
 
 describe.each(setups)(
-  "using Sluice in an application transaction (driver: $name, connection: $way)",
+  "using Sluice in an application transaction (database driver: $name, connected $way)",
   ({ connect, way }) => {
     const schema = newSchema()
     let pooler: Awaited<ReturnType<typeof startPooler>> | undefined
@@ -262,7 +262,8 @@ describe.each(setups)(
       expect((await runs.actions(id)).map(({ action, by }) => `${action} ${by}`)).toEqual(["start Ada", "signal Ada"])
     })
 
-    it("the transaction sees its own writes, and stays usable after `RunIdInUse` and `RunNotFound` errors", async () => {
+    // The transaction also sees its own writes.
+    it("a transaction stays usable after a call fails with `RunIdInUse` or `RunNotFound`", async () => {
       await driver.transact(async (transaction) => {
         const within = front.with({ transaction })
         await within.start("desk", { id: "own" })
@@ -291,7 +292,7 @@ describe.each(setups)(
       expect(begun).not.toContain("chair")
     })
 
-    it("a repeatable read transaction cannot start a run whose id another connection just took", async () => {
+    it("starting a run fails in a `REPEATABLE READ` transaction if another connection has just used the same id", async () => {
       const conflicting = driver.transact(async (transaction, sql) => {
         await sql("set transaction isolation level repeatable read")
         const within = runs.with({ transaction })
@@ -344,7 +345,7 @@ describe("the `transaction` option", () => {
   })
   afterAll(() => Promise.all([runs.close(), driver.end()]))
 
-  it("the Effect functions `Durable.start`, `Durable.signal` and `Durable.cancel` accept a driver's transaction", async () => {
+  it("`Durable.start`, `Durable.signal` and `Durable.cancel` accept a transaction from a database driver", async () => {
     await driver.transact((transaction) =>
       Effect.gen(function* () {
         yield* Durable.start(Sale, "lamp", { id: "sold", transaction })

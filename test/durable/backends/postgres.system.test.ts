@@ -179,7 +179,7 @@ describe("run ownership between processes", () => {
   )
 
   // The row and the lock below imitate a process from an older release.
-  it.live("a disconnected process has a few seconds to reconnect before losing ownership", () =>
+  it.live("a process keeps its runs if it reconnects to the database soon after losing its connection", () =>
     Effect.gen(function* () {
       const { url } = server()
       const schema = newSchema()
@@ -482,7 +482,7 @@ describe("tables upgraded by a newer release", () => {
 
   // The step is not repeated.
   // The worker holds the result in memory until it may write again.
-  it.live("an older worker does not lose a step's result while the tables are temporarily incompatible", () =>
+  it.live("an older worker saves a step's result once the tables are compatible with its release again", () =>
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       const schema = newSchema()
@@ -513,7 +513,7 @@ describe("tables upgraded by a newer release", () => {
   )
 })
 
-it.live("the journal withholds new runs from a worker on Sluice's first release while a newer worker is running", () =>
+it.live("new runs are withheld from workers that use the oldest Sluice release while a newer worker is running", () =>
   Effect.gen(function* () {
     const client = yield* connect(server().url)
     const schema = newSchema()

@@ -92,7 +92,7 @@ describe("invalid SQLite filenames", () => {
       "file:///data/my%20orders.db?mode=rwc",
       "`filename` must be a path, not the URI 'file:///data/my%20orders.db?mode=rwc': use '/data/my orders.db'"
     ]
-  ])("`layer` and `sqlClient` reject the filename '%s' with an explanation", (given, problem) => {
+  ])("`layer` and `sqlClient` reject a filename that is not a file path (filename: '%s')", (given, problem) => {
     // Applications often read the filename from a setting that may be missing.
     const filename = given as string
     const { layer, sqlClient } = SqliteJournal

@@ -22,7 +22,7 @@ it.live("a lease of 200 days does not cause a `TimeoutOverflowWarning`", () =>
   })
 )
 
-it.live("`.raw` returns the rows of a statement that has result columns, and otherwise the number of changes", () =>
+it.live("a SQL statement's `.raw` returns the result rows, or the number of changed rows for a plain write", () =>
   Effect.gen(function* () {
     const client = yield* Layer.build(SqliteJournal.sqlClient({ filename: yield* newFile }))
     const sql = yield* Effect.provideContext(SqlClient.SqlClient, client)

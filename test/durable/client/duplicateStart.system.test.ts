@@ -49,34 +49,38 @@ describe.each(Object.entries(kinds))("starting a run id twice (journal: %s)", (_
   const open = Effect.map(Effect.flatten(kind), (journal) => Layer.succeed(Durable.Journal, journal))
 
   // The order of an array does matter.
-  it.live("a second start succeeds if it just reorders the input's object keys or set members", () =>
-    Effect.gen(function* () {
-      const client = Layer.provide(Durable.client(Cart), yield* open)
-      const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
-      const start = (changed: Partial<typeof Basket.Type>) =>
-        Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
-      yield* start({})
-      expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
-      expect(yield* start({ codes: new Set("ba") })).toBe(id)
-      expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
-      expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
-    })
+  it.live(
+    "a repeated start returns the existing run if the inputs differ just in the order of keys or Set elements",
+    () =>
+      Effect.gen(function* () {
+        const client = Layer.provide(Durable.client(Cart), yield* open)
+        const first = { items: { lamp: { red: 1, blue: 2 }, chair: {} }, codes: new Set("ab"), stops: ["Rome", "Oslo"] }
+        const start = (changed: Partial<typeof Basket.Type>) =>
+          Effect.provide(answer(Durable.start(Cart, { ...first, ...changed }, { id })), client)
+        yield* start({})
+        expect(yield* start({ items: { chair: {}, lamp: { blue: 2, red: 1 } } })).toBe(id)
+        expect(yield* start({ codes: new Set("ba") })).toBe(id)
+        expect(yield* start({ stops: ["Oslo", "Rome"] })).toBe("RunIdInUse")
+        expect(yield* start({ items: { chair: {}, lamp: { blue: 1, red: 2 } } })).toBe("RunIdInUse")
+      })
   )
 
   // A migration converts the original input from euros to cents before the comparison.
-  it.live("a second start succeeds if it passes the same input in a newer version's format", () =>
-    Effect.gen(function* () {
-      const journal = yield* open
-      const old = (euros: number) =>
-        Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
-      const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
-      const answers = Effect.all([old(5), current(500), old(6), current(5)])
-      yield* old(5)
-      yield* Effect.gen(function* () {
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-        yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
-        expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
-      }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
-    })
+  it.live(
+    "a repeated start returns the existing run if the input matches after migration to a newer workflow version",
+    () =>
+      Effect.gen(function* () {
+        const journal = yield* open
+        const old = (euros: number) =>
+          Effect.provide(answer(Durable.start(Old, { euros }, { id })), Layer.provide(Durable.client(Old), journal))
+        const current = (cents: number) => answer(Durable.start(Order, { cents }, { id }))
+        const answers = Effect.all([old(5), current(500), old(6), current(5)])
+        yield* old(5)
+        yield* Effect.gen(function* () {
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+          yield* Effect.andThen(Order.signal(id, "Ok"), Durable.wait(Order, id))
+          expect(yield* answers).toEqual([id, id, "RunIdInUse", "RunIdInUse"])
+        }).pipe(Effect.provide(Layer.provide(Durable.layer(order, { migrations: [migration] }), journal)))
+      })
   )
 })

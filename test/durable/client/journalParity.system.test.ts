@@ -197,7 +197,7 @@ describe.each([
   layer(Layer.unwrap(live), { excludeTestServices: true })((it) => {
     const inputs = ways.flatMap((way) => ends.map((end) => ({ way, end })))
     it.effect.each(inputs)(
-      "a durable run behaves the same as an in-memory run (state under test: $way, outcome: $end)",
+      "a durable run has the same result and side effects as an in-memory run (state and ending: $way, $end)",
       (input) =>
         Effect.gen(function* () {
           assert.deepStrictEqual(yield* travel(input), yield* Effect.provide(travel(input), inMemory))

@@ -34,13 +34,14 @@ describe("the journal of a Durable Object", () => {
   for (const [n, name] of names.entries())
     if (applies(name)) it(name, async () => expect(await (await workerd.fetch(`/${n}`)).text()).toBe("passed"))
 
-  it("this file's lists of exceptions refer to tests that still exist in the shared journal suite", () => {
+  it("every test listed here as skipped or needing a Worker still exists in the shared journal suite", () => {
     expect(names.map(withoutKind)).toEqual(expect.arrayContaining([...excused, ...withWorker]))
   })
 })
 
+// Inside workerd, the kit replaces vitest's `expect`.
 it.each(["toEqual", "toMatchObject"] as const)(
-  "the stand-in for vitest's `expect` inside workerd rejects every value that vitest rejects (matcher: `%s`)",
+  "an assertion fails in the test kit for workerd whenever it fails in vitest (matcher: `%s`)",
   (matcher) => {
     const values = [
       ...[1, "1", null, undefined, {}, { b: undefined }, { b: 1 }, { b: 2 }, { b: 1, c: 1 }],

@@ -10,7 +10,8 @@ import { startShop } from "./withShop.ts"
 const read = (name: string) => readFileSync(join(import.meta.dirname, name), "utf8")
 
 // The fixtures use storage format 6 and Worker protocol 1.
-it("a Durable Object accepts stored data and Worker calls from an earlier release", async () => {
+// The object also continues the runs that an earlier release stored.
+it("a Durable Object stays compatible with the first Sluice protocol for calls from Cloudflare Workers", async () => {
   await using shop = await startShop({ variables: { PATIENCE: String(100 * 365 * 86_400_000) } })
   const { call, keys } = shop
   await call("object/query", read("format-6.sql"))

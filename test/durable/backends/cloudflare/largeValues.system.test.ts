@@ -11,7 +11,7 @@ it("a Durable Object compensates a step even if the step's result is too large f
       .toEqual({ end: expect.stringContaining(end), refunds: [true], pieces: 0 })
 })
 
-it("a run with values near every size limit can be read after a restart", async () => {
+it("a run remains readable after a restart when its input, store and stream are nearly too large to save", async () => {
   const workerd = await startWorkerd({
     entry: join(import.meta.dirname, "sizes.ts"),
     objects: { ARCHIVES: "Archives" }

@@ -22,8 +22,9 @@ const workerd = await startWorkerd({
 afterAll(workerd.stop)
 
 describe(`engine invariants in a Durable Object (${cells.length} scenarios, seed ${seed})`, () => {
+  // The rules that define correct behaviour are in `test/laws`.
   it.each(Array.chunksOf(cells, 100).map((cells) => ({ cells })))(
-    "generated scenarios obey the rules in `test/laws` (batch: %$)",
+    "generated workflows behave correctly when executed in a Durable Object (batch number: %$)",
     async ({ cells }) => {
       const body = JSON.stringify({ cells, moments: 1, seed } satisfies Job)
       const response = await workerd.fetch("/", { method: "POST", body })

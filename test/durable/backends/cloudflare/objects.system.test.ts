@@ -179,7 +179,7 @@ if (isLong)
     })
 
     // Calling `reset` starts the job again.
-    it("a scheduled job stops waking the object after too many failures", async () => {
+    it("a Durable Object stops setting alarms for a scheduled job once the job reaches its failure limit", async () => {
       await using shop = await startShop({ variables: { FRAGILE: "true" } })
       const { call, heard, keys } = shop
       const notes = async () => (await call("object/query", "select * from sluice_note")).flatMap(Object.values)
@@ -196,7 +196,7 @@ if (isLong)
       expect(keys("broken")).toHaveLength(2)
     })
 
-    it("a scheduler continues after SIGKILL without firing any tick twice", async () => {
+    it("a scheduled job keeps starting runs, without duplicates, after the server is killed and restarted", async () => {
       await using shop = await startShop()
       const { call, heard, keys, workerd } = shop
       await call("Ticks/list")

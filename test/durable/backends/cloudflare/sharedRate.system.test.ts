@@ -10,7 +10,8 @@ it("`Guard.sharedRate` applies one rate limit to the calls of all runs in a Dura
   expect(Math.max(...delays)).toBeGreaterThanOrEqual(5 * 300)
 })
 
-it("`Guard.sharedRate` needs no journal to limit calls across a Worker's concurrent requests", async () => {
+// The Worker uses no journal.
+it("`Guard.sharedRate` applies one rate limit across concurrent requests to a Cloudflare Worker", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "rate.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
   const request = async (): Promise<Array<number>> => JSON.parse(await (await workerd.fetch("/memory")).text())

@@ -56,7 +56,7 @@ it("stream readers in a Worker keep receiving events after the Durable Object re
   await finish()
 })
 
-it("open streams in a Worker end when `deleteAll` deletes their run", async () => {
+it("a run's streams end for their readers when the Durable Object's storage is deleted", async () => {
   const { ask, seen } = await withReaders()
   await setTimeout(1000)
   await ask("/erase")

@@ -48,7 +48,7 @@ it("a Worker's cached client for a Durable Object serves concurrent requests, an
 if (isLong)
   describe("one Durable Object per tenant (slow tests)", () => {
     it.each(["endless", "count"])(
-      "a run is blocked after its infinite loop forces two restarts (run input: '%s')",
+      "a run is blocked after the server restarts twice during the run's infinite loop (run input: '%s')",
       async (id) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -92,7 +92,7 @@ if (isLong)
     })
 
     it.each(["", "/Task", "/Task/0"])(
-      "an idle dashboard reads fewer than 40 rows to check for updates (URL path: '/runs%s')",
+      "the web dashboard reads few database rows to check for updates when no run has changed (page: '/runs%s')",
       async (view) => {
         await using shop = await start()
         const { call, workerd } = shop
@@ -134,7 +134,7 @@ if (isLong)
     })
 
     it.each(["spin", "hang"])(
-      "a tenant's storage stays empty if it is deleted while a step is running (the step's work: '%s')",
+      "a running step does not write to a tenant's storage after the storage is deleted (the step's work: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, heard, workerd } = shop
@@ -150,7 +150,7 @@ if (isLong)
     )
 
     it.each(["spin", "hang"])(
-      "a new run completes normally after the object's storage is deleted (step running during the deletion: '%s')",
+      "a new run completes normally after the object's storage is deleted in the middle of an older run (older run's work: '%s')",
       async (input) => {
         await using shop = await start()
         const { call, hanging, workerd } = shop

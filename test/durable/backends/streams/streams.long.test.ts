@@ -44,7 +44,7 @@ it.each([
   ["PgBouncer", "work", "SIGKILL"],
   ["PgBouncer", "open", "SIGSTOP"]
 ] as const)(
-  "a reader gets all of a run's streamed text even if the worker is killed or frozen midway (journal: %s, API: `%s`, OS signal: %s)",
+  "a reader gets all of a run's streamed text after the worker is killed or frozen (setup: %s, `%s`, %s)",
   async (kind, way, signal) => {
     const address = await addressOf(kind)
     await using chats = await open.client(Chat, { journal: journalAt(address) })
@@ -99,7 +99,8 @@ it("if a Durable Object restarts while a run is streaming text, an HTTP client t
   expectExact([...first, ...(await read(Number.POSITIVE_INFINITY, { "last-event-id": `${first.at(-1)!.n}` }))])
 })
 
-it("a Durable Object can store and return a stream and a list that exceed the row and RPC size limits", async () => {
+// The data is the run's stream and a list in its store.
+it("a Durable Object can save and return a run's data that exceeds Cloudflare's row and RPC size limits", async () => {
   const entry = join(import.meta.dirname, "largeObject.ts")
   await using workerd = await startWorkerd({ entry, objects: { ALBUMS: "Albums" } })
   const all = Array.from({ length: 40 }, (_, n) => n)
