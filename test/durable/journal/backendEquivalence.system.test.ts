@@ -235,7 +235,7 @@ const kinds = {
 }
 
 for (const [place, make] of Object.entries(kinds))
-  it(`a journal in ${place} returns the same results as the in-memory journal for any sequence of operations`, () =>
+  it(`a database journal returns the same results as the in-memory journal for random sequences of operations (database: ${place})`, () =>
     fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), async (steps) => {
         const expected = await Effect.runPromise(play(memoryJournal, steps))

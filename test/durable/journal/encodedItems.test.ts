@@ -95,30 +95,34 @@ const layerOf = (bank: Bank) => {
 }
 
 it.effect.each([
-  ["without a codec, all of it is readable", {}, kinds],
-  ["with a codec, none of it is readable", { codec }, []]
-] as const)("a journal's codec makes a run's data unreadable in the SQLite file (setup: %s)", ([, options, expected]) =>
-  Effect.gen(function* () {
-    const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
-    yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
-    const bank = new Bank()
-    const asClient = Effect.provide(Durable.client(Payouts))
-    // Read the files while the journal is open, because the write-ahead log then still contains deleted rows.
-    const bytes = yield* Effect.gen(function* () {
-      const id = yield* asClient(Durable.start(Payouts, "secret_input"))
-      yield* Durable.work(layerOf(bank))
-      yield* TestClock.adjust("1 hour")
-      yield* Durable.work(layerOf(bank))
-      expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
-      const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
-      yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
-      return readdirSync(folder)
-        .map((name) => readFileSync(join(folder, name), "latin1"))
-        .join()
-    }).pipe(Effect.provide([SqliteJournal.layer({ filename: join(folder, "runs.db"), ...options }), Logger.layer([])]))
-    expect(kinds.filter((kind) => bytes.includes(`secret_${kind}`))).toEqual(expected)
-    bank.check()
-  })
+  ["none, for comparison", {}, kinds],
+  ["configured", { codec }, []]
+] as const)(
+  "configuring a codec keeps a run's data from appearing as plain text in the SQLite file (codec: %s)",
+  ([, options, expected]) =>
+    Effect.gen(function* () {
+      const folder = mkdtempSync(join(tmpdir(), "sluice-encoded-"))
+      yield* Effect.addFinalizer(() => Effect.sync(() => rmSync(folder, { recursive: true })))
+      const bank = new Bank()
+      const asClient = Effect.provide(Durable.client(Payouts))
+      // Read the files while the journal is open, because the write-ahead log then still contains deleted rows.
+      const bytes = yield* Effect.gen(function* () {
+        const id = yield* asClient(Durable.start(Payouts, "secret_input"))
+        yield* Durable.work(layerOf(bank))
+        yield* TestClock.adjust("1 hour")
+        yield* Durable.work(layerOf(bank))
+        expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
+        const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
+        yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
+        return readdirSync(folder)
+          .map((name) => readFileSync(join(folder, name), "latin1"))
+          .join()
+      }).pipe(
+        Effect.provide([SqliteJournal.layer({ filename: join(folder, "runs.db"), ...options }), Logger.layer([])])
+      )
+      expect(kinds.filter((kind) => bytes.includes(`secret_${kind}`))).toEqual(expected)
+      bank.check()
+    })
 )
 
 it.effect(

@@ -73,37 +73,39 @@ it.live("a journal's codec keeps a run's data from appearing as plain text in th
   })
 )
 
-it.effect("an `encodedJournal` writes once when the same write Effect is executed twice", () =>
-  Effect.gen(function* () {
-    const memory = make()
-    const called: Array<string> = []
-    const counting: typeof memory = {
-      ...memory,
-      commit: (change) => {
-        called.push("commit")
-        return memory.commit(change)
-      },
-      revise: (change, from) => {
-        called.push("revise")
-        return memory.revise(change, from)
-      },
-      send: (run, message) => {
-        called.push("send")
-        return memory.send(run, message)
+it.effect(
+  "an `encodedJournal` passes a write to the underlying journal once when the same Effect is executed twice",
+  () =>
+    Effect.gen(function* () {
+      const memory = make()
+      const called: Array<string> = []
+      const counting: typeof memory = {
+        ...memory,
+        commit: (change) => {
+          called.push("commit")
+          return memory.commit(change)
+        },
+        revise: (change, from) => {
+          called.push("revise")
+          return memory.revise(change, from)
+        },
+        send: (run, message) => {
+          called.push("send")
+          return memory.send(run, message)
+        }
       }
-    }
-    const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
-    yield* journal.own(() => {})
-    const { key } = yield* journal.create(newRun("o-1"))
-    const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
-      journal.commit({ run: key, seq: 0, next: to("Charge") }),
-      journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
-      journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
-    ]
-    assert.deepStrictEqual(called, [])
-    for (const write of writes) yield* Effect.andThen(write, write)
-    assert.deepStrictEqual(called, ["commit", "revise", "send"])
-  })
+      const journal = encodedJournal(counting, { encode: (text) => text, decode: (text) => text })
+      yield* journal.own(() => {})
+      const { key } = yield* journal.create(newRun("o-1"))
+      const writes: ReadonlyArray<Effect.Effect<unknown, Durable.JournalUnavailable>> = [
+        journal.commit({ run: key, seq: 0, next: to("Charge") }),
+        journal.revise({ run: key, seq: 1, standing: standing("paused") }, ["running"]),
+        journal.send({ workflow: "Order", id: "o-1" }, { kind: "signal", name: "Go", payload: "1", at: 3000 })
+      ]
+      assert.deepStrictEqual(called, [])
+      for (const write of writes) yield* Effect.andThen(write, write)
+      assert.deepStrictEqual(called, ["commit", "revise", "send"])
+    })
 )
 
 it.effect("a codec's key can be rotated repeatedly while runs are in progress, and older runs stay readable", () =>

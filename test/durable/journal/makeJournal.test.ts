@@ -35,21 +35,24 @@ it.effect("`makeJournal` prefers a backend's own implementation of an optional m
 )
 
 // The methods are `counts` and `firstVisit`. They read from the backend one page at a time.
-it.effect("`makeJournal` supplies fallback methods that can search more than one page of runs or history", () =>
-  Effect.gen(function* () {
-    const journal = makeJournal(yield* ownedCore)
-    const { key } = yield* journal.create(newRun("long"))
-    for (let seq = 0; seq < pageSize; seq++) {
-      yield* journal.create(newRun(`o-${seq}`))
-      yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
-    }
-    expect(yield* journal.counts("Order", ["running"])).toEqual({ running: pageSize + 1 })
-    expect(yield* journal.firstVisit(key, [`P${pageSize}`], 0)).toMatchObject({ seq: pageSize })
-    expect(yield* journal.firstVisit(key, ["Reserve"], 1)).toBeUndefined()
-  })
+it.effect(
+  "`makeJournal` fills in a backend's missing query methods with defaults that read past the first page of results",
+  () =>
+    Effect.gen(function* () {
+      const journal = makeJournal(yield* ownedCore)
+      const { key } = yield* journal.create(newRun("long"))
+      for (let seq = 0; seq < pageSize; seq++) {
+        yield* journal.create(newRun(`o-${seq}`))
+        yield* journal.commit({ run: key, seq, next: to(`P${seq + 1}`) })
+      }
+      expect(yield* journal.counts("Order", ["running"])).toEqual({ running: pageSize + 1 })
+      expect(yield* journal.firstVisit(key, [`P${pageSize}`], 0)).toMatchObject({ seq: pageSize })
+      expect(yield* journal.firstVisit(key, ["Reserve"], 1)).toBeUndefined()
+    })
 )
 
-it.effect("the default `wakeWaiting` method does not overwrite a checkpoint that is written concurrently", () =>
+// This tests the default `wakeWaiting` method, which `makeJournal` supplies if a backend has none.
+it.effect("waking a waiting run does not overwrite the progress that a worker saves at the same time", () =>
   Effect.gen(function* () {
     const core = yield* ownedCore
     const { key } = yield* core.create(newRun("o-1"))

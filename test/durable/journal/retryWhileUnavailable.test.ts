@@ -81,7 +81,7 @@ it.effect(
 )
 
 it.effect.each(["the workflow that it calls is worked on here", "that is done elsewhere"])(
-  "a parent waits out a journal outage when starting or compensating a child (%s)",
+  "a parent waits for a journal outage to end before starting or compensating a child (location of the child's worker: %s)",
   (where) => {
     class Hotel extends Workflow.define("Hotel")
       .failure(CompensationFailed)

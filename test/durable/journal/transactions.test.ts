@@ -157,7 +157,7 @@ it.live("`start` warns once if it is called inside a transaction on another data
   })
 )
 
-it.live("within one transaction, reusing a run id fails only if the input differs", () =>
+it.live("starting a run twice with the same id in one transaction fails only if the two inputs differ", () =>
   overFile(
     Effect.gen(function* () {
       const sql = yield* SqlClient.SqlClient

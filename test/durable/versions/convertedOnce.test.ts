@@ -114,18 +114,20 @@ it.effect.each([
     added: { sum: 2, off: 1 }
   },
   { what: "a wider type", item: Schema.Struct({ sum: Schema.Finite }), added: { sum: 2.5 } }
-])("a newly migrated run can save a value that only the new schema allows (difference: $what)", ({ added, item }) =>
-  Effect.gen(function* () {
-    const { present, seen } = yield* deploy(item, {})
-    yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
-    expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
-  })
+])(
+  "a newly migrated run can save a value that the new schema allows and the old schema does not (addition to the schema: $what)",
+  ({ added, item }) =>
+    Effect.gen(function* () {
+      const { present, seen } = yield* deploy(item, {})
+      yield* present(add({ sum: 3 }), add(added), add({ sum: 4 }), go)
+      expect(seen.items).toEqual([{ sum: 1 }, { sum: 3 }, added, { sum: 4 }])
+    })
 )
 
 it.effect.each(
   (["present", "client", "oldClient"] as const).flatMap((by) => [true, false].map((hasLeft) => ({ by, hasLeft })))
 )(
-  "a retry does not migrate a run's input twice (retried by: $by, run changed state after migrating: $hasLeft)",
+  "retrying a migrated run does not convert the run's input a second time (retrying process: $by, state changed since the migration: $hasLeft)",
   ({ by, hasLeft }) =>
     Effect.gen(function* () {
       const processes = yield* deploy(Item, toCents)
@@ -186,13 +188,15 @@ it.effect("a step cannot be compensated while the migration that converts its pa
   })
 )
 
-it.effect("a worker can compensate an older version's step without a migration if the payloads have not changed", () =>
-  Effect.gen(function* () {
-    const { present, seen, withoutMigration } = yield* deploy(Item, {})
-    yield* present(go)
-    yield* withoutMigration(cancel)
-    expect(seen.refunded).toBe(12)
-  })
+it.effect(
+  "a worker needs no migration to compensate an older workflow version's step if the payload schemas are unchanged",
+  () =>
+    Effect.gen(function* () {
+      const { present, seen, withoutMigration } = yield* deploy(Item, {})
+      yield* present(go)
+      yield* withoutMigration(cancel)
+      expect(seen.refunded).toBe(12)
+    })
 )
 
 // The migration has no conversion function, and has only the stored form of the old schema.
@@ -205,7 +209,7 @@ it.each<[string, unknown, unknown]>([
   ],
   ["a union", z.union([z.strictObject({ a: z.int() }), z.object({ a: z.int(), b: z.int() })]), { a: 1, b: 2 }]
 ])(
-  "a migration preserves a value when the old schema is rebuilt from a stored description (schema with %s)",
+  "a migration preserves a stored value using the journal's copy of the old schema (schema feature: %s)",
   (_, given, value) => {
     const schema = untyped<Schema.Top>(toEffectSchema(given))
     const [published, codec] = [textCodec(Schema.make<Schema.Top>(storedForm(astOf(schema)))), textCodec(schema)]
@@ -227,7 +231,7 @@ it.each<[string, Schema.Top]>([
     Schema.Struct({ sum: Schema.Int, tax: Schema.Int.check(Schema.makeFilter(() => true)) })
   ]
 ])(
-  "a migration converts cents to euros if the new schema stores amounts in euros (old schema's validation: %s)",
+  "a migration preserves a number's decoded value when the new schema stores the number in a different unit (check in the old schema: %s)",
   (_, old) => {
     const codec = textCodec(Schema.Struct({ sum: Cents, tax: Schema.Int }))
     expect(codec.decode(convertStoredValue(textCodec(old), codec, '{"sum":1200,"tax":1}'))).toEqual({
@@ -242,16 +246,13 @@ it.each<[string, unknown]>([
   ["Effect", Schema.Struct({ sum: Cents, at: Schema.Date })],
   ["Zod", z.object({ sum: z.codec(z.number(), z.int(), scaling) })],
   ["Zod without a refinement", z.object({ sum: z.codec(z.number(), z.number(), scaling) })]
-])(
-  "a migration throws rather than guess whether a schema's codec has already scaled a stored number (schema: %s)",
-  (_, given) => {
-    const schema = untyped<Schema.Top>(toEffectSchema(given))
-    const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
-    const text = codec.encode({ sum: 1200, at })
-    const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
-    expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
-    expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
-    expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
-    expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
-  }
-)
+])("a migration throws if it cannot tell which unit a stored number is in (schema library: %s)", (_, given) => {
+  const schema = untyped<Schema.Top>(toEffectSchema(given))
+  const [old, codec, at] = [textCodec(publish(schema)), textCodec(schema), new Date(0)]
+  const text = codec.encode({ sum: 1200, at })
+  const times = (factor: number) => (value: unknown) => ({ at, sum: untyped<Item>(value).sum * factor })
+  expect(() => convertStoredValue(old, codec, text)).toThrow("has a codec for 'sum'")
+  expect(() => convertStoredValue(old, codec, text, times(1))).toThrow("has a codec for 'sum'")
+  expect(convertStoredValue(old, codec, text, times(100))).toBe(text)
+  expect(convertStoredValue(codec, codec, text, times(1))).toBe(text)
+})

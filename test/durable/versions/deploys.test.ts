@@ -244,7 +244,7 @@ const done = Object.fromEntries(stands.map((stand) => [stand, "done"]))
 describe.each(Object.entries(changes))(
   "deploys during active runs (change: %s)",
   (_, { cases = {}, problems = {}, table, withoutSignal }) => {
-    it.effect("without a new version number, incompatible runs wait until the old code is restored", () =>
+    it.effect("runs wait for the old code to return if a deploy breaks them without raising the version number", () =>
       Effect.gen(function* () {
         const { after, atLast, problems: said } = yield* deploy({ ...before, ...table }, 1, undefined)
         expect(said).toEqual(problems)
@@ -274,7 +274,7 @@ describe.each(Object.entries(changes))(
       })
     )
 
-    it.effect("if the version is raised with a migration, all runs complete", () =>
+    it.effect("all runs complete if the new code has a higher version number and a migration", () =>
       Effect.gen(function* () {
         const { after, problems } = yield* deploy({ ...before, ...table }, 2, cases)
         expect(problems).toEqual({})

@@ -22,7 +22,7 @@ const charged = Schema.Struct({ sum: Schema.Number, at: Schema.Date })
 const storedFingerprint = ({ graph }: { readonly graph: Parameters<typeof fingerprint>[0] }) =>
   JSON.parse(JSON.stringify(fingerprint(graph)))
 
-describe("the fingerprint of a definition", () => {
+describe("storing and comparing workflow definitions", () => {
   it("declaring the same states and fields in a different order does not change the fingerprint", () => {
     const other = Workflow.define("Order", { version: 2 })
       .exit("Done", Schema.Void)
@@ -60,14 +60,15 @@ describe("the fingerprint of a definition", () => {
     ])
   })
 
-  it("`describeChanges` ignores a signal's `early` option if an older Sluice release did not record it", () => {
+  // Older Sluice releases did not store the option.
+  it("`describeChanges` does not report a signal's `early` option as changed if the stored definition lacks that option", () => {
     const { graph } = order(charged).signal("Skip", Schema.Void, { early: "drop" }).start("Charge")
     const older = { ...graph, signals: graph.signals.map(({ early: _, ...signal }) => signal) }
     expect(describeChanges(storedFingerprint({ graph: older }), fingerprint(graph))).toEqual([])
   })
 
   // That description is the fingerprint, which includes the schemas. The client lacks the workflow's source code.
-  it.effect("a client can validate payloads using just the journal's description of a workflow", () =>
+  it.effect("a client can validate payloads using the schemas that are saved in the journal", () =>
     Effect.gen(function* () {
       const { graph } = Workflow.define("Stock")
         .signal("Count", Schema.Record(Schema.NonEmptyString, Schema.Int))
@@ -85,17 +86,20 @@ describe("the fingerprint of a definition", () => {
     })
   )
 
-  it.effect("`loadStoredGraphs` returns the latest version that has a stored fingerprint", () =>
-    Effect.gen(function* () {
-      const journal = make(new MemoryDatabase())
-      for (const version of [1, 2, 3]) {
-        const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
-        const { graph } = Stock.start("Open")
-        yield* new Client(graph, journal, () => ({})).begin(undefined, {})
-        if (version < 3) yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
-      }
-      expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
-    })
+  it.effect(
+    "`loadStoredGraphs` returns the newest version of a workflow whose definition is saved in the journal",
+    () =>
+      Effect.gen(function* () {
+        const journal = make(new MemoryDatabase())
+        for (const version of [1, 2, 3]) {
+          const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
+          const { graph } = Stock.start("Open")
+          yield* new Client(graph, journal, () => ({})).begin(undefined, {})
+          if (version < 3)
+            yield* journal.note(fingerprintNoteName("Stock", version), JSON.stringify(fingerprint(graph)))
+        }
+        expect(yield* loadStoredGraphs(journal)).toMatchObject([{ name: "Stock", version: 2 }])
+      })
   )
 
   // A schema is compared only if both the old and the new fingerprint include it.

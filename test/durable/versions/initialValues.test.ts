@@ -23,21 +23,11 @@ const old = Old.implement({
 
 // The migration has no conversion function.
 it.effect.each([
-  [
-    "one that the new schema rejects is replaced by the new initial value",
-    10,
-    null,
-    { status: "done", store: { batch: 50 } }
-  ],
-  ["one that the new schema accepts is kept", 0, null, { status: "done", store: { batch: 0 } }],
-  [
-    "if the run has overwritten it with a value that the new schema rejects, the run is blocked",
-    10,
-    5,
-    { status: "blocked" }
-  ]
+  ["an invalid initial value, which is replaced", 10, null, { status: "done", store: { batch: 50 } }],
+  ["a valid initial value, which is kept", 0, null, { status: "done", store: { batch: 0 } }],
+  ["an invalid value that the run wrote, which blocks the run", 10, 5, { status: "blocked" }]
 ] as const)(
-  "a migration checks a store field's old initial value against the new schema (expected: %s)",
+  "a migration keeps a value in a run's store only if the new schema accepts the value (stored value: %s)",
   ([, least, input, expected]) =>
     Effect.gen(function* () {
       const Next = Workflow.define("Job", { version: 2 })

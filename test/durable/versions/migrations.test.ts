@@ -207,7 +207,7 @@ describe("compensating branches after migrations", () => {
 
   // The branch completed in version 1, and version 3 removed its state. The payload is converted for version 2.
   it.each(["Book", "Rent"])(
-    "a branch's compensation receives a migrated payload after the branch's state has been removed (state: %s)",
+    "a branch's compensation receives a migrated payload after a later workflow version removes the branch's step (step's name: %s)",
     (state) => {
       const booked = { seq: 1, n: 0, kind: "branch", undo: true, state, name: "hotel", value: '"Ritz"' } as const
       const visit = { seq: 1, place: state, payload: '{"cents":1000}', at: 0, version: 1 }

@@ -113,8 +113,9 @@ const database = Effect.provide(
 
 const migrations = [toCents]
 
+// Release 0.1.0c did not save the workflow version with the result.
 it.effect.each([1, 2])(
-  "a retry reuses a `Durable.once` result stored by release 0.1.0c (workflow version %d)",
+  "a retried run reuses a `Durable.once` result that an older Sluice release saved without a version number (workflow version at the time: %d)",
   (version) =>
     Effect.gen(function* () {
       const { booked, process } = shop()
@@ -131,10 +132,10 @@ it.effect.each([1, 2])(
 
 // An earlier workflow version saved the result. A retry with a working migration unblocks the run.
 it.effect.each([
-  ["is deleted", []],
-  ["throws", [migrating(() => JSON.parse("?"))]]
+  ["it is missing", []],
+  ["it throws", [migrating(() => JSON.parse("?"))]]
 ] as const)(
-  "a run is blocked if its saved `Durable.once` result cannot be migrated (cause: the migration %s)",
+  "a run becomes blocked if its saved `Durable.once` result cannot be migrated (problem with the migration: %s)",
   ([, broken]) =>
     Effect.gen(function* () {
       const { booked, process } = shop()
@@ -161,7 +162,7 @@ it.effect(
 // The operator skips the step by calling `retry` with `from`.
 // Such a result cannot be migrated, so it blocks the run.
 it.effect.each([true, false])(
-  "an operator can skip a step whose saved `Durable.once` result comes from an unknown workflow version (step has a compensation: %s)",
+  "an operator can skip a step whose `Durable.once` result was saved without a workflow version number (step has a compensation: %s)",
   (hasRefund) =>
     Effect.gen(function* () {
       const { booked, process } = shop(hasRefund)

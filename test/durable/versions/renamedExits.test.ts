@@ -18,7 +18,7 @@ it.effect.each(
     { version, payload: 0, state: "Refused", status: "undone" }
   ])
 )(
-  "waiting for a run fails with an explanation if the run ended at an exit that was later renamed (version: $version, exit: $state)",
+  "`Durable.wait` fails with an explanation if a deploy has renamed the state in which the run ended (deployed workflow version: $version, old name: $state)",
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -58,9 +58,12 @@ it.each<readonly [string, Given, Given]>([
   ["literals in a union", NullOr(Schema.Literals(["a", "b"])), NullOr(annotated(Schema.Literals(["a", "b"])))],
   ["an identifier", Struct({ a: Int }), Struct({ a: Int.annotate({ identifier: "a/b c" }) })],
   ["a schema that contains itself", tree("One", Int), tree("Other", annotated(Int))]
-])("changing only a schema's annotations is not reported as a change to the definition (%s)", (_, before, now) => {
-  expect([changesOf(before, now), changesOf(now, before)]).toEqual([[], []])
-})
+])(
+  "changing a schema's annotations does not count as changing the workflow's definition (annotated schema: %s)",
+  (_, before, now) => {
+    expect([changesOf(before, now), changesOf(now, before)]).toEqual([[], []])
+  }
+)
 
 it.each<readonly [string, Given, Given]>([
   ["a property named as an annotation", z.object({ description: z.string() }), z.object({ description: z.int() })],

@@ -42,7 +42,7 @@ it.effect.each([
   ],
   ["both durations change", { remind: 6, expire: 8 }, { remind: 60, expire: 80 }, "Remind", 65]
 ] as const)(
-  "changing one timeout preserves a waiting run's deadline, but changing several resets it (change: %s)",
+  "a waiting run keeps its deadline if a deploy changes at most one of the current state's timeouts (change: %s)",
   ([, before, after, exit, seconds]) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

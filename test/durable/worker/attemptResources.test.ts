@@ -145,12 +145,14 @@ describe.each([
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
   ]
-] as const)("a step's resources (workflow executed: %s)", (_, run) => {
-  it.live.each(programs)("a resource is released when its scope closes (example: %s)", ([, expected, make]) =>
-    Effect.gen(function* () {
-      const log: Log = []
-      yield* passing<unknown, unknown, never>(run(make(log)))
-      expect(log).toEqual(expected)
-    })
+] as const)("a step's resources (where the run is kept: %s)", (_, run) => {
+  it.live.each(programs)(
+    "a step holds a resource until the scope that acquired the resource closes (rule: %s)",
+    ([, expected, make]) =>
+      Effect.gen(function* () {
+        const log: Log = []
+        yield* passing<unknown, unknown, never>(run(make(log)))
+        expect(log).toEqual(expected)
+      })
   )
 })

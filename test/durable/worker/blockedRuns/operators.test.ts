@@ -68,7 +68,7 @@ describe("skipping steps in blocked runs", () => {
     { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
-    "skipping a failed step warns if its work may stay uncompensated (target: $to, failure mode: $trouble, warns: $warns)",
+    "a worker logs a warning if an operator skips a failed step whose work may never be compensated (next state: $to, kind of failure: $trouble)",
     ({ kept, to, trouble, warns }) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -227,7 +227,7 @@ describe("a blocked parent whose children have failed", () => {
       })
   )
 
-  it.live("an operator can still retry a single child after the parent is cancelled", () =>
+  it.live("an operator can retry a failed child to completion after the parent is cancelled", () =>
     Effect.gen(function* () {
       const { bank, orders } = setUp()
       const rescue = Effect.flatMap(Durable.list(Order), ([child]) => Durable.retry(Order, child!.id))

@@ -87,7 +87,7 @@ it.effect("a `Durable.once` step commits the SQL of its successful attempt and d
 )
 
 it.effect.each(["retry", "cancel"] as const)(
-  "a failed step uses the same idempotency key before and after a migration (operator's last action: `%s`)",
+  "a failed step keeps its idempotency key when an operator retries the run after a migration (operator's final command: `%s`)",
   (act) =>
     Effect.gen(function* () {
       class Next extends Workflow.define("Bill", { version: 2 })
@@ -117,7 +117,7 @@ it.effect.each(["retry", "cancel"] as const)(
     })
 )
 
-it.effect("a scheduled job keeps starting new runs while an earlier run is blocked", () => {
+it.effect("a scheduler keeps starting a job's runs while an earlier run of that job has the status `blocked`", () => {
   const jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Bill, { every: "2 minutes", input: 1 }) })
   const counting = Effect.andThen(Effect.repeat(minute, { times: 6 }), Durable.counts(Bill))
   return Effect.map(
@@ -130,7 +130,7 @@ it.effect("a scheduled job keeps starting new runs while an earlier run is block
 })
 
 it.effect(
-  "waiting for a run with the `unlessBlocked` option fails if that run's grandchild workflow becomes blocked",
+  "calling `Durable.wait` with the `unlessBlocked` option fails when a grandchild of the awaited run becomes blocked",
   () => {
     class Middle extends Workflow.define("Middle")
       .failure(Schema.Unknown)
@@ -168,55 +168,49 @@ it.effect(
   }
 )
 
-it.effect(
-  "`retry` with `skipSignal` is rejected if the run is blocked because the state's main handler failed, rather than a signal handler",
-  () => {
-    const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on(
-      {
-        Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
-      }
-    )
-    const playing = Effect.gen(function* () {
-      yield* Effect.all([start, Durable.signal(Bill, "b", { signal: "Note" }), minute])
-      assertBlocked(yield* get, /state 'Pay' has failed: /)
-      expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
-    })
-    return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
-  }
-)
+// The run is blocked by a failure of the step itself.
+it.effect("an operator cannot retry a blocked run with the `skipSignal` option if no signal handler has failed", () => {
+  const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "90 seconds"), to.Paid())).on({
+    Note: ({ stay }) => Effect.delay(Effect.succeed(stay()), "40 seconds")
+  })
+  const playing = Effect.gen(function* () {
+    yield* Effect.all([start, Durable.signal(Bill, "b", { signal: "Note" }), minute])
+    assertBlocked(yield* get, /state 'Pay' has failed: /)
+    expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
+  })
+  return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
+})
 
-it.effect(
-  "retrying a parent executes its child's compensation again if that compensation failed and blocked the parent",
-  () => {
-    class Top extends Workflow.define("Top")
-      .failure(Schema.Unknown)
-      .state("Call", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Call") {}
-    const ledger: Array<string> = []
-    let isDown = true
-    const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
-    const Pay = Bill.task("Pay", ({ to }) =>
-      Effect.as(
-        Effect.sync(() => ledger.push("pay")),
-        to.Paid()
-      )
-    ).compensate({ Paid: () => refund })
-    const Call = Top.split("Call", {
-      bill: Workflow.call(Bill, () => 1),
-      stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
-    })
-      .join(Join.all, ({ to }) => to.Done())
-      .catch(({ to }) => to.Done())
-    const playing = Effect.gen(function* () {
-      yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
-      assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
-      isDown = false
-      yield* Effect.andThen(Durable.retry(Top, "t"), minute)
-      expect((yield* Durable.get(Top, "t")).status).toBe("done")
-      expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
-    })
-    const bills = Durable.layer(Bill.implement({ Pay }, block))
-    return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
-  }
-)
+// That failure is what blocked the parent.
+it.effect("retrying a blocked parent executes a child's failed compensation again", () => {
+  class Top extends Workflow.define("Top")
+    .failure(Schema.Unknown)
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
+  const ledger: Array<string> = []
+  let isDown = true
+  const refund = Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.sync(() => void ledger.push("refund"))))
+  const Pay = Bill.task("Pay", ({ to }) =>
+    Effect.as(
+      Effect.sync(() => ledger.push("pay")),
+      to.Paid()
+    )
+  ).compensate({ Paid: () => refund })
+  const Call = Top.split("Call", {
+    bill: Workflow.call(Bill, () => 1),
+    stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
+  })
+    .join(Join.all, ({ to }) => to.Done())
+    .catch(({ to }) => to.Done())
+  const playing = Effect.gen(function* () {
+    yield* Effect.andThen(Durable.start(Top, undefined, { id: "t" }), minute)
+    assertBlocked(yield* Durable.get(Top, "t"), /CompensationFailed/)
+    isDown = false
+    yield* Effect.andThen(Durable.retry(Top, "t"), minute)
+    expect((yield* Durable.get(Top, "t")).status).toBe("done")
+    expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
+  })
+  const bills = Durable.layer(Bill.implement({ Pay }, block))
+  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
+})

@@ -41,7 +41,7 @@ for (const [kind, newJournal] of Object.entries({
   "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
 }))
   it.live(
-    `reading a run's stream with \`unlessBlocked\` fails promptly if a child workflow is blocked (journal ${kind})`,
+    `reading a parent's output stream with the \`unlessBlocked\` option fails promptly if the parent's child is blocked (journal: ${kind})`,
     () => {
       const read = Effect.gen(function* () {
         const tags: Array<string> = []
@@ -55,7 +55,7 @@ for (const [kind, newJournal] of Object.entries({
     }
   )
 
-it.live("by default, a run's stream stays open while a child workflow is blocked", () =>
+it.live("by default, a parent's output stream stays open while the parent's child workflow is blocked", () =>
   play(
     make(new MemoryDatabase()),
     Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>

@@ -77,64 +77,51 @@ const reported = each.join(Join.allSettled, ({ results, to }) =>
 )
 
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, kept: ReadonlyArray<string>]> = [
-  ["`Join.allSettled` reports the child as a failure with `RunCancelled`", settled, ["RunCancelled"], ["a", "b"]],
+  ["`Join.allSettled`, which reports `RunCancelled`", settled, ["RunCancelled"], ["a", "b"]],
   [
-    "`Join.atLeast` succeeds if enough other children succeed",
+    "`Join.atLeast`, which succeeds with the other children",
     each.join(Join.atLeast(2), ({ to }) => to.Done([])),
     [],
     ["a", "b"]
   ],
   [
-    "`Join.all` fails with `RunCancelled`, and the other children are undone",
+    "`Join.all`, which fails and compensates the other children",
     each.join(Join.all, ({ to }) => to.Done([])),
     "RunCancelled",
     []
   ],
+  ["`catchTag`", one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])), ["Payout"], []],
+  ["a `retry` policy on the calling step", one.retry({ times: 2 }), "RunCancelled", []],
+  ["a retry after an unrelated failure", reported.retry({ times: 2 }), ["RunCancelled"], ["a", "b"]],
   [
-    "the parent can handle the cancellation with `catchTag`",
-    one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])),
-    ["Payout"],
-    []
-  ],
-  ["a `retry` policy on the parent's state does not run the child again", one.retry({ times: 2 }), "RunCancelled", []],
-  [
-    "a retry caused by an unrelated failure does not run the child again",
-    reported.retry({ times: 2 }),
-    ["RunCancelled"],
-    ["a", "b"]
-  ],
-  [
-    "a delayed retry, for which the parent parks, does not run the child again",
+    "a delayed retry after an unrelated failure",
     reported.retry({ times: 2, schedule: Schedule.spaced("1 hour") }),
     ["RunCancelled"],
     ["a", "b"]
   ],
+  ["a guard that retries the call", one.guard(Effect.retry({ times: 2 })), "RunCancelled", []],
   [
-    "a guard that retries the call does not run the child again",
-    one.guard(Effect.retry({ times: 2 })),
-    "RunCancelled",
-    []
-  ],
-  [
-    "a `retry` policy on the child's branch does not run the child again",
+    "a `retry` policy on the child's branch",
     each.policy((branch) => branch.retry({ times: 2 })).join(Join.allSettled, ({ to }) => to.Done([])),
     [],
     ["a", "b"]
   ]
 ]
 
-describe.each(durableHosts)("cancelling a child workflow (workflows run in: %s)", (host) => {
-  it.effect.each(cases)("a parent treats a cancelled child as failed (expected: %s)", ([, pay, result, kept]) =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.deepStrictEqual(yield* cancelling(host, bank, pay), result)
-      bank.check(...kept)
-    })
+describe.each(durableHosts)("cancelling a child workflow (worker setup: %s)", (host) => {
+  it.effect.each(cases)(
+    "a parent treats a cancelled child as failed, and does not execute the child again (parent's error handling: %s)",
+    ([, pay, result, kept]) =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        assert.deepStrictEqual(yield* cancelling(host, bank, pay), result)
+        bank.check(...kept)
+      })
   )
 
   // Either the operator skips the compensation, or the compensation fails. The work of all children stays in effect.
   it.effect.each([{ compensate: false }, { isRefused: true }])(
-    "a parent can complete when its cancelled child is left uncompensated (cause: %o)",
+    "a parent can complete after an operator cancels its child and the child's compensation is skipped or fails (compensation settings: %o)",
     (how) =>
       Effect.gen(function* () {
         const bank = new Bank()

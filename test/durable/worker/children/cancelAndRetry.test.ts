@@ -115,67 +115,67 @@ const [two, all] = [
 
 const stories: ReadonlyArray<readonly [what: string, story: Story, status: string, kept: ReadonlyArray<string>]> = [
   [
-    "the child stays cancelled if its parent is retried in the state that called it",
+    "an operator retries the parent after an unrelated failure in the calling step",
     { top: "Batch", down: "join", retries: 1 },
     "done",
     two
   ],
   [
-    "the child stays cancelled if its parent is rolled back and retried",
+    "an operator retries the parent after an unrelated rollback",
     { top: "Batch", down: "Batch", retries: 1 },
     "done",
     two
   ],
   [
-    "the child stays cancelled if its grandparent is rolled back and retried",
+    "an operator retries the grandparent after an unrelated rollback",
     { top: "Month", down: "Month", retries: 1 },
     "done",
     two
   ],
   [
-    "the child stays cancelled if its grandparent is rolled back and retried twice",
+    "an operator retries the grandparent twice after unrelated rollbacks",
     { top: "Month", down: "Month", retries: 2 },
     "done",
     two
   ],
   [
-    "the child stays cancelled if its grandparent is retried in the state that called the parent",
+    "an operator retries the grandparent after an unrelated failure in the calling step",
     { top: "Month", down: "join", retries: 1 },
     "done",
     two
   ],
   [
-    "the child stays cancelled if a `.retry` policy of its grandparent calls the parent again",
+    "the grandparent's `.retry` policy calls the parent again",
     { top: "Month", down: "Batch", again: "retry" },
     "done",
     two
   ],
   [
-    "the child stays cancelled if its cancellation failed the parent and a guard calls the parent again",
+    "a guard calls the parent again after the cancellation failed the parent",
     { top: "Month", rule: Join.all, again: "guard" },
     "failed",
     []
   ],
   [
-    "the child runs again if its cancellation failed the parent and an operator retries the parent",
+    "an operator retries a parent that failed with the cancellation",
     { top: "Batch", rule: Join.all, retries: 1 },
     "done",
     all
   ],
   [
-    "the child runs again if its cancellation failed the grandparent and an operator retries the grandparent",
+    "an operator retries a grandparent that failed with the cancellation",
     { top: "Month", rule: Join.all, retries: 1 },
     "done",
     all
   ],
   [
-    "the child stays cancelled on retry even if `Join.atLeast` cannot succeed without it",
+    "an operator retries after `Join.atLeast` failed with too few successes",
     { top: "Month", rule: Join.atLeast(3), retries: 1 },
     "failed",
     []
   ],
   [
-    "the child stays cancelled on retry if it was another child's cancellation that failed the parent",
+    "an operator retries a parent that failed with another child's cancellation",
     { top: "Batch", failsOfSecond: true, retries: 1 },
     "done",
     two
@@ -184,7 +184,7 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
     Object.entries({ tolerance: Join.allSettled({ failures: 1 }), quorum: Join.atLeast(2) }).map(
       ([name, rule]) =>
         [
-          `the child stays cancelled when workflow ${top} is retried, if a ${name} join failed because another child also failed`,
+          `an operator retries workflow ${top} after another child's failure made a ${name} join fail`,
           { top, rule, down: "b", retries: 1 },
           "done",
           two
@@ -193,9 +193,9 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
   )
 ]
 
-describe.each(durableHosts)("retries after a child's cancellation (host: %s)", (host) => {
+describe.each(durableHosts)("retries after a child's cancellation (worker setup: %s)", (host) => {
   it.effect.each(stories)(
-    "rerunning a cancelled child requires an operator to retry a failure that the cancellation caused (expected: %s)",
+    "a cancelled child executes again only when an operator retries a run that failed with that child's cancellation (kind of retry: %s)",
     ([, story, status, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -206,7 +206,7 @@ describe.each(durableHosts)("retries after a child's cancellation (host: %s)", (
   )
 
   // An operator retries the grandparent, which then passes the parent a different input than the first time.
-  it.effect("a parent becomes blocked if it is rerun with a different input", () =>
+  it.effect("a parent becomes blocked if a retry of the grandparent changes the parent's input", () =>
     Effect.gen(function* () {
       const bank = new Bank()
       const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!

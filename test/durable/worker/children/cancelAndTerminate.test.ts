@@ -78,7 +78,11 @@ describe("parents terminated during a child's rollback", () => {
     )
   )
 
-  it.effect("a retried parent fails with `RunCancelled` after an operator has finished rolling back the child", () =>
-    terminatedAfter(12, (id, child) => Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)]))
+  it.effect(
+    "retrying the parent reports the child's cancellation if an operator has already finished the child's rollback",
+    () =>
+      terminatedAfter(12, (id, child) =>
+        Effect.all([Durable.undoAgain(Payout, child), minute, Durable.retry(Batch, id)])
+      )
   )
 })

@@ -38,7 +38,7 @@ it.effect.each([
   ["23 hours", "Shipped"],
   ["25 hours", "Expired"]
 ] as const)(
-  "a child accepts a signal sent before its own deadline, and ignores one sent later (time until the signal: %s, parent's exit: %s)",
+  "a child workflow accepts a signal only if the signal was sent before the child's deadline (time until the signal: %s)",
   ([after, exit]) =>
     Effect.gen(function* () {
       yield* Durable.start(Order, undefined, { id: "o" })

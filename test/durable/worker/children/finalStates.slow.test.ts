@@ -128,34 +128,39 @@ describe.each([
   ["join", "succeeds", 1, rejection],
   ["join", "exits", 1, /down/],
   ["branch", "fails", 1, rejection]
-] as const)("irreversible children (called via: %s, child's outcome: %s)", (place, way, charges, end) => {
-  // The child's work must not be repeated under a new idempotency key.
-  it.effect("a non-durable parent's retry policy does not duplicate its child's side effect", () =>
-    Effect.gen(function* () {
-      const { inMemory, keys } = setUp()
-      const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
-      assert.match(textOf(exit)!, end)
-      assert.strictEqual(keys.size, charges)
-    })
-  )
-
-  // The child's work must not be repeated under a new idempotency key.
-  it.effect.each([false, true])(
-    "a durable parent's retry policy does not duplicate its child's side effect (with crashes: %s)",
-    (hasCrashes) =>
+] as const)(
+  "children with work marked `final` (parent's step: %s, child's outcome: %s)",
+  (place, way, charges, end) => {
+    // The child's work must not be repeated under a new idempotency key.
+    // The step's retry policy triggers the retry.
+    it.effect("retrying a non-durable parent's step does not repeat the child's side effect", () =>
       Effect.gen(function* () {
-        const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
-        const exit = yield* Effect.gen(function* () {
-          yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
-          yield* Durable.start(Order, [place, way], { id: "o" })
-          yield* Effect.sleep("10 days")
-          return yield* Effect.exit(Durable.wait(Order, "o"))
-        }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+        const { inMemory, keys } = setUp()
+        const exit = yield* Order.run([place, way]).pipe(Effect.exit, Effect.provide(inMemory), passing)
         assert.match(textOf(exit)!, end)
         assert.strictEqual(keys.size, charges)
       })
-  )
-})
+    )
+
+    // The child's work must not be repeated under a new idempotency key.
+    // The step's retry policy triggers the retry.
+    it.effect.each([false, true])(
+      "retrying a durable parent's step does not repeat the child's side effect (with crashes: %s)",
+      (hasCrashes) =>
+        Effect.gen(function* () {
+          const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
+          const exit = yield* Effect.gen(function* () {
+            yield* keepUp(memory, durable, undefined, everywhere([hasCrashes]))
+            yield* Durable.start(Order, [place, way], { id: "o" })
+            yield* Effect.sleep("10 days")
+            return yield* Effect.exit(Durable.wait(Order, "o"))
+          }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), over(make(memory)))), passing)
+          assert.match(textOf(exit)!, end)
+          assert.strictEqual(keys.size, charges)
+        })
+    )
+  }
+)
 
 it.effect.each([
   ["ship", "exits", false],
@@ -165,7 +170,7 @@ it.effect.each([
   ["nested", "hangs", true],
   ["join", "succeeds", true]
 ] as const)(
-  "`Durable.retry` on a parent is rejected if it would rerun a child that has passed its point of no return (parent's step: %s, child: %s)",
+  "an operator cannot retry a parent if that would repeat a child's work that is marked `final` (parent's step: %s, child's outcome: %s)",
   ([place, way, cancels]) =>
     Effect.gen(function* () {
       const [{ durable, keys }, memory] = [setUp(), new MemoryDatabase()]
@@ -188,7 +193,7 @@ it.live.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
 ] as const)(
-  "an operator must explicitly rewind a parent to repeat its child's irreversible work (journal: %s)",
+  "retrying a parent repeats a child's irreversible work only if the operator passes the `visit` option (journal: %s)",
   ([, kind]) =>
     Effect.gen(function* () {
       const { durable, keys } = setUp()

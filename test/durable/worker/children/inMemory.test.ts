@@ -92,7 +92,8 @@ describe("worker restarts with non-durable children", () => {
       ...slowly
     })
 
-  it.effect("the child's compensation receives the original input, payload and store after a crash", () =>
+  // The data is the child's input, the step's payload and the contents of the child's store.
+  it.effect("a child's compensation receives the same data after a crash as the original step had", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       const payment = Payment.implement({
@@ -139,67 +140,73 @@ describe("worker restarts with non-durable children", () => {
   )
 
   // After the restart, the parent either completes or is terminated.
-  it.effect.each(["shutdown", "termination"])("a graceful shutdown does not undo the child's work (case: %s)", (end) =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
-      const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
-        Effect.gen(function* () {
-          const id = yield* Durable.start(Order, undefined)
-          yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
-          yield* Effect.andThen(up, Effect.sleep("5 seconds"))
-          if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
-          yield* Effect.exit(Durable.wait(Order, id))
-          return (yield* Durable.get(Order, id)).status
-        })
-      )
-      expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
-    })
+  it.effect.each(["shutdown", "termination"])(
+    "shutting down a worker gracefully does not compensate a child's completed steps (last interruption: %s)",
+    (end) =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const layer = Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), Workflow.layer(charging(bank)))
+        const status = yield* beside(Durable.client(Order), layer, (up, memory) =>
+          Effect.gen(function* () {
+            const id = yield* Durable.start(Order, undefined)
+            yield* Effect.scoped(Effect.andThen(upUntilStop(layer, memory), Effect.sleep("5 seconds")))
+            yield* Effect.andThen(up, Effect.sleep("5 seconds"))
+            if (end === "termination") yield* Durable.cancel(Order, id, { compensate: false })
+            yield* Effect.exit(Durable.wait(Order, id))
+            return (yield* Durable.get(Order, id)).status
+          })
+        )
+        expect([status, bank.charges.size, bank.refunds]).toEqual([end === "shutdown" ? "done" : "cancelled", 1, []])
+      })
   )
 
-  // A state marked `final` is a point of no return.
-  it.effect("cancelling a parent after a crash compensates nothing if its child had passed a point of no return", () =>
-    Effect.gen(function* () {
-      const bank = partner()
-      const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
-      expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
-      expect([bank.charges.size, bank.refunds]).toEqual([1, []])
-    })
+  // Work that precedes a state marked `final` is permanent.
+  it.effect(
+    "cancelling a parent after a crash does not compensate a child that had reached a state marked `final`",
+    () =>
+      Effect.gen(function* () {
+        const bank = partner()
+        const layer = Layer.provide(Durable.layer(order), Workflow.layer(charging(bank, true)))
+        expect(yield* killed(layer, "cancel")).toMatchObject({ status: "cancelled", left: 0 })
+        expect([bank.charges.size, bank.refunds]).toEqual([1, []])
+      })
   )
 
   // The `forEach` belongs to a non-durable grandchild, which starts from the beginning after the restart.
-  it.effect("a completed `forEach` item is compensated if the restarted workflow no longer includes it", () =>
-    Effect.gen(function* () {
-      const { charge, charges, refund } = partner()
-      const lists = [
-        ["lamp", "desk"],
-        ["desk", "chair"]
-      ]
-      const undone: Array<unknown> = []
-      const payment = Payment.implement({
-        Charge: Payment.forEach(
-          "Charge",
-          () => lists.shift()!,
-          (context) => Effect.as(charge(context), { price: 5 })
+  it.effect(
+    "a completed `forEach` item is compensated if the list of items no longer contains it after a restart",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges, refund } = partner()
+        const lists = [
+          ["lamp", "desk"],
+          ["desk", "chair"]
+        ]
+        const undone: Array<unknown> = []
+        const payment = Payment.implement({
+          Charge: Payment.forEach(
+            "Charge",
+            () => lists.shift()!,
+            (context) => Effect.as(charge(context), { price: 5 })
+          )
+            .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const checkout = Checkout.implement({
+          Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
+        })
+        const outer = Order.implement({
+          Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
+        })
+        const layer = Layer.provide(
+          Durable.layer(outer),
+          Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
         )
-          .compensate((context) => Effect.as(refund(context), void undone.push(context.item, context.value)))
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+        expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
+        expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
+        expect(undone).toEqual(["lamp", { price: 5 }])
       })
-      const checkout = Checkout.implement({
-        Pay: Workflow.call(Payment, () => 25, { Paid: ({ to }) => to.Paid() })
-      })
-      const outer = Order.implement({
-        Pay: Workflow.call(Checkout, () => undefined, { Paid: ({ to }) => to.Paid() })
-      })
-      const layer = Layer.provide(
-        Durable.layer(outer),
-        Layer.provide(Workflow.layer(checkout), Workflow.layer(payment))
-      )
-      expect(yield* killed(layer, "continue")).toMatchObject({ status: "done", left: 0 })
-      expect([...charges].map((key) => key.split(".").at(-1))).toEqual(["desk", "chair"])
-      expect(undone).toEqual(["lamp", { price: 5 }])
-    })
   )
 
   it.effect("cancelling a parent after a crash compensates the steps of its durable grandchild", () =>
@@ -220,22 +227,24 @@ describe("worker restarts with non-durable children", () => {
   )
 
   // The result holds a function, so it could not be stored. Cancelling the parent then fails the run.
-  it.effect("a child's branch needs manual compensation if its result was lost in a crash", () =>
-    Effect.gen(function* () {
-      const { charge, charges } = partner()
-      const payment = Payment.implement({
-        Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
-          .compensate({ card: ({ value }) => value.cancel() })
-          .join(Join.all, (context) => next(context)),
-        ...slowly
+  it.effect(
+    "a cancelled parent fails and asks for manual compensation if a crash lost the result of a child's branch",
+    () =>
+      Effect.gen(function* () {
+        const { charge, charges } = partner()
+        const payment = Payment.implement({
+          Charge: Payment.split("Charge", { card: (context) => Effect.as(charge(context), { cancel: () => {} }) })
+            .compensate({ card: ({ value }) => value.cancel() })
+            .join(Join.all, (context) => next(context)),
+          ...slowly
+        })
+        const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
+        expect(ended).toMatchObject({ status: "failed", left: 1 })
+        expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
       })
-      const ended = yield* killed(Layer.provide(Durable.layer(order), Workflow.layer(payment)), "cancel")
-      expect(ended).toMatchObject({ status: "failed", left: 1 })
-      expect(ended?.failure).toContain(`Undo the work '${[...charges][0]}' of 'Payment' by hand`)
-    })
   )
 
-  it.effect("compensations never reuse an idempotency key from before the crash", () =>
+  it.effect("each failed attempt is compensated under a different idempotency key, before and after a crash", () =>
     Effect.gen(function* () {
       const undone: Array<readonly [key: string, work: string]> = []
       const payment = Payment.implement({
@@ -254,24 +263,27 @@ describe("worker restarts with non-durable children", () => {
   )
 
   // The parent is blocked once the count exceeds `maxRecoveries`.
-  it.effect("a child's progress does not reset its parent's crash count", () => {
-    const { charge, refund } = partner()
-    const payment = Payment.implement({
-      Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
-        { Confirm: refund },
-        { unfinished: refund }
-      ),
-      ...slowly
-    })
-    const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
-    return beside(Durable.client(Order), layer, (up) =>
-      Effect.gen(function* () {
-        const id = yield* Durable.start(Order, undefined)
-        for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
-        expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+  it.effect(
+    "a parent becomes blocked after repeated crashes, although its child completes a step between the crashes",
+    () => {
+      const { charge, refund } = partner()
+      const payment = Payment.implement({
+        Charge: Payment.task("Charge", (context) => Effect.as(charge(context), next(context))).compensate(
+          { Confirm: refund },
+          { unfinished: refund }
+        ),
+        ...slowly
       })
-    )
-  })
+      const layer = Layer.provide(Durable.layer(order, { maxRecoveries: 2 }), Workflow.layer(payment))
+      return beside(Durable.client(Order), layer, (up) =>
+        Effect.gen(function* () {
+          const id = yield* Durable.start(Order, undefined)
+          for (let n = 0; n < 4; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("5 seconds")))
+          expect((yield* Durable.get(Order, id)).status).toBe("blocked")
+        })
+      )
+    }
+  )
 })
 
 describe.each([

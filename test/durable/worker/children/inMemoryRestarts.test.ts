@@ -69,29 +69,32 @@ const restarted = (
   })
 
 // The parent is durable, so a new process reruns the child from the start.
-describe.each(["state", "item"] as const)("non-durable children across restarts (called from: %s)", (callSite) => {
-  // The parent also warns about each such item.
-  it.effect.each(ends)(
-    "a completed `forEach` item is compensated if the restarted child skips it (worker ended by: %s)",
-    (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
-        assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
-        office.bank.check("b", "report")
-      })
-  )
+describe.each(["state", "item"] as const)(
+  "non-durable children across restarts (caller in the parent: %s)",
+  (callSite) => {
+    // The parent also warns about each such item.
+    it.effect.each(ends)(
+      "a completed `forEach` item is compensated if the child's list of items no longer contains it after a restart (worker ended by: %s)",
+      (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const list = () => ["a", "b", "c"].filter((name) => name === "b" || !office.paid.has(name))
+          assert.deepStrictEqual(yield* restarted(office, callSite, end, list), ["a", "c"])
+          office.bank.check("b", "report")
+        })
+    )
 
-  it.effect.each(ends)(
-    "a `forEach` item takes effect once if the restarted child repeats it (worker ended by: %s)",
-    (end) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
-        office.bank.check("a", "b", "report")
-      })
-  )
-})
+    it.effect.each(ends)(
+      "a restarted child does not duplicate the side effect of a `forEach` item that completed before the restart (worker ended by: %s)",
+      (end) =>
+        Effect.gen(function* () {
+          const office = new Office()
+          assert.deepStrictEqual(yield* restarted(office, callSite, end, () => ["a", "b"]), [])
+          office.bank.check("a", "b", "report")
+        })
+    )
+  }
+)
 
 // A durable grandparent starts the parent again after a crash.
 it.effect("a durable child is compensated if its non-durable parent no longer calls it after a crash", () =>

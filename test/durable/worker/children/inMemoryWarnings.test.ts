@@ -52,16 +52,22 @@ it.live.each([
   [["Order"], "Durable workflow 'Order' calls 'Payment'"],
   [["Order", "Payment"], "Durable workflow 'Order' calls 'Checkout'"]
 ] as const)(
-  "a durable parent warns once about a non-durable child that has compensations (workflows that are durable: %s)",
+  "a durable parent warns once about a non-durable child that has compensations (durable workflows in the call chain: %s)",
   ([durable, warning]) =>
     Effect.map(twice(durable), (log) => assert.deepStrictEqual(log, [warning, "charge", "charge"]))
 )
 
-it.live("the warning about non-durable children applies only to a durable parent whose child has compensations", () =>
-  Effect.gen(function* () {
-    for (const log of yield* Effect.all([twice(["Order", "Checkout", "Payment"]), twice([]), twice(["Order"], false)]))
-      assert.deepStrictEqual(log, ["charge", "charge"])
-  })
+it.live(
+  "no warning is logged if the child is durable, the parent is non-durable, or the child has no compensations",
+  () =>
+    Effect.gen(function* () {
+      for (const log of yield* Effect.all([
+        twice(["Order", "Checkout", "Payment"]),
+        twice([]),
+        twice(["Order"], false)
+      ]))
+        assert.deepStrictEqual(log, ["charge", "charge"])
+    })
 )
 
 class Plan extends Workflow.define("Plan")
@@ -80,7 +86,7 @@ class Bill extends Workflow.define("Bill")
 
 // The parent's transition leads to a state marked `final`.
 it.live(
-  "a parent's delayed transition does not accidentally trigger the compensation of a completed non-durable child",
+  "a parent does not compensate a completed non-durable child when the parent enters its next state after a delay",
   () =>
     Effect.gen(function* () {
       let refunds = 0

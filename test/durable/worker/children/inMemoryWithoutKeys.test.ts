@@ -30,7 +30,7 @@ const calls = {
       "AddTax",
       Workflow.call(Tax, ({ payload }) => payload, { Ok: ({ to }) => to.Ok() })
     ),
-  "items that call": () =>
+  "a `forEach` of calls": () =>
     Quote.forEach(
       "AddTax",
       ({ payload }) => [{ payload }],
@@ -63,7 +63,7 @@ const restarted = (
 }
 
 it.effect.each(Object.entries(calls))(
-  "a non-durable child can be restarted with a different input if it used no idempotency key (step: %s)",
+  "a non-durable child can receive a different input after a worker restart if the child used no idempotency key (calling step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       let lookups = 0
@@ -74,7 +74,7 @@ it.effect.each(Object.entries(calls))(
 
 // The parent is durable, and the child is not.
 it.effect.each(Object.entries(calls))(
-  "a parent stops rather than let a restarted child reuse an idempotency key with a different input (step: %s)",
+  "a parent becomes blocked if a worker restart changes the input of a child that used an idempotency key (calling step: %s)",
   ([, AddTax]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -85,7 +85,7 @@ it.effect.each(Object.entries(calls))(
 )
 
 // The items belong to a non-durable child, and their handler has no access to an idempotency key.
-it.effect("a `forEach` does not trigger its items' getters when its handler uses no idempotency key", () =>
+it.effect("a `forEach` does not read the properties of its items if no idempotency key is needed", () =>
   Effect.gen(function* () {
     let reads = 0
     const item = {
