@@ -16,7 +16,7 @@ const commandsOf = (script: string): ReadonlyArray<string> =>
 const examples = readdirSync(join(root, "examples")).filter((name) => name in scripts)
 
 it.each(["prepare", "build", "setup", "playground", ...examples])(
-  "the npm script `%s` uses only syntax that means the same in `cmd.exe` and a POSIX shell",
+  "an npm script uses syntax that means the same in `cmd.exe` and a POSIX shell (script: %s)",
   (script) => {
     for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
   }

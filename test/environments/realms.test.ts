@@ -70,7 +70,7 @@ it.each([
   "new (class Object {})()",
   "new (class Date extends globalThis.Date {})()",
   "Object.create(Object.create(null))"
-])("`localPrototypeOf` does not mistake a custom prototype for a built-in one (value: `%s`)", (source) => {
+])("`localPrototypeOf` does not mistake an object's custom prototype for a built-in one (object: %s)", (source) => {
   for (const value of [foreign(source), local(source)])
     expect(localPrototypeOf(value)).toBe(Object.getPrototypeOf(value))
 })

@@ -35,7 +35,7 @@ it.each([
   ]),
   ["node@20", "PostgreSQL"] as const
 ])(
-  "on %s, a run stored in %s resumes with the same idempotency key after its process is killed",
+  "a run resumes with the same idempotency key after its process is killed (runtime and journal: %s, %s)",
   async (runtime, journal) => {
     const [program, args, options] = shop(runtime, "hang", journal)
     const first = spawn(program, args, { ...options, ...limited, stdio: ["ignore", "pipe", "inherit"] })

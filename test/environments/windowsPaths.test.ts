@@ -28,9 +28,11 @@ it.effect.each([
   ["../orders.db", "C:\\Users\\me\\orders.db"],
   ["D:\\data\\orders.db", "D:\\data\\orders.db"],
   ["\\\\server\\share\\orders.db", "\\\\server\\share\\orders.db"]
-] as const)("on Windows, the CLI resolves the path argument %s to %s", ([given, meant]) =>
-  Effect.gen(function* () {
-    const services = yield* servicesOnWindows
-    expect(yield* Effect.provideContext(Primitive.Path("either").parse(given), services)).toBe(meant)
-  })
+] as const)(
+  "on Windows, the CLI resolves a path argument to an absolute Windows path (argument: %s)",
+  ([given, meant]) =>
+    Effect.gen(function* () {
+      const services = yield* servicesOnWindows
+      expect(yield* Effect.provideContext(Primitive.Path("either").parse(given), services)).toBe(meant)
+    })
 )

@@ -41,7 +41,7 @@ describe("parsing an OpenRTB bid request", () => {
         imp: [{ id: "1", banner: null, video: {}, bidfloor: null, bidfloorcur: null, pmp: null }]
       }
     ]
-  ])("a request is accepted if it has %s", (_, more) => {
+  ])("the parser accepts a request that the specification allows (content of the request: %s)", (_, more) => {
     expect(() => decode(JSON.parse(JSON.stringify({ ...request, ...more })))).not.toThrow()
   })
 
@@ -83,10 +83,13 @@ describe("parsing an OpenRTB bid request", () => {
       'Expected a value greater than or equal to 0 at ["imp"][0]["bidfloor"]'
     ],
     ["a string in place of a number", { tmax: "120" }, 'Expected number | null at ["tmax"]']
-  ])("a request is rejected if it has %s", async (_, more, issue) => {
-    const malformed = await Effect.runPromise(Effect.flip(parseRequest(JSON.stringify({ ...request, ...more }))))
-    expect(malformed.issues).toEqual([issue])
-  })
+  ])(
+    "the parser rejects an invalid request and names the problem (mistake in the request: %s)",
+    async (_, more, issue) => {
+      const malformed = await Effect.runPromise(Effect.flip(parseRequest(JSON.stringify({ ...request, ...more }))))
+      expect(malformed.issues).toEqual([issue])
+    }
+  )
 
   it("the error message lists every problem of a request, but cuts a very long list short", async () => {
     const wrong = (count: number) =>
@@ -107,7 +110,7 @@ describe("parsing an OpenRTB bid request", () => {
     ['{"id": "a\tb"}', '"\\t" is not expected at line 1, column 10'],
     ['{"at": 01}', '"1" is not expected at line 1, column 9'],
     [`{"id": "${"r".repeat(100_000)}", nil: 1}`, '"n" is not expected at line 1, column 100012']
-  ])("the error for invalid JSON gives the line and column of the problem: %s", async (text, issue) => {
+  ])("the error for invalid JSON gives the line and column of the problem (JSON text: %s)", async (text, issue) => {
     const malformed = await Effect.runPromise(Effect.flip(parseRequest(text)))
     expect(malformed.message).toBe(`No JSON: ${issue}`)
   })
@@ -176,9 +179,12 @@ describe("parsing an OpenRTB bid response", () => {
     ["an empty list of bids", { id: "r", seatbid: [] }],
     ["only a reason for not bidding", { id: "r", nbr: 2 }],
     ["null in its optional fields", { id: "r", seatbid: null, nbr: 2, cur: null }]
-  ])("a response with %s is read as having no bids", (_, answer) => {
-    expect(read(answer).seatbid).toEqual([])
-  })
+  ])(
+    "a response is parsed as having no bids if its list of bids is missing or empty (content of the response: %s)",
+    (_, answer) => {
+      expect(read(answer).seatbid).toEqual([])
+    }
+  )
 
   it("a response with extra fields and no buyer name is parsed unchanged", () => {
     const answer = {
@@ -195,7 +201,7 @@ describe("parsing an OpenRTB bid response", () => {
     ["price", { price: null }],
     ["price", { price: -1 }],
     ["impid", { impid: 1 }]
-  ])("a response is rejected if a bid has an invalid `%s`", (_, wrong) => {
+  ])("a response is rejected if one of its bids has an invalid field (field: %s)", (_, wrong) => {
     expect(() => read({ id: "r", seatbid: [{ bid: [{ ...bid, ...wrong }] }] })).toThrow()
   })
 })

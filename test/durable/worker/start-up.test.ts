@@ -24,7 +24,8 @@ const migrations = [Durable.migrate(Before, Order, {})]
 
 const on = (journal: Durable.Journal) => Layer.succeed(Durable.Journal, journal)
 
-it.live("a new worker does not scan old signals that were sent to other workflows' runs before it started", () =>
+// The signals were sent before the worker started.
+it.live("a new worker does not read old signals that belong to other workflows", () =>
   Effect.gen(function* () {
     const journal = yield* yield* sqliteJournal
     yield* journal.create(newRun("other", { workflow: "Other" }))

@@ -27,8 +27,9 @@ const cases = ["start", "late answer", "client", "signal"].flatMap((way) =>
   ["own", "list"].flatMap((slow) => [0, 2].map((earlier) => ({ way, slow, earlier })))
 )
 
+// A journal method is held up during start-up, so that a new run is created before the worker counts the runs.
 it.effect.each(cases)(
-  "a worker's start-up log counts just the runs that existed before the worker started (existing runs: $earlier, new run created by: $way, journal call delayed at start-up: $slow)",
+  "a worker does not count newly created runs in its start-up log message (existing runs: $earlier, source of the new run: $way, slow journal method: $slow)",
   ({ earlier, slow, way }) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

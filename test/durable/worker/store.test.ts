@@ -101,11 +101,11 @@ const cases = [
 const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
 
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
-  "store changes in failed attempts (run executed by: %s)",
+  "the store after failed attempts (executor of the run: %s)",
   (executor) => {
     // The run waits after the failure, and must not repeat the change when it continues.
     it.effect.each(cases)(
-      "the run's store keeps a failed attempt's change exactly once (source of the change: %s)",
+      "a failed attempt of a step changes the run's store exactly once (source of the change: %s)",
       ([, Pay, expected]) =>
         Effect.gen(function* () {
           const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
@@ -140,15 +140,17 @@ const fallingBack = split(downAtFirst)
 it.effect.each([
   ...cases.slice(1, -2),
   ["a branch whose `catch` succeeds", fallingBack, ["card", "cheque", "mail"]] as const
-])("a crash during a wait neither repeats nor loses changes to the store (changed by: %s)", ([, Pay, expected]) =>
-  beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay })), (up) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Payout, undefined, { id: "p" })
-      yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
-      yield* Effect.andThen(Effect.delay(up, "2 hours"), Effect.sleep("5 minutes"))
-      expect(yield* lines).toEqual(["done", expected])
-    })
-  )
+])(
+  "a crash neither repeats nor loses changes to the store while a branch waits for a retry (source of the change: %s)",
+  ([, Pay, expected]) =>
+    beside(Durable.client(Payout), Durable.layer(Payout.implement({ Pay })), (up) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payout, undefined, { id: "p" })
+        yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 minute")))
+        yield* Effect.andThen(Effect.delay(up, "2 hours"), Effect.sleep("5 minutes"))
+        expect(yield* lines).toEqual(["done", expected])
+      })
+    )
 )
 
 // The overwriting branch reads and sets the key, and then fails.

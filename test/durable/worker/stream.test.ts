@@ -96,7 +96,7 @@ describe("events in a run's stream", () => {
   )
 
   // The events that the signal handlers emit are kept.
-  it.effect("the stream discards a handler's events if a signal interrupts that handler", () =>
+  it.effect("the stream discards the events that a step has emitted if a signal interrupts the step", () =>
     Effect.gen(function* () {
       const Think = saying.on({
         Say: ({ emit, signal, stay, to }) => Effect.as(emit.Token(signal), signal === "stop" ? to.Done("") : stay())
@@ -132,7 +132,7 @@ describe("events in a run's stream", () => {
     })
   )
 
-  it.effect("cancelling a polling run keeps the events from the polls that have already finished", () =>
+  it.effect("cancelling a run during a polling step keeps the events that the step's finished polls emitted", () =>
     Effect.gen(function* () {
       let calls = 0
       const Think = Chat.poll(
@@ -150,7 +150,7 @@ describe("events in a run's stream", () => {
   )
 
   // `keep` asks for the event to be saved in the run's stream, which needs a journal.
-  it.effect("emitting an event with the `keep` option does not fail in a run that has no journal", () =>
+  it.effect("a run without a journal can emit an event that would normally be saved in the journal", () =>
     Effect.gen(function* () {
       const chat = Chat.implement({ Think: ({ emit, to }) => Effect.as(emit.Token("a"), to.Done("a")) })
       expect(yield* chat.run()).toEqual({ _tag: "Done", payload: "a" })
@@ -158,7 +158,7 @@ describe("events in a run's stream", () => {
   )
 })
 
-describe("a crash at any journal write", () => {
+describe("a run's event stream after crashes", () => {
   /**
    * Crashes the worker at each write in turn. The run's outcome lists the text of every call whose events must be kept.
    */
@@ -198,8 +198,9 @@ describe("a crash at any journal write", () => {
     atEachWrite(Durable.layer(Chat.implement({ Think: (context) => Effect.map(unique(context), context.to.Done) })))
   )
 
+  // Both the crash and a retry of the state can make the parallel branches execute again.
   it.effect(
-    "when parallel branches are retried, the run's stream keeps just the events from each branch's last execution",
+    "the stream keeps the events from a branch's last execution, and discards those from earlier executions",
     () => {
       const Think = Chat.split("Think", {
         stored: unique,
@@ -248,7 +249,7 @@ describe("a crash at any journal write", () => {
   )
 })
 
-it.effect("terminating a run after a crash discards the events from its unfinished step", () =>
+it.effect("terminating a run after a crash discards the stream events that an unfinished step had emitted", () =>
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const layer = Durable.layer(Chat.implement({ Think: saying }), { maxRecoveries: 0 })
@@ -280,14 +281,14 @@ describe("failures to save an event", () => {
       return Exit.isFailure(exit) ? Cause.pretty(exit.cause) : ""
     })
 
-  // The handler does not await `emit`, and still dies.
-  it.effect("a handler dies if an event does not match the schema", () =>
+  // The handler does not await `emit`, and still fails with the defect.
+  it.effect("emitting an event causes a defect if the event does not match its declared schema", () =>
     Effect.gen(function* () {
       expect(yield* defectOf(async (emit) => void emit.Token(""))).toContain("event 'Token' does not match its schema")
     })
   )
 
-  it.effect("a handler dies if an event exceeds `payloadLimit`", () =>
+  it.effect("emitting an event causes a defect if the event is larger than the `payloadLimit` option allows", () =>
     Effect.gen(function* () {
       expect(yield* defectOf((emit) => emit.Token("a".repeat(1000)))).toContain(
         "'Token', given by state 'Think', has 1002 bytes"
@@ -295,7 +296,7 @@ describe("failures to save an event", () => {
     })
   )
 
-  it.effect("a handler dies if it emits too many events without waiting for them to be saved", () =>
+  it.effect("a step fails with a defect if it emits a flood of events without waiting for them to be saved", () =>
     Effect.gen(function* () {
       const defect = yield* defectOf(async (emit) => {
         await emit.Token("first")
@@ -305,7 +306,7 @@ describe("failures to save an event", () => {
     })
   )
 
-  it.effect("a handler dies if too many events are waiting for an unresponsive journal", () =>
+  it.effect("a step fails with a defect if it keeps emitting events while the journal is unresponsive", () =>
     Effect.gen(function* () {
       const back = Latch.makeUnsafe()
       let count = 0
@@ -418,22 +419,21 @@ describe("warnings about lost events", () => {
       })
     )
 
-  it.effect(
-    "`emit` causes no false warning if its Effect is executed in a callback, executed twice, or skipped by a failure",
-    () =>
-      Effect.gen(function* () {
-        const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
-          const dot = emit.Token(".")
-          if (attempt === 1) return yield* down
-          yield* model((token) => Effect.runSync(emit.Token(token)))
-          yield* Effect.all([dot, dot])
-          return to.Done("")
-        }).retry({ times: 1 })
-        expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
-          logs: [],
-          result: ["Kept ab.."]
-        })
+  // The Effect that `emit` returns is executed in a callback, executed twice, or never reached when the step fails.
+  it.effect("no warning about lost events is logged when a step uses `emit` correctly", () =>
+    Effect.gen(function* () {
+      const Think = Chat.task("Think", function* ({ attempt, emit, to }) {
+        const dot = emit.Token(".")
+        if (attempt === 1) return yield* down
+        yield* model((token) => Effect.runSync(emit.Token(token)))
+        yield* Effect.all([dot, dot])
+        return to.Done("")
+      }).retry({ times: 1 })
+      expect(yield* logged(texts(Durable.layer(Chat.implement({ Think }))))).toEqual({
+        logs: [],
+        result: ["Kept ab.."]
       })
+    })
   )
 
   it.effect("a durable parent warns that a non-durable child's events are not stored", () =>

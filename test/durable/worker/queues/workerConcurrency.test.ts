@@ -47,7 +47,7 @@ const slowJournal = (memory = new MemoryDatabase()) => Layer.succeed(Durable.Jou
 const ids = Array.makeBy(30, String)
 const awaitAll = Effect.forEach(ids, (id) => Durable.wait(Render, id))
 
-describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
+describe.each([1, 2, 5])("a worker's concurrency limit (limit: %i)", (concurrency) => {
   const setUp = () => {
     const meter = makeMeter()
     const render = Render.implement({
@@ -59,7 +59,7 @@ describe.each([1, 2, 5])("a worker with `concurrency: %i`", (concurrency) => {
   }
 
   it.live.each([1, 2, 3])(
-    "the worker uses all of its slots, and no more, while runs start and wake up (seed %i)",
+    "a worker reaches its limit but never exceeds it while runs start and wake up (random seed: %i)",
     (seed) => {
       const { meter, worker } = setUp()
       const request = (id: string) =>

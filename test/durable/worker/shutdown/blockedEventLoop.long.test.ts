@@ -7,8 +7,9 @@ import { newSchema, serverOfTests } from "../../postgres.ts"
 
 const server = serverOfTests()
 
+// Each freeze outlasts the worker's lease on the run, so another worker takes the run over.
 it.each(["a file", "a server"])(
-  "a run becomes blocked if its step keeps freezing the event loop for longer than the lease (journal in %s)",
+  "a run is marked as blocked if its step repeatedly freezes the worker's event loop (location of the journal: %s)",
   async (kind) => {
     const folder = mkdtempSync(join(tmpdir(), "sluice-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))

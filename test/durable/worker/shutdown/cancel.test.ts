@@ -51,33 +51,32 @@ class Tab extends Workflow.define("Tab")
   .exit("Closed")
   .start("Charge") {}
 
-it.effect(
-  "a run is rolled back if it is cancelled while the worker is still reading the run's large backlog of signals",
-  () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const journal = make()
-      const tab = Tab.implement({
-        Charge: Tab.task("Charge", (context) =>
-          Effect.as(bank.pay("card", context), context.to.Open.after("1 day"))
-        ).compensate({ Open: bank.refund }),
-        Open: Tab.task("Open", ({ to }) => to.Closed()).on({ Add: ({ stay }) => stay() })
-      })
-      const slow: Durable.Journal = {
-        ...journal,
-        inbox: (...given) => Effect.delay(journal.inbox(...given), "2 seconds")
-      }
-      const process = Layer.provide(Durable.layer(tab), Layer.succeed(Durable.Journal, slow))
-      const client = Layer.provide(Durable.client(Tab), Layer.succeed(Durable.Journal, journal))
-      const scenario = Effect.gen(function* () {
-        const id = yield* Effect.provide(Effect.tap(Durable.start(Tab, undefined), Effect.sleep("1 minute")), process)
-        yield* Effect.provide(Effect.replicateEffect(Tab.signal(id, "Add"), firstSignals), client)
-        const cancelled = Effect.delay(Durable.cancel(Tab, id), "1 second").pipe(
-          Effect.andThen(Effect.delay(Durable.get(Tab, id), "1 hour"))
-        )
-        return (yield* Effect.provide(cancelled, process)).status
-      })
-      expect(yield* passing(scenario)).toBe("cancelled")
-      bank.check()
+// Loading is slow here: the run has many unread signals, and the journal takes a while to return them.
+it.effect("cancelling a run compensates its steps when a worker is still loading the run", () =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const journal = make()
+    const tab = Tab.implement({
+      Charge: Tab.task("Charge", (context) =>
+        Effect.as(bank.pay("card", context), context.to.Open.after("1 day"))
+      ).compensate({ Open: bank.refund }),
+      Open: Tab.task("Open", ({ to }) => to.Closed()).on({ Add: ({ stay }) => stay() })
     })
+    const slow: Durable.Journal = {
+      ...journal,
+      inbox: (...given) => Effect.delay(journal.inbox(...given), "2 seconds")
+    }
+    const process = Layer.provide(Durable.layer(tab), Layer.succeed(Durable.Journal, slow))
+    const client = Layer.provide(Durable.client(Tab), Layer.succeed(Durable.Journal, journal))
+    const scenario = Effect.gen(function* () {
+      const id = yield* Effect.provide(Effect.tap(Durable.start(Tab, undefined), Effect.sleep("1 minute")), process)
+      yield* Effect.provide(Effect.replicateEffect(Tab.signal(id, "Add"), firstSignals), client)
+      const cancelled = Effect.delay(Durable.cancel(Tab, id), "1 second").pipe(
+        Effect.andThen(Effect.delay(Durable.get(Tab, id), "1 hour"))
+      )
+      return (yield* Effect.provide(cancelled, process)).status
+    })
+    expect(yield* passing(scenario)).toBe("cancelled")
+    bank.check()
+  })
 )

@@ -15,9 +15,9 @@ const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.afte
 
 const minutes = (count: number) => Effect.repeat(TestClock.adjust("30 seconds"), { times: 2 * count - 1 })
 
-// The old process starts before or after the new one. It is killed while a run that it executed is waiting.
+// Both processes are alive during the deploy. The old one is killed while a run that it executed is waiting.
 it.effect.each(["before", "after"])(
-  "a deploy adds its new timer to runs that the old code leaves waiting (old process starts: %s)",
+  "a timer from new code fires for a run that old code left waiting (start of the old process: %s the new one)",
   (when) =>
     Effect.gen(function* () {
       const real = yield* Effect.flatten(memoryJournal)

@@ -161,7 +161,7 @@ const waits = expect.stringContaining("waits for the Promise of")
 
 describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
-    "the run is reported as stalled for as long as it waits for the Promise (final status: %s)",
+    "a run's `stalled` field is set while a hung Promise keeps the run from ending (status once the Promise resolves: %s)",
     (status) =>
       Effect.gen(function* () {
         const { answer, boot, get, seen } = yield* started(kind, status === "failed" ? "1 second" : undefined)
@@ -194,7 +194,7 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
     it.effect.each(["close", "work"] as const)(
-      "the next process repeats the hung step with the same idempotency key (how the first process stops: %s)",
+      "a new worker repeats a hung step with the same idempotency key (way of stopping the old worker: %s)",
       (how) =>
         Effect.gen(function* () {
           const { answer, boot, get, seen, work } = yield* started(kind)
@@ -239,8 +239,7 @@ describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kin
       })
   )
 
-  // The run is cancelled while the next process is repeating the step.
-  it.effect("a cancelled run compensates a hung step that succeeds after the restart", () =>
+  it.effect("cancelling a run while a new worker repeats a hung step compensates the step once it succeeds", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
@@ -252,8 +251,8 @@ describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kin
   )
 })
 
-// Nobody knows whether the abandoned step took effect, so an operator must check it.
-it.effect("a run fails if a signal makes it skip a step that hung during a shutdown", () =>
+// The step hangs, and a shutdown abandons it. Nobody knows whether it took effect, so an operator must check it.
+it.effect("a restarted run fails if a signal handler leaves the state before a hung step can be repeated", () =>
   Effect.gen(function* () {
     const { answer, asClient, boot, get, seen } = yield* started("Left")
     yield* Effect.andThen((yield* boot).close, pass(2))
@@ -267,11 +266,11 @@ it.effect("a run fails if a signal makes it skip a step that hung during a shutd
 
 // A shutdown abandons the step while its Promise is hung.
 it.effect.each([
-  ["the run fails if that branch then loses a `Join.any`", "Race", "failed"],
-  ["a successful retry with the same key completes the run", "Busy", "done"],
-  ["the run fails even if a `catch` handles the repeated call's error", "Caught", "failed"]
+  ["it loses a `Join.any` race", "Race", "failed"],
+  ["it succeeds on a retry", "Busy", "done"],
+  ["it fails and a `catch` handles the error", "Caught", "failed"]
 ] as const)(
-  "a run's outcome depends on whether a step that hung at shutdown succeeds after the restart (scenario: %s)",
+  "a run completes if its hung step succeeds after a restart, and otherwise fails (result of the repeated step: %s)",
   ([, kind, status]) =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
@@ -283,7 +282,7 @@ it.effect.each([
     })
 )
 
-it.effect("a run is no longer reported as stalled after another process takes over", () =>
+it.effect("restarting a worker clears the `stalled` field of a run that was waiting for a hung Promise", () =>
   Effect.gen(function* () {
     const { boot, get } = yield* started("Limited")
     const { close } = yield* boot
@@ -322,13 +321,13 @@ it.effect(
 )
 
 // A process shuts down while the step's Promise is hung. Each step has an `unfinished` compensation.
-describe("compensating steps left hanging at shutdown", () => {
+describe("compensation of hung steps after shutdown", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
   it.effect.each(covered)(
-    "a hung step stays in a cancelled run's `Durable.toUndo` list until an operator resolves the step (kind of step: '%s')",
+    "`Durable.toUndo` lists a cancelled run's hung step until an operator calls `Durable.resolve` (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
         const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -345,7 +344,7 @@ describe("compensating steps left hanging at shutdown", () => {
 
   // The run is cancelled while the next process is repeating the step.
   it.effect.each(covered)(
-    "a hung step needs no manual compensation if it succeeds after the restart (kind of step: '%s')",
+    "a hung step needs no manual compensation if a new worker repeats the step successfully (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -364,7 +363,7 @@ describe("compensating steps left hanging at shutdown", () => {
   // When the next process repeats the step, the step loses a race or fails once.
   // The run completes anyway, and the outcome of the hung call remains unknown.
   it.effect.each(["Race", "Busy"] as const)(
-    "a completed run still lists a hung step as possibly needing manual compensation (kind of step: '%s')",
+    "`Durable.toUndo` lists a hung attempt of a step after the run completes without that attempt (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
         const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
@@ -378,7 +377,8 @@ describe("compensating steps left hanging at shutdown", () => {
       })
   )
 
-  it.effect("retrying a cancelled run gives a new idempotency key to a hung step that was compensated", () =>
+  // The step hangs, the run is cancelled, and the process shuts down. The next process compensates the step.
+  it.effect("a compensated step gets a new idempotency key when its run is retried", () =>
     Effect.gen(function* () {
       const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
       const { cancel, close } = yield* boot

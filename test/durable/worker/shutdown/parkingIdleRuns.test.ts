@@ -166,7 +166,7 @@ describe.each([
 
   // Each run is unloaded while a compensation waits for a retry, and is reloaded when that retry is due.
   describe("reloaded runs", () => {
-    test("reloading a run does not repeat a failed attempt that is being compensated", () =>
+    test("reloading a run does not repeat a step's failed attempt while that attempt is being compensated", () =>
       Effect.gen(function* () {
         const { lines, note, refund } = diary()
         const Pay = Order.task("Pay", ({ attempt, to }) =>
@@ -199,8 +199,8 @@ describe.each([
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    // The run wakes up to compensate the execution that lost.
-    test("reloading a run does not repeat a step whose `.guard` started two concurrent attempts", () =>
+    // The step's `.guard` starts both attempts. The run wakes up to compensate the one that lost.
+    test("reloading a run does not repeat a step that has finished a race between two of its own attempts", () =>
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const keys = new Set<string>()
@@ -220,7 +220,7 @@ describe.each([
       }))
 
     // A second signal is still unread when the run is reloaded.
-    test("reloading a run does not restart a `split` that was stopped by a timer", () =>
+    test("reloading a run does not restart parallel branches that their state's timer has interrupted", () =>
       Effect.gen(function* () {
         const { lines, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24), note: Workflow.signal("Note") })
@@ -258,9 +258,9 @@ describe.each([
       }))
   })
 
-  describe("waiting branches", () => {
+  describe("runs with waiting branches", () => {
     // The run is reloaded for each retry of another branch.
-    test("reloading a run does not apply a finished branch's store update a second time", () =>
+    test("reloading a run does not repeat a change that a finished branch made to the store", () =>
       Effect.gen(function* () {
         const { flaky, lines, note } = diary()
         const Pay = Order.split("Pay", {
@@ -328,7 +328,7 @@ describe.each([
         expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
       }))
 
-    test("an unloaded run wakes up for a signal or a timeout", () =>
+    test("an unloaded run wakes up to handle a signal or a timeout while a branch is still waiting", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
@@ -371,7 +371,7 @@ describe.each([
       }))
   })
 
-  test("a parent is unloaded while waiting for a child workflow inside a `.guard`", () =>
+  test("a parent run is unloaded while it waits for a child workflow in a step wrapped with `.guard`", () =>
     Effect.gen(function* () {
       const { lines, parcels } = diary()
       const Pay = Order.task(
@@ -405,7 +405,7 @@ it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
-  "`Durable.work` does not repeat a step forever when compensating an attempt takes several calls (what the step's `.guard` does: %s)",
+  "`Durable.work` does not repeat a failing step forever when the step's compensation needs a retry (behaviour of the step's `.guard` wrapper: %s)",
   ([, charges, guard, answer]) =>
     Effect.gen(function* () {
       const { lines, note, refund } = diary()
@@ -473,7 +473,7 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
 
   // The other branch's result is not saved in the journal, so each new process executes that branch again.
   // A worker gives up on a run that keeps crashing by marking it as `blocked`.
-  it.effect("restarts do not make a worker give up on a run whose branch is waiting for a signal", () =>
+  it.effect("a run is not mistaken for the cause of restarts while one of its branches waits for a signal", () =>
     Effect.gen(function* () {
       const Pay = Order.split("Pay", { note: Workflow.signal("Note"), rate: () => 2 }).join(Join.all, ({ to }) =>
         to.Ship("")
@@ -526,7 +526,7 @@ it.effect("a failed branch's error is encoded before being saved if the journal 
 it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
-  "slow, failing compensations do not stop `Durable.work` from reaching the remaining ones (cause of the compensation: $why, retries: $times)",
+  "`Durable.work` attempts all of a run's compensations when some of them are slow and fail (cause of the compensation: $why, retries: $times)",
   ({ times, why }) =>
     Effect.gen(function* () {
       const [refunded, failed]: [Array<number>, Array<number>] = [[], []]

@@ -95,7 +95,7 @@ describe("isolating the cause of repeated crashes", () => {
     }).pipe(Effect.scoped, Effect.replicateEffect(2))
 
   // The clock is frozen, so no suspect can become due just because time has passed.
-  it.effect("a worker goes on to the remaining suspected runs when another worker claims one of them", () =>
+  it.effect("a worker resumes the rest of the interrupted runs when another worker claims one of them", () =>
     Effect.gen(function* () {
       const open = yield* postgresJournal(() => server().url)
       const [real, other] = [yield* open, yield* open]
@@ -128,7 +128,7 @@ describe("isolating the cause of repeated crashes", () => {
     ["SQLite", sqliteJournal],
     ["PostgreSQL", postgresJournal(() => server().url)]
   ] as const)(
-    "a worker does not stagger suspected runs that a concurrency limit already executes one at a time (journal: %s)",
+    "a worker does not delay runs after repeated crashes if they are already limited to one at a time (journal: %s)",
     ([, make]) =>
       Effect.gen(function* () {
         const open = yield* make

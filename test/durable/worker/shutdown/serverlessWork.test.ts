@@ -216,7 +216,7 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 1, running: 1 })
     }))
 
-  test("a step's retry is left for the next `Durable.work` call if the wait would exceed half of this call's `timeout`", () =>
+  test("`Durable.work` leaves a step's retry for a later call if the retry delay exceeds half of the `timeout` option", () =>
     Effect.gen(function* () {
       const attempts: Array<number> = []
       const failing = Task.implement({
@@ -290,7 +290,7 @@ describe.each([
     ["queue", [10, 20, 30], [0, 10, 20, 30, 35, 40, 50, 60]],
     ["cancel", [10, 20, 30, 40, 50, 60], [0, 10, 20, 30, 40, 50, 60]]
   ] as const)
-    test(`a scheduled job skips, queues or cancels as configured when its previous run is still unfinished (overlap: '${overlap}')`, () =>
+    test(`a scheduler job handles overlapping runs by skipping or queueing the new one, or cancelling the old one (\`overlap\` option: '${overlap}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         expect(yield* followWakeUps(scheduled(recordingTask(seen, 25 * minute), { overlap }), 60)).toEqual(calls)
@@ -302,7 +302,7 @@ describe.each([
     ["last", [30]],
     ["none", []]
   ] as const)
-    test(`a scheduled job follows its \`missed\` option for starts that fell due between two \`Durable.work\` calls (missed: '${missed}')`, () =>
+    test(`a scheduler job starts all, the last or none of the runs that were due between \`Durable.work\` calls (\`missed\` option: '${missed}')`, () =>
       Effect.gen(function* () {
         const seen: Array<number> = []
         const layer = scheduled(recordingTask(seen), { missed, overlap: "queue" })
@@ -311,7 +311,7 @@ describe.each([
         expect(seen).toEqual(ticks)
       }))
 
-  test("a scheduled job starts on time while `Durable.work` is still executing another run's long step", () =>
+  test("a scheduler job starts a run on time while `Durable.work` is busy with a long step of another run", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const waiting = Task.implement({
@@ -326,7 +326,8 @@ describe.each([
       expect(yield* tasks(Durable.counts(Task))).toEqual({ done: 2 })
     }))
 
-  test("a scheduled job waits longer after a failure, and stops on reaching its failure limit", () =>
+  // The `backoff` option sets the delay, and the `trip` option sets the number of failures.
+  test("a scheduler job postpones its next run after a failure, and stops after too many failures", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const failing = Task.implement({
@@ -350,7 +351,7 @@ describe.each([
   }
 
   // A failure stops the job, and later an operator pauses it.
-  test("a scheduled job does not make up for starts that it missed while stopped or paused", () =>
+  test("a scheduler job skips the runs that were due while the job was stopped or paused", () =>
     Effect.gen(function* () {
       const seen: Array<number> = []
       const { Jobs, layer, operator } = steered((payload) =>
@@ -372,7 +373,7 @@ describe.each([
     }))
 
   // The call is busy with a long step of an unrelated run.
-  test("a paused job starts on schedule if it is resumed in the middle of a `Durable.work` call", () =>
+  test("a paused scheduler job starts its next run on time if it is resumed during a `Durable.work` call", () =>
     Effect.gen(function* () {
       const [begun, ticked] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const { Jobs, layer, operator } = steered((payload) =>
@@ -388,31 +389,33 @@ describe.each([
     }))
 })
 
-describe("calling `Durable.work` and its Promise version", () => {
+describe("misuse and the Promise API", () => {
   const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 
   // The mistakes are a Layer without durable workers, a `timeout` of zero, a job that is triggered while the Layer is
   // built, and a call inside a run.
-  it.effect("`Durable.work` dies with an explanation when it is misused", () =>
-    Effect.gen(function* () {
-      const layer = Durable.layer(recordingTask([]))
-      expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
-      expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
+  it.effect(
+    "`Durable.work` explains the mistake when given an unsuitable Layer or timeout, or when called inside a run",
+    () =>
+      Effect.gen(function* () {
+        const layer = Durable.layer(recordingTask([]))
+        expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
+        expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
 
-      class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
-      const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
-      expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
-      const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
-        Layer.provide(Jobs.layer()),
-        Layer.provide(layer)
-      )
-      expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
+        class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
+        const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
+        expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+        const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
+          Layer.provide(Jobs.layer()),
+          Layer.provide(layer)
+        )
+        expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
 
-      const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
-      const running = Effect.provide(Task.run(1), Durable.layer(nested))
-      expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
-    })
+        const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
+        const running = Effect.provide(Task.run(1), Durable.layer(nested))
+        expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
+      })
   )
 
   it("the Promise version of `work` executes due runs and returns the next wake-up `Date`", async () => {

@@ -16,7 +16,7 @@ const server = serverOfTests()
 class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
 
 // The old process exits as soon as the run is waiting, and is slow to record the workflow's definition.
-it.live("a deploy adds its new timer to a run that is already waiting", () =>
+it.live("a waiting run gets a timer when a deploy adds one to the run's current state", () =>
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(memoryJournal)
     const note: typeof journal.note = (name, text) =>
@@ -83,8 +83,9 @@ it.live("a timer fires for a waiting run after one deploy removes the timer and 
   })
 )
 
-// One of the runs begins waiting in the old process after the deploy.
-it.live("waiting runs get a timer that a deploy adds, once the process with the old code stops", () =>
+// The new code adds the timer to the state in which the runs wait. One run begins waiting in the old process after the
+// deploy.
+it.live("a timer from new code fires for waiting runs after a process with the old code stops", () =>
   Effect.gen(function* () {
     const open = yield* postgresJournal(() => server().url)
     const scope = yield* Scope.fork(yield* Effect.scope)
@@ -119,7 +120,7 @@ it.live.each([true, false])(
 
 // The outage makes the live process's last heartbeat look old.
 it.live.each([true, false])(
-  "a database outage does not let a new process take runs from one that is still alive (PostgreSQL option `sessions`: %s)",
+  "a new process does not take runs from a live process after a database outage (PostgreSQL option `sessions`: %s)",
   (sessions) =>
     Effect.gen(function* () {
       const [{ url }, schema] = [server(), newSchema()]

@@ -34,7 +34,7 @@ describe("concurrent changes to one store key", () => {
   const cases = names.flatMap((work) => names.flatMap((tip) => [false, true].map((dies) => ({ work, tip, dies }))))
 
   it.effect.each(cases)(
-    "a task's change and a signal handler's change are each applied exactly once (store methods and crash: %j)",
+    "a task and a signal handler can change the same key without losing or repeating a change (task's method: $work, handler's method: $tip, crash: $dies)",
     ({ dies, tip, work }) =>
       Effect.gen(function* () {
         let starts = 0
@@ -109,7 +109,7 @@ describe("`Durable.retry` from an earlier state", () => {
     Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
   )
 
-  it.effect("the retry is rejected if a step to be repeated and a signal handler both changed the same store key", () =>
+  it.effect("a retry is rejected if it would repeat a step that changed the same store key as a signal handler", () =>
     Effect.map(retried(1000), (result) =>
       expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
     )
@@ -216,8 +216,9 @@ describe("signal delivery and ordering", () => {
     })
   )
 
+  // The later signal goes to an `.on` handler of the same state.
   it.effect.each([false, true])(
-    "signals for `forEach` items are processed before a later signal that has its own handler (`forEach` loads its items slowly: %s)",
+    "a later signal does not overtake the signals that `forEach` items are waiting for (slow source of items: %s)",
     (isSlow) =>
       Effect.gen(function* () {
         const payment = Payment.implement({
@@ -236,31 +237,30 @@ describe("signal delivery and ordering", () => {
       })
   )
 
-  it.effect(
-    "a retried `forEach` gives its items the same signals again without anyone resending them, even after a crash",
-    () =>
-      Effect.gen(function* () {
-        const undone: Array<string> = []
-        const payment = Payment.implement({
-          Decide: directors(false)
-            .compensate(({ item }) => Effect.sync(() => undone.push(item)))
-            .join(Join.all, payOnAttempt(3))
-            .retry({ ...daily, times: 1 })
-            .orDie()
-        })
-        const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
-          Effect.gen(function* () {
-            const kill = yield* up
-            const id = yield* Durable.start(Payment, ["Ada", "Bob"])
-            for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
-            yield* Effect.delay(Effect.sync(kill), "1 hour")
-            yield* Effect.exit(Durable.wait(Payment, id))
-            yield* Durable.retry(Payment, id)
-            return yield* Durable.wait(Payment, id)
-          })
-        )
-        expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
+  // Nobody sends the signals again, and the worker crashes between two attempts.
+  it.effect("retrying a `forEach` gives its items the signals that they received in the failed attempt", () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const payment = Payment.implement({
+        Decide: directors(false)
+          .compensate(({ item }) => Effect.sync(() => undone.push(item)))
+          .join(Join.all, payOnAttempt(3))
+          .retry({ ...daily, times: 1 })
+          .orDie()
       })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          yield* Effect.exit(Durable.wait(Payment, id))
+          yield* Durable.retry(Payment, id)
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
+    })
   )
 
   it.live("signals are handled in the order they were sent, even if the worker is not notified of the first one", () =>
@@ -287,7 +287,7 @@ describe("signal delivery and ordering", () => {
   )
 })
 
-describe("`forEach` items waiting for signals", () => {
+describe("signals and deadlines in `forEach`", () => {
   class Poll extends Workflow.define("Poll")
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
@@ -308,9 +308,9 @@ describe("`forEach` items waiting for signals", () => {
       )
     })
 
-  // The worker is down from before the deadline until after the last signal.
+  // The worker is down from before the deadline until after the last signal, so it reads both kinds after the deadline.
   it.effect.each([false, true])(
-    "a `forEach` counts just the signals sent before its deadline when a worker reads them late (items load slowly: %s)",
+    "a `forEach` accepts signals sent before its deadline, and ignores those sent afterwards (slow source of items: %s)",
     (isLazy) =>
       Effect.gen(function* () {
         const counted = yield* beside(
@@ -333,7 +333,7 @@ describe("`forEach` items waiting for signals", () => {
       })
   )
 
-  it.effect("a `forEach` ends at its deadline when its `Stream` never produces an item", () =>
+  it.effect("a `forEach` completes at its deadline if its `Stream` of items never produces anything", () =>
     Effect.gen(function* () {
       const poll = Poll.implement({
         Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
@@ -352,72 +352,77 @@ describe("`forEach` items waiting for signals", () => {
     })
   )
 
-  it.effect("each signal is checked against just one waiting item when signals arrive in item order", () =>
-    Effect.gen(function* () {
-      let [asked, starts] = [0, 0]
-      const poll = pollWith(() => asked++)
-      const counting = Layer.effect(
-        Durable.Journal,
-        Effect.map(
+  it.effect(
+    "matching a signal to a `forEach` item takes one comparison when signals arrive in the order of the items",
+    () =>
+      Effect.gen(function* () {
+        let [asked, starts] = [0, 0]
+        const poll = pollWith(() => asked++)
+        const counting = Layer.effect(
           Durable.Journal,
-          (journal): Durable.Journal => ({
-            ...journal,
-            take: (...args) => Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+          Effect.map(
+            Durable.Journal,
+            (journal): Durable.Journal => ({
+              ...journal,
+              take: (...args) =>
+                Effect.tap(journal.take(...args), ({ length }) => Effect.sync(() => (starts += length)))
+            })
+          )
+        )
+        const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
+          Effect.gen(function* () {
+            yield* up
+            const id = yield* Durable.start(Poll, 1000)
+            for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
+            return yield* Durable.wait(Poll, id)
           })
         )
-      )
-      const counted = yield* beside(Durable.client(Poll), Layer.provide(Durable.layer(poll), counting), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Poll, 1000)
-          for (const n of voters(1000)) yield* Effect.delay(Poll.signal(id, "Vote", n), 5)
-          return yield* Durable.wait(Poll, id)
-        })
-      )
-      expect([counted?.payload.length, asked]).toEqual([1000, 1000])
-      expect(starts).toBeLessThan(10)
-    })
+        expect([counted?.payload.length, asked]).toEqual([1000, 1000])
+        expect(starts).toBeLessThan(10)
+      })
   )
 })
 
-it.effect("a signal handler that was compensated gets a new idempotency key each time the run is retried", () =>
-  Effect.gen(function* () {
-    class Order extends Workflow.define("Order")
-      .failure(CompensationFailed)
-      .signal("Card")
-      .state("Reserve", Schema.Void, ["Pay"])
-      .state("Pay", Schema.Void, ["Paid"])
-      .exit("Paid")
-      .start("Reserve") {}
-    const charged: Array<string> = []
-    const cancelled: Array<string> = []
-    const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
-      Effect.sync(() => cancelled.push(run.workKey))
-    const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
-      Pay: Order.task("Pay", () => Effect.never)
-        .on({
-          Card: ({ run, to }) =>
-            charged.push(run.idempotencyKey) < 3 ? Effect.die("no answer") : Effect.succeed(to.Paid())
-        })
-        .compensate({ Paid: cancel }, { unfinished: cancel })
-    })
-    const paid = yield* beside(Durable.client(Order), Durable.layer(order), (up) =>
-      Effect.gen(function* () {
-        yield* up
-        const id = yield* Durable.start(Order, undefined)
-        yield* Order.signal(id, "Card")
-        for (const _ of [1, 2]) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
-        return yield* Durable.wait(Order, id)
+it.effect(
+  "retrying a run gives a failed signal handler a new idempotency key if the handler's work was compensated",
+  () =>
+    Effect.gen(function* () {
+      class Order extends Workflow.define("Order")
+        .failure(CompensationFailed)
+        .signal("Card")
+        .state("Reserve", Schema.Void, ["Pay"])
+        .state("Pay", Schema.Void, ["Paid"])
+        .exit("Paid")
+        .start("Reserve") {}
+      const charged: Array<string> = []
+      const cancelled: Array<string> = []
+      const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
+        Effect.sync(() => cancelled.push(run.workKey))
+      const order = Order.implement({
+        Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
+        Pay: Order.task("Pay", () => Effect.never)
+          .on({
+            Card: ({ run, to }) =>
+              charged.push(run.idempotencyKey) < 3 ? Effect.die("no answer") : Effect.succeed(to.Paid())
+          })
+          .compensate({ Paid: cancel }, { unfinished: cancel })
       })
-    )
-    expect(paid?._tag).toBe("Paid")
-    expect(new Set(charged).size).toBe(3)
-    expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
-  })
+      const paid = yield* beside(Durable.client(Order), Durable.layer(order), (up) =>
+        Effect.gen(function* () {
+          yield* up
+          const id = yield* Durable.start(Order, undefined)
+          yield* Order.signal(id, "Card")
+          for (const _ of [1, 2]) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
+          return yield* Durable.wait(Order, id)
+        })
+      )
+      expect(paid?._tag).toBe("Paid")
+      expect(new Set(charged).size).toBe(3)
+      expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
+    })
 )
 
-describe("side effects of signals and timers", () => {
+describe("signals and timers in interrupted runs", () => {
   class Till extends Workflow.define("Till")
     .failure(CompensationFailed)
     .signal("Deposit", Schema.Int, { reply: Schema.Int })
@@ -550,7 +555,7 @@ describe("side effects of signals and timers", () => {
   )
 
   // That includes the time between `Durable.retry` and a worker picking up the run.
-  it.effect("a timer does not count the time between a run's failure and its retry", () =>
+  it.effect("a timer's countdown excludes the time between a run's failure and its retry", () =>
     Effect.gen(function* () {
       let calls = 0
       const till = Till.implement({
@@ -576,7 +581,7 @@ describe("side effects of signals and timers", () => {
 })
 
 // The transition leads to the state that handles the signal.
-it.effect("a signal is discarded if it expects a reply and arrives while the run is waiting out a `.after` delay", () =>
+it.effect("a run discards a signal during a delayed transition if the signal's sender expects a reply", () =>
   Effect.gen(function* () {
     class Deal extends Workflow.define("Deal")
       .signal("Approve", Schema.Void, { reply: Schema.Boolean })

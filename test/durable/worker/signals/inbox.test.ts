@@ -99,35 +99,32 @@ it.effect(
   }
 )
 
-// The run skips that signal. The 200 unread signals must not hide it.
-it.effect(
-  "a waiting run lists an undecodable signal in its `setAside` field, even if that signal is behind many unread ones",
-  () => {
-    class Changed extends Workflow.define("Tally")
-      .signal("Go", Schema.Struct({ by: Schema.String }))
-      .signal("Add", Schema.Int)
-      .state("Begin", Schema.Void, ["Done"])
-      .exit("Done", Schema.Array(Schema.Int))
-      .start("Begin") {}
-    const changed = Changed.implement({ Begin: Changed.wait("Begin", { Go: ({ to }) => to.Done([]) }) })
-    const { journal, memory, outside } = setUp()
-    return Effect.gen(function* () {
-      yield* Effect.gen(function* () {
-        yield* Durable.start(Tally, undefined, { id: "t" })
-        for (let n = 0; n < 200; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
-        yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
-      }).pipe(Effect.provide(outside))
-      const problem = "The stored value of 'Go' does not match its schema: SchemaError: Expected object"
-      const { stranded } = yield* checkRuns(make(memory), [{ graph: changed.graph, migrations: [] }])
-      expect(stranded).toMatchObject([{ id: "t", problem }])
-      yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
-      expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
-        status: "waiting",
-        setAside: [{ signal: "Go", reason: "Expected object" }]
-      })
+// The run skips that signal and lists it in `setAside`. The 200 unread signals must not hide it.
+it.effect("`Durable.get` lists an undecodable signal that arrived after many other unread signals", () => {
+  class Changed extends Workflow.define("Tally")
+    .signal("Go", Schema.Struct({ by: Schema.String }))
+    .signal("Add", Schema.Int)
+    .state("Begin", Schema.Void, ["Done"])
+    .exit("Done", Schema.Array(Schema.Int))
+    .start("Begin") {}
+  const changed = Changed.implement({ Begin: Changed.wait("Begin", { Go: ({ to }) => to.Done([]) }) })
+  const { journal, memory, outside } = setUp()
+  return Effect.gen(function* () {
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Tally, undefined, { id: "t" })
+      for (let n = 0; n < 200; n++) yield* Durable.signal(Tally, "t", { signal: "Add", payload: n })
+      yield* Durable.signal(Tally, "t", { signal: "Go", payload: undefined })
+    }).pipe(Effect.provide(outside))
+    const problem = "The stored value of 'Go' does not match its schema: SchemaError: Expected object"
+    const { stranded } = yield* checkRuns(make(memory), [{ graph: changed.graph, migrations: [] }])
+    expect(stranded).toMatchObject([{ id: "t", problem }])
+    yield* Effect.provide(TestClock.adjust("1 minute"), Layer.provide(Durable.layer(changed), journal))
+    expect(yield* Effect.provide(Durable.get(Tally, "t"), outside)).toMatchObject({
+      status: "waiting",
+      setAside: [{ signal: "Go", reason: "Expected object" }]
     })
-  }
-)
+  })
+})
 
 it.effect("sending a signal fails with `InboxFull` if the run has 1,000 unread signals of that name", () => {
   const { journal, outside } = setUp()

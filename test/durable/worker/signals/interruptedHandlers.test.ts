@@ -57,13 +57,13 @@ const retry = Durable.retry(Till, "t")
 
 // A process crashes in a signal handler. An operator then ends the run and retries it.
 describe.each(["cancel", "terminate"] as const)(
-  "retrying after a signal handler's crash (run ended by: %s)",
+  "retrying a run after a crash (operator's action before the retry: %s)",
   (name) => {
     const end = send(name === "cancel" ? Durable.cancel(Till, "t") : Durable.cancel(Till, "t", { compensate: false }))
 
     // After the crash, the run is ended while a worker is still loading its signals. It is then retried and gets a new
     // signal.
-    it.effect("the next signal's handler does not reuse the crashed handler's idempotency key", () =>
+    it.effect("a new signal does not get the idempotency key of a signal handler that a crash interrupted", () =>
       Effect.gen(function* () {
         const office = new Office()
         office.hanging.add("Ann")
@@ -76,47 +76,47 @@ describe.each(["cancel", "terminate"] as const)(
       })
     )
 
+    // After the crash, a worker begins to migrate the run, but shuts down while loading its signals.
+    it.effect("a migrated run does not give a new signal the idempotency key of an interrupted signal handler", () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        office.hanging.add("Ann")
+        yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
+        yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
+        yield* office.process(Durable.client(Till), end)
+        yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
+        assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
+        office.bank.check("Ann", "Bob")
+      })
+    )
+
+    // The handler's signal comes after the backlog in the run's inbox.
     it.effect(
-      "an interrupted migration does not cause the crashed handler's idempotency key to be reused for a new signal",
+      "an interrupted signal handler is repeated with the same idempotency key when the run has many unread signals",
       () =>
         Effect.gen(function* () {
           const office = new Office()
           office.hanging.add("Ann")
-          yield* office.process(tillOf(office, Old), Effect.all([start(Old), ask("Ann", Old), notes(Old)]), "crash")
-          yield* office.process(slowRead, send(Effect.provide(Effect.sleep("10 seconds"), tillOf(office))))
+          yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
           yield* office.process(Durable.client(Till), end)
-          yield* office.process(tillOf(office), Effect.all([minute, retry, ask("Bob")]))
-          assert.deepStrictEqual([...office.paid], ["Ann", "Bob"])
-          office.bank.check("Ann", "Bob")
+          yield* office.process(tillOf(office), Effect.andThen(minute, retry))
+          assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
+          office.bank.check("Ann")
         })
-    )
-
-    // The handler's signal comes after the backlog in the run's inbox.
-    it.effect("the crashed handler keeps its idempotency key when the run has a backlog of unread signals", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        office.hanging.add("Ann")
-        yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-        yield* office.process(Durable.client(Till), end)
-        yield* office.process(tillOf(office), Effect.andThen(minute, retry))
-        assert.strictEqual((yield* office.process(tillOf(office), Durable.get(Till, "t"))).status, "done")
-        office.bank.check("Ann")
-      })
     )
   }
 )
 
-// The second process shuts down while it is loading the run's signals.
-it.effect(
-  "a signal handler reuses its idempotency key after a crash, even if a shutdown interrupts the first attempt to recover",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      office.hanging.add("Ann")
-      yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
-      yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
-      const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
-      assert.strictEqual(run.status, "done")
-      office.bank.check("Ann")
-    })
+// The first process crashes in the handler, and the second shuts down while loading the run's signals. The third
+// repeats the handler.
+it.effect("an interrupted signal handler keeps its idempotency key across a crash followed by a shutdown", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("Ann")
+    yield* office.process(tillOf(office), Effect.all([start(), notes(), tell("Ann"), ask("Bob")]), "crash")
+    yield* office.process(Layer.provide(tillOf(office), slowRead), Effect.void)
+    const run = yield* office.process(tillOf(office), Effect.andThen(minute, Durable.get(Till, "t")))
+    assert.strictEqual(run.status, "done")
+    office.bank.check("Ann")
+  })
 )

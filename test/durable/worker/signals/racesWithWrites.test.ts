@@ -82,31 +82,34 @@ const order = (commits: number, interfere: (process: Scope.Closeable) => Effect.
   })
 
 // The cancellation or shutdown arrives after the write commits, but before the worker gets the journal's response.
-describe.each([1, 2, 3, 4, 5, 6])("interruptions during a journal write (write number: %s)", (commits) => {
-  it.effect("a cancellation either undoes the run exactly once or lets it complete", () =>
-    Effect.gen(function* () {
-      const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
-      assert.isDefined(exit)
-      assert.strictEqual(left, status)
-      if (status === "done") assert.deepStrictEqual([exit._tag, log], ["Success", ["o is reserved", "o is shipped"]])
-      else {
-        assert.strictEqual(status, "cancelled")
-        assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
-        assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
-      }
-    })
-  )
+describe.each([1, 2, 3, 4, 5, 6])(
+  "cancellation or shutdown during journal writes (position of the write in the run: %s)",
+  (commits) => {
+    it.effect("cancelling a run either compensates its work exactly once or comes too late to stop the run", () =>
+      Effect.gen(function* () {
+        const { exit, left, log, status } = yield* order(commits, () => Durable.cancel(Order, "o"))
+        assert.isDefined(exit)
+        assert.strictEqual(left, status)
+        if (status === "done") assert.deepStrictEqual([exit._tag, log], ["Success", ["o is reserved", "o is shipped"]])
+        else {
+          assert.strictEqual(status, "cancelled")
+          assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
+          assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
+        }
+      })
+    )
 
-  it.effect("a shutdown causes no step to be repeated or compensated", () =>
-    Effect.gen(function* () {
-      const { exit, log, status } = yield* order(commits, (process) =>
-        Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
-      )
-      assert.strictEqual(exit?._tag, "Success")
-      assert.deepStrictEqual([status, log], ["done", ["o is reserved", "o is shipped"]])
-    })
-  )
-})
+    it.effect("a run completes after a shutdown without repeating or compensating a step", () =>
+      Effect.gen(function* () {
+        const { exit, log, status } = yield* order(commits, (process) =>
+          Effect.forkDetach(Scope.close(process, Exit.void), { startImmediately: true })
+        )
+        assert.strictEqual(exit?._tag, "Success")
+        assert.deepStrictEqual([status, log], ["done", ["o is reserved", "o is shipped"]])
+      })
+    )
+  }
+)
 
 /**
  * Returns a worker whose journal has the overrides from `delayed`, a second worker with a normal journal, and a client.
@@ -171,7 +174,7 @@ class Watch extends Workflow.define("Watch")
   .start("Look") {}
 
 it.effect.each(["create", "take"] as const)(
-  "a cancellation takes effect even if it arrives during a slow '%s' call to the journal",
+  "a cancellation takes effect when it arrives while a worker is waiting for a slow journal (slow journal method: %s)",
   (call) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

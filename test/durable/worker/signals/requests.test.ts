@@ -13,7 +13,7 @@ class Plan extends Workflow.define("Plan")
   .start("Open") {}
 
 // The sender can send the signal again, and then gets the reply.
-it.effect("a worker crash discards a signal that expects a reply if its handler has not started yet", () =>
+it.effect("a crash discards an unhandled signal whose sender is waiting for a reply", () =>
   Effect.gen(function* () {
     const office = new Office()
     const plan = Plan.implement({

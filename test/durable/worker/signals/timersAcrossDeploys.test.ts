@@ -116,7 +116,7 @@ const replaced: typeof continued = [
 ]
 
 describe.each([...ends, "a stop of an earlier release"] as const)(
-  "changing a waiting run's timers (old process ended by: %s)",
+  "deploys with changed timers (end of the process before the deploy: %s)",
   (end) => {
     const isEarlier = end !== "stop" && end !== "crash"
     const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
@@ -126,7 +126,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
 
     // Kept and added timers fire when due, and removed ones do not. No two firings share an idempotency key.
     it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-      "the run follows the new timers after a deploy (original timers: %j)",
+      "a waiting run uses the timers that the newly deployed code defines (original timers: %j)",
       ([before, after, calls]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -137,8 +137,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
         })
     )
 
-    // The new code cannot tell which of its timers has fired. Restoring the old code unblocks the run.
-    // The deploy replaces the fired timer or changes its position in the list, so the run's status becomes `blocked`.
+    // Restoring the old code unblocks the run.
     it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
       [
         ["fee 10", "drop 300"],
@@ -148,7 +147,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       ...(isEarlier ? [longer] : []),
       [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
     ])(
-      "a run stops making progress if a deploy makes it unclear which timer has already fired (original timers: %j)",
+      "a run is marked as blocked if new code moves or replaces a fired timer and cannot identify it (original timers: %j)",
       ([before, after]) =>
         Effect.gen(function* () {
           const shop = new Shop()
@@ -161,8 +160,9 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
   }
 )
 
-// The delays change from 20 and 100 seconds to 10 and 20. The timers are matched by position, so only the second fires.
-it.effect("a timer does not fire twice when a deploy shortens its delay and gives the old delay to another timer", () =>
+// The delays change from 20 and 100 seconds to 10 and 20, so the second timer gets the first one's old delay. The
+// timers are matched by position, so only the second fires.
+it.effect("a timer does not fire again after a deploy shortens the delays of both timers in its state", () =>
   Effect.gen(function* () {
     const shop = new Shop()
     yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
@@ -173,7 +173,7 @@ it.effect("a timer does not fire twice when a deploy shortens its delay and give
 
 // A deploy replaces the timer with two new ones.
 describe.each(["first", "second"])(
-  "replacing a timer that has fired (position among the state's timers: %s)",
+  "replacing fired timers in a deploy (position among the state's timers: %s)",
   (place) => {
     const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
     const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
@@ -212,9 +212,10 @@ describe.each(["first", "second"])(
     ]
 
     // The run is blocked if the old timer fired repeatedly or may have had side effects.
+    // Reading the idempotency key counts as a possible side effect.
     for (const [status, what, before] of cases)
       it.effect(
-        `whether a run can continue depends on what the replaced timer did (expected run status: '${status}', old timer's handler: ${what})`,
+        `a run continues if the replaced timer fired once without side effects, and is otherwise blocked (old timer's handler: ${what})`,
         () =>
           Effect.gen(function* () {
             const office = new Office()
@@ -243,7 +244,7 @@ describe("failing handlers in a waiting state", () => {
     })
   )
 
-  it.effect("`Durable.retry` restarts the wait's timer from zero after the timer handler fails", () =>
+  it.effect("`Durable.retry` restarts a state's timer from zero after the timer's handler fails", () =>
     Effect.gen(function* () {
       const layer = Durable.layer(Order.implement({ Open: expiring }), options)
       const acts = Effect.all([start, minute, Durable.retry(Order, "o"), TestClock.adjust("30 seconds"), go])

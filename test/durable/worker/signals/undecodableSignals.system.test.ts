@@ -99,23 +99,22 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  // This applies to signals that expect a reply or are declared with `early: "drop"`.
-  it.live(
-    "a signal that becomes decodable is not delivered if the run has left the step during which it was sent",
-    () =>
-      Effect.gen(function* () {
-        const { beside } = yield* setUp(kind)
-        const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
-        const sending = Effect.gen(function* () {
-          const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
-          expect(error._tag).toBe("NotWaiting")
-          yield* Effect.andThen(tip(20), hasAside(1))
-          yield* Effect.andThen(pay(1), hasPaid(1))
-          yield* Effect.andThen(tip(30), hasAside(2))
-        })
-        yield* beside(strict, sending)
-        expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+  // The deploy makes the signal decodable, but the run has left the step during which it was sent. This applies to
+  // signals that expect a reply or are declared with `early: "drop"`.
+  it.live("a deploy does not deliver a previously undecodable signal that was meant for an earlier step", () =>
+    Effect.gen(function* () {
+      const { beside } = yield* setUp(kind)
+      const tip = (payload: number) => Durable.signal(Invoice, "i", { signal: "Tip", payload })
+      const sending = Effect.gen(function* () {
+        const error = yield* Effect.flip(Durable.signal(Invoice, "i", { signal: "Quote", payload: 20 }))
+        expect(error._tag).toBe("NotWaiting")
+        yield* Effect.andThen(tip(20), hasAside(1))
+        yield* Effect.andThen(pay(1), hasPaid(1))
+        yield* Effect.andThen(tip(30), hasAside(2))
       })
+      yield* beside(strict, sending)
+      expect(yield* beside(lenient, hasPaid(2))).toMatchObject({ payload: [1, 30], setAside: [{ payload: 20 }] })
+    })
   )
 
   it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>

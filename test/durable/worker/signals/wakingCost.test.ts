@@ -38,7 +38,7 @@ it.live.each([
   { signal: "Accept", searches: ["take"] },
   { signal: "Pay", searches: ["take", "nextDue"] }
 ] as const)(
-  "delivering a signal to a run that awaits it needs no extra journal query (signal: $signal, expected queries: $searches)",
+  "a worker makes one journal query for a signal that a run awaits, and two for other signals (signal: $signal)",
   ({ searches, signal }) => {
     const { calls, offers } = setUp()
     return Effect.gen(function* () {
