@@ -68,7 +68,7 @@ describe.each(clients)("calling bidding partners (HTTP client: %s)", (_, client)
     ["an empty `seatbid` list", answering(answer([]))],
     ["only a reason for not bidding", answering({ id: "r", nbr: 2 })],
     ["a `seatbid` without bids", answering(answer([{ bid: [] }]))]
-  ] as const)("the exchange treats a partner as not bidding if the partner responds with %s", ([, listener]) =>
+  ] as const)("the exchange treats an empty response from a partner as no bid (response: %s)", ([, listener]) =>
     Effect.map(ask(listener), (bids) => expect(bids).toEqual([]))
   )
 
@@ -94,13 +94,15 @@ describe.each(clients)("calling bidding partners (HTTP client: %s)", (_, client)
       "an answer of more than 1 MiB"
     ],
     ["closes the connection without responding", (request: IncomingMessage) => void request.socket.destroy(), ""]
-  ] as const)("`requestBids` fails with `PartnerFailed` if the partner %s", ([, listener, reason]) =>
-    Effect.gen(function* () {
-      const error = yield* Effect.flip(ask(listener))
-      expect(error._tag).toBe("PartnerFailed")
-      expect(error.reason).toContain(reason)
-      expect(error.message).toMatch(/^http:\/\/127\.0\.0\.1:\d+: ./)
-    })
+  ] as const)(
+    "`requestBids` fails with `PartnerFailed` if a partner gives no valid response (partner's behavior: %s)",
+    ([, listener, reason]) =>
+      Effect.gen(function* () {
+        const error = yield* Effect.flip(ask(listener))
+        expect(error._tag).toBe("PartnerFailed")
+        expect(error.reason).toContain(reason)
+        expect(error.message).toMatch(/^http:\/\/127\.0\.0\.1:\d+: ./)
+      })
   )
 
   it.live("each bid is returned with the currency, buyer and bid id from the partner's response", () =>
@@ -338,7 +340,7 @@ describe("a bid request's time limit", () => {
       ["no partner answered", 200, 200]
     ]
   ] as const)(
-    "an auction waits for bids no longer than the request allows (scenario: %s)",
+    "an auction waits for bids no longer than the request allows (timing rule: %s)",
     ([, more, partnerTakes, lookupTakes, expected]) =>
       Effect.map(run(more, partnerTakes, lookupTakes), (ended) => expect(ended).toEqual(expected))
   )

@@ -186,12 +186,14 @@ describe("delivered orders", () => {
       "an untrusted customer has a borderline fraud score",
       { fraudScore: () => Effect.succeed(0.6), isTrusted: () => Effect.succeed(false) }
     ]
-  ] as const)("an order goes through manual review before delivery if %s", ([, customers]) =>
-    Effect.gen(function* () {
-      const { outcome, states } = yield* fulfil({ customers })
-      expect(outcome?._tag).toBe("Delivered")
-      expect(states.slice(0, 4)).toEqual(["Validate", "Screen", "Review", "Price"])
-    })
+  ] as const)(
+    "an order goes through manual review if the fraud check gives no clear answer (reason for the review: %s)",
+    ([, customers]) =>
+      Effect.gen(function* () {
+        const { outcome, states } = yield* fulfil({ customers })
+        expect(outcome?._tag).toBe("Delivered")
+        expect(states.slice(0, 4)).toEqual(["Validate", "Screen", "Review", "Price"])
+      })
   )
 
   it.effect("an order from a trusted customer skips manual review despite a borderline fraud score", () =>
@@ -224,13 +226,15 @@ describe("delivered orders", () => {
   )
 
   it.effect.each([
-    ["fail", down],
-    ["hang", Effect.never]
-  ] as const)("an order is still delivered if notifications to the customer %s", ([, unreachable]) =>
-    Effect.gen(function* () {
-      const { outcome } = yield* fulfil({ customers: { email: () => unreachable, message: () => unreachable } })
-      expect(outcome?._tag).toBe("Delivered")
-    })
+    ["they fail", down],
+    ["they hang", Effect.never]
+  ] as const)(
+    "an order is still delivered if the customer cannot be notified (problem with the notifications: %s)",
+    ([, unreachable]) =>
+      Effect.gen(function* () {
+        const { outcome } = yield* fulfil({ customers: { email: () => unreachable, message: () => unreachable } })
+        expect(outcome?._tag).toBe("Delivered")
+      })
   )
 
   it.effect("a damaged item is replaced and picked again before the order is packed", () =>
@@ -316,7 +320,7 @@ describe("rejected orders", () => {
     ["nobody reviewed the order", {}, { customers: { fraudScore: () => down, review: () => Effect.never } }],
     ["pen is not for sale", {}, { stock: { price: (sku: string) => Effect.fail(new ProductUnknown({ sku })) } }]
   ] as const)(
-    "an order is rejected before any stock is reserved, and the customer is emailed the reason: %s",
+    "an unacceptable order is rejected before stock is reserved, and the customer is emailed the reason (reason: %s)",
     ([reason, changes, overrides]) =>
       Effect.gen(function* () {
         const { done, outcome, states } = yield* fulfil(overrides, changes)
@@ -371,23 +375,25 @@ describe("cancelled orders", () => {
   it.effect.each([
     ["is down", down, 1 + 2 + 4],
     ["hangs", Effect.never, 4 * 10 + 1 + 2 + 4]
-  ] as const)("an order is cancelled after four payment attempts if the gateway %s", ([, gateway, seconds]) =>
-    Effect.gen(function* () {
-      let attempts = 0
-      const { done, outcome, took } = yield* fulfil({
-        payments: {
-          authorise: () =>
-            Effect.andThen(
-              Effect.sync(() => attempts++),
-              gateway
-            )
-        }
+  ] as const)(
+    "an order is cancelled after four failed attempts to reach the payment gateway (gateway's behavior: %s)",
+    ([, gateway, seconds]) =>
+      Effect.gen(function* () {
+        let attempts = 0
+        const { done, outcome, took } = yield* fulfil({
+          payments: {
+            authorise: () =>
+              Effect.andThen(
+                Effect.sync(() => attempts++),
+                gateway
+              )
+          }
+        })
+        expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason: "no payment was possible" } })
+        expect(attempts).toBe(4)
+        expect(Duration.toSeconds(took)).toBe(seconds)
+        expect(done.slice(0, 2)).toEqual(released)
       })
-      expect(outcome).toEqual({ _tag: "Cancelled", payload: { reason: "no payment was possible" } })
-      expect(attempts).toBe(4)
-      expect(Duration.toSeconds(took)).toBe(seconds)
-      expect(done.slice(0, 2)).toEqual(released)
-    })
   )
 
   it.effect.each([
@@ -419,10 +425,10 @@ describe("returned orders", () => {
   const ending = (reason: string) => ["refunded 1600", `email: we are sorry about order 7: ${reason}`]
 
   it.effect.each([
-    ["are restocked if they can be sold again", true, restocked],
-    ["are not restocked if they are worn", false, []]
+    ["fit for sale, so they are restocked", true, restocked],
+    ["worn, so they are not restocked", false, []]
   ] as const)(
-    "a returned order is refunded whatever the condition of its items (the items %s)",
+    "a returned order is refunded whatever the condition of its items (condition: %s)",
     ([, sellable, stocked]) =>
       Effect.gen(function* () {
         const { done, outcome, states } = yield* fulfil({
@@ -466,7 +472,7 @@ describe("failed orders", () => {
     ["Refund", { couriers: { track: () => Effect.succeed("lost" as const) }, payments: { refund: () => down } }],
     ["VoidPayment", { payments: { capture: () => declined, cancel: () => down } }]
   ] as const)(
-    "a service outage in `%s` fails the run with `Unavailable`, and the failure context names that state",
+    "a service outage fails the run with `Unavailable`, and the failure context names the affected state (state: `%s`)",
     ([state, overrides]) =>
       Effect.gen(function* () {
         const { exit } = yield* fulfil(overrides)

@@ -165,7 +165,7 @@ describe("the playground's examples", () => {
     ["Rule", "'Delivered' can be reached without 'Charge -> Ship': Pack → Ship → Delivered"],
     ["Saga", "Argument of type 'string' is not assignable"],
     ["Approval", "'name' does not exist in type"]
-  ])("making the edit suggested in the %s example causes a compiler error", async (title, message) => {
+  ])("making the edit that an example suggests causes a compiler error (example: %s)", async (title, message) => {
     await click(page, title)
     await replaceProgram(page, brokenSource(title))
     await waitForCompiler(page, /\d error/)

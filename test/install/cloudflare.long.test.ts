@@ -80,9 +80,9 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
 
-describe.each(["typescript", "typescript59"])("type-checking Cloudflare Workers with %s", (compiler) => {
+describe.each(["typescript", "typescript59"])("type-checking Cloudflare Workers (compiler: %s)", (compiler) => {
   it.each(Object.keys(workers))(
-    "the '%s' Worker compiles against the packed package and Cloudflare's types",
+    "a Worker compiles against the packed Sluice package and Cloudflare's types (Worker: %s)",
     async (name) => {
       const tsc = join(root, "node_modules", compiler, "bin/tsc")
       const output = await execute(process.execPath, [tsc, "-p", name], { cwd }).catch(

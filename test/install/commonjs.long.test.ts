@@ -73,13 +73,16 @@ it("a CommonJS project can `require` the package and run workflows under Jest's 
 it.each([
   ["pino", "msg", 50],
   ["winston", "message", "error"]
-])("in a NestJS application, a failed run is logged to %s with its run id and cause", async (logger, text, level) => {
-  const lines = (await execute(process.execPath, ["main.js", logger], { cwd })).trim().split("\n")
-  const failure = {
-    level,
-    [text]: expect.stringContaining("'p-1'"),
-    "workflow.run.id": "p-1",
-    cause: expect.stringContaining("503")
+])(
+  "a NestJS application logs a failed run with the run's id and the cause of the failure (logger: %s)",
+  async (logger, text, level) => {
+    const lines = (await execute(process.execPath, ["main.js", logger], { cwd })).trim().split("\n")
+    const failure = {
+      level,
+      [text]: expect.stringContaining("'p-1'"),
+      "workflow.run.id": "p-1",
+      cause: expect.stringContaining("503")
+    }
+    expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(failure))
   }
-  expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(failure))
-})
+)

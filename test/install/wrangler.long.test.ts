@@ -117,7 +117,7 @@ it("subclasses of `ObjectJournal.make` compile against the types that `wrangler 
 })
 
 it.each(["deploy --dry-run", "deploy --dry-run --minify"])(
-  "the Worker built by `wrangler %s` is within 15 percent of its documented size",
+  "a Worker's bundle is within 15 percent of the documented size (build command: `wrangler %s`)",
   async (command) => {
     const output = await node("smallest", join(cwd, wrangler), ...command.split(" "))
     const size = Number(/gzip: ([\d.]+) KiB/.exec(output)?.[1])

@@ -74,7 +74,7 @@ const jobOf = (Work: (typeof works)[keyof typeof works]) =>
 
 for (const [name, work] of Object.entries(works)) {
   it.effect.each([false, true])(
-    `durable and in-memory runs produce the same metrics for a wait (waiting for: ${name}, delay before the waiting state: %s)`,
+    `durable and in-memory runs produce the same metrics for a state that waits (kind of wait: ${name}, delayed: %s)`,
     (isDelayed) =>
       Effect.gen(function* () {
         const job = jobOf(work)

@@ -21,7 +21,7 @@ it.effect.each([
   [1500, "1.5 s"],
   [90_000, "1 min 30 s"],
   [93_600_000, "1 d 2 h"]
-] as const)("diagrams and timelines both write a duration of %i ms as '%s'", ([millis, text]) =>
+] as const)("diagrams and timelines write a duration in the same way (milliseconds: %i)", ([millis, text]) =>
   Effect.gen(function* () {
     const time = Duration.millis(millis)
     const order = Order.implement({

@@ -60,7 +60,7 @@ describe("`Durable.retry` and `.never` rules", () => {
     { state: "Refund", options: { visit: 1 } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry does not warn if it takes the run through an allowed sequence of states (options: $options, failed state: $state)",
+    "a retry does not warn if it takes the run through an allowed sequence of states (retry options: $options)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* failAt(state)

@@ -101,7 +101,7 @@ describe("dashboard forms", () => {
   }
 
   it.each(carts)(
-    "a form for %s schemas has one field per property, and reports an error at the invalid field",
+    "a form has one field per schema property, and shows an error at an invalid field (schema library: %s)",
     (_, schema) => {
       const { form, read } = formOf(schema, cart)
       expect(Object.fromEntries(form)).toEqual({
@@ -158,10 +158,12 @@ describe("the deploy check", () => {
       z.object({ a: z.email().refine((a) => a.length > 99) })
     ],
     ["a lower bound", type({ a: "number" }), type({ a: "number > 0" })]
-  ])("a schema is reported as incompatible with stored values if a deploy adds %s", ([, before, now]) =>
-    Effect.map(compared(before, now), ({ problems }) =>
-      expect(problems).toMatchObject([{ kind: "input" }, { kind: "state" }])
-    )
+  ])(
+    "a schema is reported as incompatible with stored values if a deploy makes the schema stricter (added constraint: %s)",
+    ([, before, now]) =>
+      Effect.map(compared(before, now), ({ problems }) =>
+        expect(problems).toMatchObject([{ kind: "input" }, { kind: "state" }])
+      )
   )
 
   it.live("the deploy check warns about a removed property, and about a schema that it cannot inspect", () =>

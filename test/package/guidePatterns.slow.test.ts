@@ -72,25 +72,22 @@ describe.each(["async functions", "Effect"])("the user guide's examples (code st
   it.each([
     { action: "retry", status: "done", effects: [4000] },
     { action: "cancel", status: "cancelled", effects: [4000, -4000] }
-  ])(
-    "an operator can end a blocked run (final status: $status, operator's action: $action)",
-    async ({ action, effects, status }) => {
-      const { books, carrier, order } = await money(form)
-      const report = await survives(order, 4000, {
-        ...books,
-        reset: () => {
-          books.reset()
-          carrier.ship = down
-        },
-        onBlocked: () => {
-          expect(books.effects()).toEqual([4000])
-          carrier.ship = async () => {}
-          return action
-        }
-      })
-      expect(report).toMatchObject({ run: { status }, effects })
-    }
-  )
+  ])("an operator can end a blocked run (operator's action: $action)", async ({ action, effects, status }) => {
+    const { books, carrier, order } = await money(form)
+    const report = await survives(order, 4000, {
+      ...books,
+      reset: () => {
+        books.reset()
+        carrier.ship = down
+      },
+      onBlocked: () => {
+        expect(books.effects()).toEqual([4000])
+        carrier.ship = async () => {}
+        return action
+      }
+    })
+    expect(report).toMatchObject({ run: { status }, effects })
+  })
 
   it("the order example refunds a charge when the run times out before the bank confirms the charge", async () => {
     const { bank, books, charge, order } = await money(form)

@@ -75,7 +75,7 @@ describe("public types that take a workflow definition", () => {
     .filter((type) => type.includes("typeof Shop"))
 
   it.each(Object.entries(definitions))(
-    "every generic public type compiles when given a definition built with `%s`",
+    "every generic public type compiles when given a workflow definition (builder method: `%s`)",
     (_, declarations) => {
       expect(types).toContain('import("sluice").Workflow.Targets<typeof Shop, "Charge">')
       const program = [

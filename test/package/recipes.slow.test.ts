@@ -66,6 +66,7 @@ const inProcess = (live: Layer.Layer<Untyped>, body: () => Generator<Untyped, vo
 const pass = (steps: number, step: Duration.Input) => Effect.replicateEffect(TestClock.adjust(step), steps)
 
 describe("the hedged request recipe", () => {
+  // A "!" after a response time means that the request fails.
   it.effect.each([
     { plans: ["20"], exit: "Found", payload: 20, millis: 20, interrupted: 0 },
     { plans: ["500", "10"], exit: "Found", payload: 10, millis: 60, interrupted: 1 },
@@ -73,7 +74,7 @@ describe("the hedged request recipe", () => {
     { plans: ["5!", "10!"], exit: "Unavailable", payload: undefined, millis: 60, interrupted: 0 },
     { plans: ["5000", "5000"], exit: "Unavailable", payload: undefined, millis: 1000, interrupted: 2 }
   ])(
-    "the first successful response before the timeout wins (exit: $exit after $millis ms, requests: $plans)",
+    "the first successful response wins if it arrives before the timeout (response times in ms: $plans)",
     ({ exit, interrupted, millis, payload, plans }) =>
       Effect.gen(function* () {
         const keys: Array<string> = []

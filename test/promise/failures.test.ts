@@ -60,7 +60,7 @@ const opened = async (level: "Error" | undefined) => {
 }
 
 it.each(Object.entries(ways))(
-  "the log and dashboard show a failure's stack and causes, but the HTTP API shows only a short reason (%s)",
+  "the log and dashboard show a failure's stack and causes, but the HTTP API shows just a short reason (kind of failure: %s)",
   async (id, [, reason]) => {
     await using shop = await opened("Error")
     await shop.end(id)

@@ -72,7 +72,7 @@ it.each([
   [undefined, 5],
   ["10 seconds", 10]
 ] as const)(
-  "`close` waits for a hung child workflow until both the parent's and child's shutdown timeouts expire (child's timeout: %s, seconds waited: %i)",
+  "`close` waits for a hung child workflow until both the parent's and child's shutdown timeouts expire (child's timeout: %s)",
   async (shutdownTimeout, seconds) => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())

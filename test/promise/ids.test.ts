@@ -49,7 +49,7 @@ describe("unusual run ids", () => {
   })
 
   it.each([".", ".."])(
-    "`start` and `fork` accept the run id '%s', although it looks like a relative path",
+    "`start` and `fork` accept a run id that looks like a relative path (run id: '%s')",
     async (id) => {
       await using tickets = await open(ticket, { journal })
       await tickets.start("help", { id })
@@ -61,7 +61,7 @@ describe("unusual run ids", () => {
     }
   )
 
-  it.each([""])("`start` and `fork` reject the run id '%s', because it cannot be part of a URL", async (id) => {
+  it.each([""])("`start` and `fork` reject a run id that cannot be part of a URL (run id: '%s')", async (id) => {
     await using tickets = await open(ticket, { journal })
     await expect(tickets.start("help", { id })).rejects.toThrow("cannot be part of a URL")
     const other = await tickets.start("help")

@@ -82,7 +82,7 @@ describe("a scheduled job's `backoff` given as a plain object", () => {
     [{ delay: 2, maxDelay: 1 }, "`maxDelay` of `backoff` is less than its `delay`"],
     [{ delay: -1 }, "`delay` of `backoff`"],
     [JSON.parse("{}"), "`backoff` has no `delay`"]
-  ])("`Scheduler.define` rejects the invalid backoff %o", (backoff, problem) => {
+  ])("`Scheduler.define` rejects an invalid backoff (backoff: %o)", (backoff, problem) => {
     expect(() => Scheduler.define("Jobs", { pay: Scheduler.job(Payout, { input: 0, backoff }) })).toThrow(problem)
   })
 })

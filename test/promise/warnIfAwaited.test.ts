@@ -36,7 +36,7 @@ describe("awaiting an Effect by mistake", () => {
   })
 
   it.each(Object.entries(calls))(
-    "a single warning says that the awaited Effect has not run, and gives the source location (%s)",
+    "a single warning says that an awaited Effect has not run, and gives the source location (awaited call: %s)",
     async (name, call) => {
       const made = make(name)
       await call(made)

@@ -340,11 +340,13 @@ describe("a manually triggered job's input", () => {
   describe.each(Object.entries(lives))("workflow kind: %s", (_, live) => {
     const provided = Effect.provide(Jobs.layer().pipe(Layer.provide(live)))
 
-    it.effect.each([undefined, 0, ""])("an explicit input of %j is used instead of the job's default input", (input) =>
-      Effect.gen(function* () {
-        const run = yield* Jobs.trigger("any", { input })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: input }))
-      }).pipe(provided)
+    it.effect.each([undefined, 0, ""])(
+      "an explicit falsy input is used instead of the job's default input (input: %j)",
+      (input) =>
+        Effect.gen(function* () {
+          const run = yield* Jobs.trigger("any", { input })
+          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: input }))
+        }).pipe(provided)
     )
 
     it.effect("an explicit input of `null` is used instead of the job's default input", () =>

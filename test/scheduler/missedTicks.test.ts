@@ -76,7 +76,7 @@ const ticksUpTo = (last: number) => Array.makeBy(Math.floor(last / 10) + 1, (n) 
 const overlaps = ["skip", "cancel", "queue", { queue: 1 }] as const
 
 it.effect.each(["a process", "calls of `work`"])(
-  "deleting a scheduled run from the journal does not make the scheduler start that run again (scheduler runs in %s)",
+  "deleting a scheduled run from the journal does not make the scheduler start that run again (scheduler's host: %s)",
   (where) =>
     Effect.gen(function* () {
       const { billed, deploy, memory } = setUp("2 minutes")
@@ -210,7 +210,7 @@ describe("logging skipped ticks", () => {
       options: { overlap: "queue", trip: 1 },
       line: "each of 2 ticks from 1970-01-01T00:20:00.000Z to 1970-01-01T00:30:00.000Z: the job has stopped"
     }
-  ] as const)("the warning says which ticks were skipped and why: $line", ({ line, options }) =>
+  ] as const)("a warning says which ticks were skipped and why (warning text: $line)", ({ line, options }) =>
     Effect.gen(function* () {
       const { deploy, warnings } = setUp("25 minutes", () => true)
       yield* deploy(options).upUntil(36)
@@ -222,7 +222,7 @@ describe("logging skipped ticks", () => {
     { missed: "last", line: `${tick(10)}: a later tick was due` },
     { missed: "none", line: "each of 2 ticks" }
   ] as const)(
-    "`Durable.work` logs and counts the ticks that it skips (`missed` option: '$missed')",
+    "`Durable.work` logs and counts the ticks that it skips (policy for missed ticks: $missed)",
     ({ line, missed }) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")
@@ -234,7 +234,7 @@ describe("logging skipped ticks", () => {
   )
 
   it.effect.each(["pause", "cancel"] as const)(
-    "stopping a job during catch-up logs a warning about the scheduled runs that are dropped (operation: `%s`)",
+    "stopping a job during catch-up logs a warning about the scheduled runs that are dropped (method that stops the job: `%s`)",
     (operation) =>
       Effect.gen(function* () {
         const { billed, deploy, warnings } = setUp("1 minute")

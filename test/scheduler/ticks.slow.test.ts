@@ -43,7 +43,7 @@ describe("cron when Berlin's clocks go forward", () => {
     ["0,20,40 2 * * *", "00:00", ["01:00", "01:20", "01:40"]],
     ["0,30 2,3 * * *", "00:00", ["01:00", "01:30"]],
     ["0 3 * * *", "00:00", ["01:00"]]
-  ] as const)("no tick is lost or repeated (schedule: '%s', start time in UTC: %s)", ([text, from, times]) =>
+  ] as const)("no tick is lost or repeated (schedule: '%s' starting at %s UTC)", ([text, from, times]) =>
     Effect.map(daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 1, `2026-03-29T${from}:00Z`), ({ ticks }) =>
       expect(onDays(ticks, "2026-03-29").map((time) => time.slice(11, 16))).toEqual(times)
     )
@@ -101,15 +101,17 @@ describe("cron across Berlin's daylight saving changes", () => {
     ["30 2 * * *", "2026-03-29T01:30:00.000Z", "2026-10-25T00:30:00.000Z"],
     ["0 3 * * *", "2026-03-29T01:00:00.000Z", "2026-10-25T02:00:00.000Z"],
     ["0 0 * * *", "2026-03-28T23:00:00.000Z", "2026-10-24T22:00:00.000Z"]
-  ] as const)("the daily schedule '%s' neither loses nor repeats a tick over a year", ([text, spring, autumn]) =>
-    Effect.gen(function* () {
-      const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 365)
-      expect(ticks).toHaveLength(365)
-      expect(localDates(ticks).size).toBe(365)
-      const times = ticks.map(DateTime.formatIso)
-      expect(times).toContain(spring)
-      expect(times).toContain(autumn)
-    })
+  ] as const)(
+    "a daily schedule neither loses nor repeats a tick over a year (cron expression: '%s')",
+    ([text, spring, autumn]) =>
+      Effect.gen(function* () {
+        const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 365)
+        expect(ticks).toHaveLength(365)
+        expect(localDates(ticks).size).toBe(365)
+        const times = ticks.map(DateTime.formatIso)
+        expect(times).toContain(spring)
+        expect(times).toContain(autumn)
+      })
   )
 
   it.effect.each(["2026-03-14T23:00:00Z", "2026-10-14T22:00:00Z"])(
@@ -134,16 +136,18 @@ describe("cron across Berlin's daylight saving changes", () => {
 })
 
 describe("cron expressions", () => {
-  it.effect.each(["0 2 L * *", "0 0 2 l * *"] as const)("'%s' ticks on the last day of each month", (text) =>
-    Effect.gen(function* () {
-      const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 366 + 365, "2027-12-31T23:00:00Z")
-      expect(ticks).toHaveLength(24)
-      expect(onDays(ticks, "2028-02-29", "2028-04-30", "2029-02-28")).toEqual([
-        "2028-02-29T01:00:00.000Z",
-        "2028-04-30T00:00:00.000Z",
-        "2029-02-28T01:00:00.000Z"
-      ])
-    })
+  it.effect.each(["0 2 L * *", "0 0 2 l * *"] as const)(
+    "a schedule ticks on the last day of each month if its day field is `L` (cron expression: '%s')",
+    (text) =>
+      Effect.gen(function* () {
+        const { ticks } = yield* daysInBerlin({ cron: text, zone: "Europe/Berlin" }, 366 + 365, "2027-12-31T23:00:00Z")
+        expect(ticks).toHaveLength(24)
+        expect(onDays(ticks, "2028-02-29", "2028-04-30", "2029-02-28")).toEqual([
+          "2028-02-29T01:00:00.000Z",
+          "2028-04-30T00:00:00.000Z",
+          "2029-02-28T01:00:00.000Z"
+        ])
+      })
   )
 
   it.effect("a cron expression is interpreted in UTC unless a time zone is given", () =>

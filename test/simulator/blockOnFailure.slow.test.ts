@@ -31,7 +31,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   // The deploy check rejects this change, so the old code keeps running.
   ["otherBranch", ["0", "1", "2", "reminder"]]
 ])(
-  "retrying a blocked `split` after a deploy performs each branch's side effect exactly once (change: '%s', expected side effects: %j)",
+  "retrying a blocked `split` after a deploy performs each branch's side effect exactly once (deployed change: %s)",
   async (change, parts) => {
     const { ledger, violation } = await played({
       forward: "retry",

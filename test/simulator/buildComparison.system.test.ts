@@ -81,7 +81,7 @@ it.each<[keyof typeof results, keyof typeof results, Change["kind"]]>([
   ["wrong", "warned", "wrong with a warning"],
   ["wrong", "wrong", "wrong on both"]
 ])(
-  "a scenario whose result is '%s' on the old build and '%s' on the new build is classified as '%s'",
+  "a comparison of two builds classifies a scenario by its old and new results (results: '%s' before, '%s' after)",
   (there, here, kind) => {
     expect(changeOf(results[there], results[here]).kind).toBe(kind)
   }

@@ -39,7 +39,7 @@ it.each(
     disturbances.map((disturbance) => [form[0], disturbance[0], form[1], disturbance[1]] as const)
   )
 )(
-  "a step's side effect is still compensated if it happens after the step was interrupted (handler: %s, interrupted by: %s)",
+  "a step's side effect is still compensated if it happens after the step was interrupted (handler: %s, interrupted by %s)",
   async (_, __, form, disturbance) => {
     const { ledger, violation } = await played({
       forward: "cancel",

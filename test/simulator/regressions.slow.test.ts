@@ -664,7 +664,7 @@ it.each([
   { kind: "forEach", join: "allSettled" },
   { kind: "split", join: "any", catch: "next" }
 ] as const)(
-  "a parent fails with `CompensationFailed` if its non-durable child cannot refund a payment: %o",
+  "a parent workflow fails with `CompensationFailed` if a compensation fails in its non-durable child (options of the calling step: %o)",
   async (step) => {
     const life: Life = {
       steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }], inMemory: true }, ...step }],
@@ -700,6 +700,7 @@ it("a run is blocked if a deploy changes how its unfinished `forEach` items are 
   expect(violation).toBeUndefined()
 })
 
+// An operator retries the run after the results of some items were saved.
 it.each<Life>([
   { steps: [{ id: "S2", kind: "forEach", timeout: "attempt", journal: true }], faults: [{ step: "S2", how: "late" }] },
   {
@@ -709,7 +710,7 @@ it.each<Life>([
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }
 ])(
-  "when an operator retries a run, `forEach` items whose results were already saved emit their events to the run's stream again (scenario: %j)",
+  "retrying a run makes finished `forEach` items emit their events to the run's stream again (simulator scenario: %j)",
   async (life) => {
     const acts = [{ act: "retry" }, { act: "retry" }] as const
     const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))

@@ -22,7 +22,7 @@ const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<L
     .slice(0, 10)
 
 it.each(["sharedRate", "backsOff"])(
-  "the engine violates none of the simulator's invariants in ten scenarios with a shared rate limit (scenario option: `%s`)",
+  "the engine violates none of the simulator's invariants in ten scenarios with a shared rate limit (simulated feature: `%s`)",
   async (feature) => {
     const lives = firstLivesWith(feature)
     expect(lives).toHaveLength(10)

@@ -53,44 +53,32 @@ const messageOf = (input: string, expected: Expected) =>
 
 describe("`Testing.assertReport` with a matching report", () => {
   it.effect.each<[string, string, Expected]>([
-    ["an empty expectation matches any report", "ride", {}],
+    ["an empty object", "ride", {}],
+    ["`path` lists the states that the run went through", "late", { path: ["Book", "Ride", "Walk", "There"] }],
     [
-      "the assertion passes if `path` lists the states that the run went through",
-      "late",
-      { path: ["Book", "Ride", "Walk", "There"] }
-    ],
-    [
-      "the assertion passes if `outcome` has the run's exit and payload",
+      "`outcome` has the run's exit and payload",
       "ride",
       { outcome: { _tag: "There", payload: { minutes: 10, by: "bus" } } }
     ],
-    ["the assertion passes if `outcome` is just the name of the run's exit", "ride", { outcome: "There" }],
+    ["`outcome` is just the name of the run's exit", "ride", { outcome: "There" }],
+    ["`exit` has the run's failure, wherever it occurred", "busy", { exit: Exit.fail(new Busy({ line: "1" })) }],
+    ["`exit` has the run's defect", "faulty", { exit: Exit.die(new Fault("a flat tyre")) }],
     [
-      "the assertion passes if `exit` has the run's failure, wherever it occurred",
-      "busy",
-      { exit: Exit.fail(new Busy({ line: "1" })) }
-    ],
-    ["the assertion passes if `exit` has the run's defect", "faulty", { exit: Exit.die(new Fault("a flat tyre")) }],
-    [
-      "the assertion passes if `exit` has the run's successful outcome",
+      "`exit` has the run's successful outcome",
       "ride",
       { exit: Exit.succeed({ _tag: "There", payload: { minutes: 10, by: "bus" } }) }
     ],
+    ["`stuck` names the state in which the run hangs", "endless", { stuck: "Ride", path: ["Book", "Ride"] }],
+    ["`duration` equals the run's virtual duration", "walk", { duration: "50 minutes" }],
+    ["`compensations` is empty and nothing was compensated", "ride", { compensations: [] }],
+    ["`compensations` names the compensated states", "faulty", { compensations: ["Book"] }],
     [
-      "the assertion passes if `stuck` names the state in which the run hangs",
-      "endless",
-      { stuck: "Ride", path: ["Book", "Ride"] }
-    ],
-    ["the assertion passes if `duration` equals the run's virtual duration", "walk", { duration: "50 minutes" }],
-    ["the assertion passes if `compensations` is empty and nothing was compensated", "ride", { compensations: [] }],
-    ["the assertion passes if `compensations` names the compensated states", "faulty", { compensations: ["Book"] }],
-    [
-      "the assertion passes if `compensations` has the details of each compensation",
+      "`compensations` has the details of each compensation",
       "faulty",
       { compensations: [{ state: "Book", target: "Ride", payload: seat, exit: Exit.void }] }
     ],
     [
-      "the assertion passes if `events` occur in order, with other events between them",
+      "`events` occur in order, with other events between them",
       "busy",
       {
         events: [
@@ -101,7 +89,7 @@ describe("`Testing.assertReport` with a matching report", () => {
         ]
       }
     ]
-  ])("the assertion accepts an expectation that matches the report (expected behavior: %s)", ([, input, expected]) =>
+  ])("the assertion accepts an expectation that matches the report (expectation: %s)", ([, input, expected]) =>
     Effect.map(report(input), (report) => Testing.assertReport(report, expected))
   )
 
@@ -174,12 +162,14 @@ describe("`Testing.assertReport` with a mismatch", () => {
     ],
     ["faulty", { exit: Exit.interrupt() }, ["- is interrupted", "+ dies with Fault: a flat tyre"]],
     ["ride", { stuck: "Ride" }, ["- Ride", "+ ended at There"]]
-  ])("the error shows how the run actually ended (input: %s, expected: %j)", ([input, expected, lines]) =>
-    Effect.gen(function* () {
-      const [part, ...rest] = yield* messageOf(input, expected)
-      expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
-      expect(rest.map((line) => line.slice(4))).toEqual(lines)
-    })
+  ])(
+    "the error shows how the run actually ended (mismatch: input '%s' against the expectation %j)",
+    ([input, expected, lines]) =>
+      Effect.gen(function* () {
+        const [part, ...rest] = yield* messageOf(input, expected)
+        expect(part).toBe(`  ${Object.keys(expected)[0]}:`)
+        expect(rest.map((line) => line.slice(4))).toEqual(lines)
+      })
   )
 
   it.effect("a mismatch in `compensations` shows only the fields that the expectation mentions", () =>

@@ -200,7 +200,7 @@ describe("crash tests of the examples", () => {
       made: ["mails test/1"]
     }
   ])(
-    "the onboarding example leaves no duplicate or unwanted accounts, no matter when the process crashes (scenario: $what)",
+    "the onboarding example leaves no duplicate or unwanted accounts, no matter when the process crashes (services' responses: $what)",
     ({ forum, made, state }) =>
       Effect.gen(function* () {
         const report = yield* Testing.crashes(

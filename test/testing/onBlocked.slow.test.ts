@@ -58,6 +58,7 @@ it.each<readonly [string, Options["onBlocked"]]>([
   ["skipping a signal needs", () => "skipSignal"],
   ["`onBlocked` has returned", () => "again" as never],
   ["wrong ledger", () => Promise.reject(new Error("wrong ledger"))]
-])("a faulty `onBlocked` callback makes `Testing.crashes` fail with the message: %s", (message, onBlocked) =>
-  expect(survived({ onBlocked })).rejects.toThrow(message)
+])(
+  "a faulty `onBlocked` callback makes `Testing.crashes` fail with a message about the fault (part of the message: %s)",
+  (message, onBlocked) => expect(survived({ onBlocked })).rejects.toThrow(message)
 )

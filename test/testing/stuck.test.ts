@@ -51,43 +51,33 @@ type Stubs = Types.Stubs<typeof Patient>
 
 describe("the report of a hanging run", () => {
   it.effect.each<[string, Stubs, string, string]>([
+    ["a state's stub never ends", { Split: Effect.never }, "Split", "in state 'Split', its stub has not ended"],
     [
-      "`stuck` names the state whose stub never ends",
-      { Split: Effect.never },
-      "Split",
-      "in state 'Split', its stub has not ended"
-    ],
-    [
-      "`stuck` names the branch that never ends",
+      "one branch never ends",
       { Split: Testing.branches(Split, { two: Effect.never }) },
       "Split",
       "in state 'Split', its branch 'two' has not ended"
     ],
     [
-      "`stuck` names all branches that never end",
+      "several branches never end",
       { Split: Testing.branches(Split, { three: Effect.never, two: Effect.never }) },
       "Split",
       "in state 'Split', its branches 'two', 'three' have not ended"
     ],
     [
-      "`stuck` lists all `forEach` items that never end",
+      "several `forEach` items never end",
       { Each: Testing.items(Each, Effect.never) },
       "Each",
       "in state 'Each', its items 0, 1 have not ended"
     ],
     [
-      "`stuck` names the one `forEach` item that never ends",
+      "one `forEach` item never ends",
       { Each: Testing.items(Each, ({ index, item }) => (index > 0 ? Effect.never : item)) },
       "Each",
       "in state 'Each', its item 1 has not ended"
     ],
-    [
-      "`stuck` lists the signals that the run is waiting for",
-      {},
-      "Wait",
-      "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"
-    ]
-  ])("the report says where the run hangs (expected behavior: %s)", ([, stubs, state, detail]) =>
+    ["no signal arrives", {}, "Wait", "in state 'Wait', it waits for one of the signals 'Go', 'Stop'"]
+  ])("the report says where a run hangs (cause of the hang: %s)", ([, stubs, state, detail]) =>
     Effect.gen(function* () {
       const { exit, outcome, path, stuck } = yield* Testing.run(patient, undefined, { stubs })
       expect(stuck).toEqual({ reason: "hangs", state, detail })
@@ -138,28 +128,24 @@ describe("the report of a hanging run", () => {
 
   it.effect.each([
     [
-      "`stuck` reports a join handler that never ends",
+      "a join handler",
       Patient.split("Split", { one: () => 1 }).join(Join.all, () => Effect.never),
       "its join has not ended"
     ],
-    ["`stuck` reports a task that never ends", Patient.task("Split", () => Effect.never), "its work has not ended"],
+    ["a task", Patient.task("Split", () => Effect.never), "its work has not ended"],
     [
-      "if a task waits forever for its guard, the report's `stuck` field says 'its work has not ended'",
+      "a task's guard, which counts as the task's work",
       leaving.guard(Semaphore.makeUnsafe(0).withPermits(1)),
       "its work has not ended"
     ],
+    ["a `catch` handler", failing.catch(() => Effect.never), "the handling of its failure has not ended"],
     [
-      "`stuck` reports a `catch` handler that never ends",
-      failing.catch(() => Effect.never),
-      "the handling of its failure has not ended"
-    ],
-    [
-      "`stuck` reports a task that hangs in its third attempt",
+      "a task's third attempt",
       Patient.task("Split", ({ attempt }) => (attempt < 3 ? Effect.fail("no") : Effect.never)).retry({ times: 3 }),
       "its work has not ended"
     ]
   ] as const)(
-    "the report says whether a step hangs in its own work or in a handler around it (expected behavior: %s)",
+    "the report says whether a step hangs in its own work or in a handler around it (hanging code: %s)",
     ([, handler, waiting]) =>
       Effect.gen(function* () {
         const { stuck } = yield* Testing.run(patientWith({ Split: handler }), undefined, {

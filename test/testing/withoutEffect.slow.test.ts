@@ -45,7 +45,7 @@ describe("`Testing.crashes` with non-Effect callbacks", () => {
   })
 
   it.each(["effects", "reset"])(
-    "if the `%s` function rejects, `Testing.crashes` rejects with the same error",
+    "`Testing.crashes` rejects with the same error as a callback that rejects (callback: `%s`)",
     async (option) => {
       const error = new Error("no database")
       await expect(toPromise(Testing.crashes(careless, 5, { [option]: () => Promise.reject(error) }))).rejects.toBe(

@@ -155,7 +155,7 @@ describe("Sluice installed from its npm tarball", () => {
       ["a join", 'Shop.split("Check", { one: () => Effect.succeed(1) }).join(Join.all, ({ to }) => to.|)'],
       ["a catch", 'Shop.task("Check", () => Effect.fail("no")).catch(({ to }) => to.|)']
     ])
-  )("editor autocompletion after `to.` offers exactly the state's targets (inside %s)", async (_, source) => {
+  )("editor autocompletion after `to.` offers exactly the state's targets (enclosing code: %s)", async (_, source) => {
     assert.deepStrictEqual(await completions(source), ["Gather", "Rejected"])
   })
 
@@ -171,9 +171,12 @@ describe("Sluice installed from its npm tarball", () => {
         ["Cancelled", "Done", "Rest"]
       ]
     ])
-  )("editor autocompletion after `to.` offers exactly the state's targets (inside %s)", async (_, source, targets) => {
-    assert.deepStrictEqual(await completions(source), targets)
-  })
+  )(
+    "editor autocompletion after `to.` offers exactly the state's targets (owner of the handler: %s)",
+    async (_, source, targets) => {
+      assert.deepStrictEqual(await completions(source), targets)
+    }
+  )
 
   const members = { definition: "Shop.|", workflow: "shop.|" }
   inFiles(Object.entries(members))
@@ -410,7 +413,7 @@ describe("Sluice installed from its npm tarball", () => {
         "error: Offline | Refused"
       ]
     ])
-  )("the editor's hover text shows the expected type: %s", async (_, source, text) => {
+  )("the editor's hover text shows the expected type (hovered value: %s)", async (_, source, text) => {
     assert.include(await hover(source), text)
   })
 })

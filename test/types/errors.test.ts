@@ -48,9 +48,12 @@ describe("Sluice installed from its npm tarball", () => {
       assert.deepStrictEqual(problemsOf(file, diagnostics), [])
     })
 
-    it.each(cases)("compiling %s reports the expected errors on the marked lines only", (file) => {
-      assert.deepStrictEqual(problemsOf(file, diagnostics), [])
-    })
+    it.each(cases)(
+      "a faulty sample program gets the expected errors on exactly the marked lines (file: %s)",
+      (file) => {
+        assert.deepStrictEqual(problemsOf(file, diagnostics), [])
+      }
+    )
 
     it("the compiler's error messages match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)

@@ -14,7 +14,7 @@ const lines = readTrace()
 
 describe("the snapshot in trace.tsv", () => {
   it.each(Object.entries(Array.groupBy(shareOf(lines), ({ name }) => name.split(" / ")[0]!)))(
-    "executing a scenario again produces the idempotency keys and journal writes that the snapshot lists (scenarios: %s)",
+    "executing a scenario again produces the idempotency keys and journal writes that the snapshot lists (scenario group: %s)",
     async (_, before) => {
       const changed = []
       for (const line of before) {

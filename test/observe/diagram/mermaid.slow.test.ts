@@ -104,7 +104,7 @@ describe("rendering with Mermaid", () => {
     ["the ad exchange example", adExchange, []],
     ["a workflow with child workflows", trip, [Flight, Hotel]],
     ["a workflow with nested child workflows", outer, [middle, Inner]]
-  ])("every state and exit is rendered in the diagram of %s", async (_, drawable, callees) => {
+  ])("a diagram shows every state and exit of a workflow (workflow: %s)", async (_, drawable, callees) => {
     const { groups, nodes } = await render(Diagram.mermaid(drawable, { callees, direction: "right" }))
     for (const { name } of drawable.graph.places) {
       expect(nodes.filter((text) => text.startsWith(name)).length).toBeGreaterThanOrEqual(1)

@@ -24,6 +24,6 @@ it.each([
   [86_399_999, "1 d"],
   [187_200_000, "2 d 4 h"],
   [31_536_000_000, "365 d"]
-])("`formatMillis` formats %d milliseconds as '%s'", (millis, text) => {
+])("`formatMillis` rounds a duration and writes it in suitable units (milliseconds: %d)", (millis, text) => {
   expect(formatMillis(millis)).toBe(text)
 })

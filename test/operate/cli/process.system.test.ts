@@ -154,7 +154,7 @@ describe.concurrent.each(nodes.map((node) => ({ node, release: ask(node, "proces
 
 long.describe("a pipe without a reader", () => {
   it.each(["check two.mjs", "--help"])(
-    "the CLI exits with code 0 and no error if stdout is a closed pipe: %s",
+    "the CLI exits with code 0 and no error if stdout is a closed pipe (arguments: %s)",
     async (args) => {
       expect(await shell(recent, withoutReader(`sluice ${args}`))).toEqual({ code: 0, stdout: "", stderr: "" })
     }
@@ -165,7 +165,7 @@ long.describe.skipIf(!existsSync("/dev/full"))("a full disk", () => {
   const full = "could not be written: ENOSPC: no space left on device, write\n"
 
   it.each(["diagram checkout.mjs", "--help"])(
-    "the CLI exits with code 1 and reports ENOSPC if stdout cannot be written: %s",
+    "the CLI exits with code 1 and reports ENOSPC if stdout goes to a full disk (arguments: %s)",
     async (args) => {
       expect(await shell(recent, `sluice ${args} > /dev/full`)).toEqual({
         code: 1,

@@ -59,7 +59,7 @@ it.each([
   ["z.jwt", z.jwt(), ["eyJhbGciOiJIUzI1NiJ9.e30.c2ln"], ["token"]],
   ["ArkType's ISO date", type("string.date.iso"), ["2027", "2027-03-04", "2027-W09"], ["04.03.2027"]]
 ] as const)(
-  "the CLI accepts valid values and rejects malformed ones for a signal whose schema is %s",
+  "the CLI accepts a signal's payload only if the payload has the required string format (string format: %s)",
   async (_, schema, valid, invalid) => {
     const objectionTo = await describedInJournal(schema)
     for (const value of valid) {

@@ -72,7 +72,7 @@ describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new work
     ["Schema.Int", "Schema.Int.pipe(Schema.withDecodingDefault(Effect.succeed(1)))", 0],
     ["Schema.URLFromString", "Schema.NullOr(Schema.URLFromString)", 0]
   ])(
-    "the check says whether existing runs can continue after a field's schema changes (old: %s, new: %s, exit code: %i)",
+    "the check says whether existing runs can continue after a field's schema changes (schema change: %s to %s)",
     async (before, now, code) => {
       const result = await change(moduleWithField(`it: ${before}`), moduleWithField(`it: ${now}`, version))
       expect(result.code, result.stdout + result.stderr).toBe(code)
@@ -150,7 +150,7 @@ describe("deploy checks of changed workflows", () => {
     ["export const trip", "const trip", 3, "not looked at: branch hotel of Book"],
     ["to.Seat(1)", "to.Seat(2)", 0, "Trip, version 1 of HEAD: all its runs can continue"]
   ])(
-    "the check's exit code says whether existing runs can continue after a source edit (old text: %s, new text: '%s', exit code: %i)",
+    "the check's exit code says whether existing runs can continue after a source edit (edited code: %s)",
     async (before, now, code, text) => {
       const result = await change(trip, trip.replaceAll(before, now))
       expect(result.stdout).toContain(text)

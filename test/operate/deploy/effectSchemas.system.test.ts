@@ -64,12 +64,15 @@ it.each([
   ["Schema.ErrorInstance()", "Schema.NullOr(Schema.ErrorInstance())", 0],
   ["Schema.ErrorInstance()", "Schema.String", 1],
   ['Schema.Graph("directed", Schema.Int, Schema.Int)', 'Schema.Graph("undirected", Schema.Int, Schema.Int)', 1]
-])("changing a field from %s to %s makes `check --against` exit with code %i", async (before, now, code) => {
-  const changed = (await published([before])).change(moduleWith([now]))
-  await changed.sluice("publish", "order.ts")
-  const result = await check(changed.change(moduleWith([now])))
-  expect(result.code, result.stdout + result.stderr).toBe(code)
-})
+])(
+  "`check --against` fails if a field's new schema cannot read values of the old schema, and passes otherwise (schema change: %s to %s)",
+  async (before, now, code) => {
+    const changed = (await published([before])).change(moduleWith([now]))
+    await changed.sluice("publish", "order.ts")
+    const result = await check(changed.change(moduleWith([now])))
+    expect(result.code, result.stdout + result.stderr).toBe(code)
+  }
+)
 
 it("`sluice publish` repairs an invalid schema that an older Sluice release wrote to the definitions file", async () => {
   const module = moduleWith(["Schema.ErrorInstance()"])

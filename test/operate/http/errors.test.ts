@@ -78,7 +78,7 @@ describe("error responses", () => {
 
   layer(shop, { excludeTestServices: true })((it) => {
     it.effect.each(refused)(
-      "an invalid request is rejected with the error '%s' (request: %s %s)",
+      "an invalid request gets an error response that identifies the problem (response: '%s' to %s %s)",
       ([expected, ...request]) =>
         Effect.gen(function* () {
           const before = yield* send("GET", "/orders")

@@ -129,7 +129,7 @@ it.effect.each([
   { endpoints: ["retry"] as const, warnings: 0 },
   { endpoints: [] as const, warnings: 0 }
 ])(
-  "with `endpoints` set to $endpoints, the number of startup warnings about unprotected access is $warnings",
+  "the HTTP API warns at startup about unprotected access only if the `endpoints` option is missing (endpoints: $endpoints)",
   ({ endpoints, warnings }) =>
     Effect.gen(function* () {
       const api = HttpApi.make("Market").add(Http.group(Payout, { endpoints }))

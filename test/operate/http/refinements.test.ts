@@ -11,7 +11,7 @@ import { bookings, day, isOffered, offer } from "../../support/catalogue.ts"
 import { send, served } from "./shop.ts"
 
 it.live.each(bookings)(
-  "refinements in %s schemas are checked only for new requests, not for data that is already stored",
+  "a schema's refinements are checked for new requests, but not for data that is already stored (schema library: %s)",
   ([, Booking]) => {
     const W = Workflow.define("W")
       .tag("on", z.string().refine(isOffered))

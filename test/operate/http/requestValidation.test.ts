@@ -127,7 +127,7 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
   ["a regular expression with flags", z.string().regex(/^a$/i), ["a", "A"], ["b"]],
   ["an optional string", z.string().optional(), [null, "a"], [1]]
 ])(
-  "the start and signal endpoints accept valid values and reject the others with 400 if the schema is %s",
+  "the start and signal endpoints accept values that match the schema, and reject the others with 400 (schema: %s)",
   ([, schema, allowed, refused]) => {
     const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
     const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"] }))

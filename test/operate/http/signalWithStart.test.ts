@@ -33,7 +33,7 @@ it.each([
   [["startBySignal", "signalKnock"], 404],
   [["startBySignal", "signalSay"], 202]
 ] as const)(
-  "sending a signal over HTTP can start a run if the `startBySignal` and signal endpoints are both enabled (enabled endpoints: %j, expected HTTP status: %i)",
+  "a signal request can start a run only if both `startBySignal` and the signal's endpoint are enabled (enabled endpoints: %j)",
   async (endpoints, status) => {
     await using talks = await open(talk, { journal: MemoryJournal.layer })
     const handler = talks.handler({ api: "/talks", endpoints })

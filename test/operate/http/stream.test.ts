@@ -61,7 +61,7 @@ it.each([
   ["?after=1", {}, "id: 2"],
   ["?from=1&after=0", { "last-event-id": "3" }, "id: 4"]
 ])(
-  "an HTTP client can choose where to start reading a run's event stream (query: %s, headers: %o)",
+  "an HTTP client can choose where to start reading a run's event stream (query string: %s)",
   async (query, headers, first) => {
     expect((await linesOf(await get(`/chats/ended/stream${query}`, headers)))[0]).toBe(first)
   }
@@ -74,7 +74,7 @@ it.each([
   ["ended/stream?from=-1", {}, 400],
   ["unknown/stream", {}, 404]
 ])(
-  "the stream endpoint answers with 204 or an error when it has nothing to send (path: %s, headers: %o, status: %i)",
+  "the stream endpoint answers with 204 or an error when it has nothing to send (request: %s with the headers %o)",
   async (path, headers, status) => {
     expect((await get(`/chats/${path}`, headers)).status).toBe(status)
   }

@@ -54,7 +54,7 @@ it.each([
   ["behind", "queued", "Book"],
   ["good", "paused", "Approve"]
 ] as const)(
-  "the dashboard's diagram and timeline show that a run is blocked, queued or paused (run: '%s', status: %s)",
+  "the dashboard's diagram and timeline show that a run is blocked, queued or paused (run: '%s', which is %s)",
   async (id, status, state) => {
     if (status === "paused") await trips.wait(id, { until: state }).then(() => trips.pause(id))
     await reaches(id, status)
