@@ -30,7 +30,7 @@ const rootExports = { ...Sluice }
 
 describe("deprecated import paths", () => {
   it.each(["Diagram", "Guard", "Metrics", "Observer", "Scheduler", "Timeline"] as const)(
-    "a module's deprecated import paths have the same exports as its current path (%s)",
+    "a module's deprecated import paths have the same exports as its current path (module: %s)",
     async (name) => {
       const current = { ...(await import(`sluice/${name.toLowerCase()}`)) }
       expect({ ...rootExports[name] }).toEqual(current)
@@ -39,7 +39,7 @@ describe("deprecated import paths", () => {
   )
 
   it.each(["Join", "Workflow"] as const)(
-    "`sluice/%s` has the same exports as the matching namespace in `sluice`",
+    "a deprecated import path has the same exports as the matching namespace in `sluice` (namespace: %s)",
     async (name) => {
       expect({ ...(await import(`sluice/${name}`)) }).toEqual({ ...rootExports[name] })
     }
@@ -64,9 +64,12 @@ describe("deprecated metric exports", () => {
     ["retries", "Counter", "workflow.retries"],
     ["runs", "Counter", "workflow.runs"],
     ["stateDuration", "Histogram", "workflow.state.duration"]
-  ] as const)("`Metrics.%s` is still exported (type: %s, metric name: %s)", (name, type, id) => {
-    expect({ ...Metrics }[name]).toMatchObject({ type, id })
-  })
+  ] as const)(
+    "a deprecated metric is still exported with its original type and name (export: %s)",
+    (name, type, id) => {
+      expect({ ...Metrics }[name]).toMatchObject({ type, id })
+    }
+  )
 })
 
 describe("deprecated methods", () => {

@@ -146,21 +146,23 @@ describe("the `run` property of a handler's context", () => {
         Effect.as(Effect.logInfo("charging", context.run), context.to.Paid({ ...context.run }))
       )
     ]
-  ] as const)("logging `run` shows the run's id and idempotency key but not its payload (%s)", ([_, Charge]) =>
-    Effect.gen(function* () {
-      const lines: Array<string> = []
-      const line = (text: string) => void lines.push(text)
-      const loggers = [Logger.map(Logger.formatLogFmt, line), Logger.map(Logger.formatJson, line)]
-      const { payload } = yield* Pay.implement({ Charge })
-        .run(input, { id: "o-1" })
-        .pipe(Effect.provide(Layer.fresh(Logger.layer(loggers))))
-      expect(payload).toEqual(runInfo("o-1"))
-      expect(lines).toHaveLength(2)
-      for (const text of lines) {
-        expect(text).toMatch(/o-1\/[0-9a-z]{8}\/0/)
-        expect(text).not.toContain(input.card)
-      }
-    })
+  ] as const)(
+    "logging `run` shows the run's id and idempotency key but not its payload (access to `run`: %s)",
+    ([_, Charge]) =>
+      Effect.gen(function* () {
+        const lines: Array<string> = []
+        const line = (text: string) => void lines.push(text)
+        const loggers = [Logger.map(Logger.formatLogFmt, line), Logger.map(Logger.formatJson, line)]
+        const { payload } = yield* Pay.implement({ Charge })
+          .run(input, { id: "o-1" })
+          .pipe(Effect.provide(Layer.fresh(Logger.layer(loggers))))
+        expect(payload).toEqual(runInfo("o-1"))
+        expect(lines).toHaveLength(2)
+        for (const text of lines) {
+          expect(text).toMatch(/o-1\/[0-9a-z]{8}\/0/)
+          expect(text).not.toContain(input.card)
+        }
+      })
   )
 
   it.effect("two runs with the same id get different idempotency keys", () =>

@@ -114,7 +114,7 @@ describe("the fiber that executes a run", () => {
   )
 
   it.effect.each([1, 2, 256, 257, 258, 1_000])(
-    "no further step starts once the calling fiber is interrupted (at step %i)",
+    "no further step starts once the calling fiber is interrupted (number of the interrupted step: %i)",
     (last) =>
       Effect.gen(function* () {
         let begun = 0

@@ -220,7 +220,7 @@ describe("runs with very many transitions", () => {
   }
 
   it.effect.each(Object.entries(forms).map(([form, workflow]) => ({ form, workflow })))(
-    "a million transitions do not overflow the stack when the handler is $form",
+    "a million transitions do not overflow the stack (kind of handler: $form)",
     ({ workflow }) =>
       Effect.gen(function* () {
         expect(yield* workflow.run(0)).toEqual({ _tag: "Done", payload: million })

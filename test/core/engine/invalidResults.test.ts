@@ -85,7 +85,7 @@ describe("branch results and child inputs", () => {
 
   // A value is invalid if it has yet to be evaluated, like a nested Promise.
   it.effect.each(cases)(
-    "a run dies if a branch result or child input is an invalid value (source: $giver, value: $what)",
+    "a run dies if a branch result or child input is an unevaluated value (source: $giver, value: $what)",
     ({ giver, make, work }) =>
       Effect.gen(function* () {
         const [defect, ...others] = defectsOf(yield* settle(run(work(make))))

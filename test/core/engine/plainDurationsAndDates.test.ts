@@ -42,7 +42,7 @@ it.effect("the delay between retries doubles each time, up to `maxDelay`", () =>
 )
 
 it.effect.each(["in memory", "durable"])(
-  "a `delay` function computes each retry delay from the error and the attempt number (%s)",
+  "a `delay` function computes each retry delay from the error and the attempt number (kind of run: %s)",
   (kind) =>
     Effect.gen(function* () {
       const errors = [6000, -5, 60_000, 10, "final"]
@@ -148,7 +148,7 @@ const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> 
 }
 
 it.effect.each(Object.entries(computed))(
-  "a deadline may be given as a `Date`, but an invalid `Date` is rejected (%s)",
+  "a deadline may be a `Date`, but an invalid `Date` is rejected (API that sets the deadline: %s)",
   ([, run]) =>
     Effect.gen(function* () {
       expect(yield* timesOf(() => run(new Date(7000)))).toEqual([7000])

@@ -374,7 +374,7 @@ describe("`abortSignal` in handlers that return an Effect", () => {
         return to.Ship("")
       }
     ]
-  ] as const)("a timeout aborts a handler's `abortSignal`, however the handler reads it (%s)", ([, work]) =>
+  ] as const)("a timeout aborts a handler's `abortSignal` (way of reading the signal: %s)", ([, work]) =>
     Effect.gen(function* () {
       const Pay = Order.task("Pay", work as typeof later).timeout(10)
       const fiber = yield* start(Order.implement({ Pay, Ship }).run())

@@ -369,20 +369,25 @@ describe("handlers that return an invalid transition", () => {
     }
   ]
 
-  it.effect.each(wrong)("a run dies with `InvalidTransition` if its handler returns $what", ({ make, says }) =>
-    Effect.gen(function* () {
-      for (const workflow of Object.values(returning(make))) {
-        const runs: ReadonlyArray<Effect.Effect<unknown, unknown>> = [workflow.run(), workflow.step("Start", undefined)]
-        for (const run of runs) {
-          const [defect] = defectsOf(yield* settle(run))
-          expect(defect).toBeInstanceOf(InvalidTransition)
-          const invalid = defect as InvalidTransition
-          expect(invalid).toMatchObject({ workflow: "Two", state: "Start", targets: ["Next", "Done"] })
-          expect(invalid.message).toBe(
-            `State 'Start' of workflow 'Two' must go to one of 'Next', 'Done', but returned ${says}`
-          )
+  it.effect.each(wrong)(
+    "a run dies with `InvalidTransition` if a handler does not return a valid transition (returned value: $what)",
+    ({ make, says }) =>
+      Effect.gen(function* () {
+        for (const workflow of Object.values(returning(make))) {
+          const runs: ReadonlyArray<Effect.Effect<unknown, unknown>> = [
+            workflow.run(),
+            workflow.step("Start", undefined)
+          ]
+          for (const run of runs) {
+            const [defect] = defectsOf(yield* settle(run))
+            expect(defect).toBeInstanceOf(InvalidTransition)
+            const invalid = defect as InvalidTransition
+            expect(invalid).toMatchObject({ workflow: "Two", state: "Start", targets: ["Next", "Done"] })
+            expect(invalid.message).toBe(
+              `State 'Start' of workflow 'Two' must go to one of 'Next', 'Done', but returned ${says}`
+            )
+          }
         }
-      }
-    })
+      })
   )
 })

@@ -166,27 +166,29 @@ describe("awaiting signals in durable branches", () => {
   it.effect.each([
     ["the items come from a slow stream", streamed],
     ["the first signal is for a branch that starts later", oneByOne]
-  ] as const)("delivering three signals to branches takes at most 10 journal commits (case: %s)", ([, workflow]) =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      let commits = 0
-      const done = yield* passing(
-        Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(workflow, { shutdownTimeout: 0 }), undefined, ({ call, isWritten }) => {
-            if (call === "commit" && isWritten) commits++
-            return false
-          })
-          yield* Durable.start(Payment, directors, { id: "p" })
-          for (const by of ["Eve", "Bob", "Ada"]) {
-            yield* Effect.sleep("1 hour")
-            yield* Durable.signal(Payment, "p", { signal: "Approval", payload: { by } })
-          }
-          return yield* Durable.wait(Payment, "p")
-        }).pipe(Effect.provide(Layer.provide(Durable.client(Payment), Layer.succeed(Durable.Journal, make(memory)))))
-      )
-      assert.deepStrictEqual(done, { _tag: "Paid", payload: ["Ada", "Bob", "Eve"] })
-      assert.isAtMost(commits, 10)
-    })
+  ] as const)(
+    "delivering three signals to branches takes at most 10 journal commits (reason that branches start late: %s)",
+    ([, workflow]) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        let commits = 0
+        const done = yield* passing(
+          Effect.gen(function* () {
+            yield* keepUp(memory, Durable.layer(workflow, { shutdownTimeout: 0 }), undefined, ({ call, isWritten }) => {
+              if (call === "commit" && isWritten) commits++
+              return false
+            })
+            yield* Durable.start(Payment, directors, { id: "p" })
+            for (const by of ["Eve", "Bob", "Ada"]) {
+              yield* Effect.sleep("1 hour")
+              yield* Durable.signal(Payment, "p", { signal: "Approval", payload: { by } })
+            }
+            return yield* Durable.wait(Payment, "p")
+          }).pipe(Effect.provide(Layer.provide(Durable.client(Payment), Layer.succeed(Durable.Journal, make(memory)))))
+        )
+        assert.deepStrictEqual(done, { _tag: "Paid", payload: ["Ada", "Bob", "Eve"] })
+        assert.isAtMost(commits, 10)
+      })
   )
 
   it.effect("a `split` collects all results when some branches wait for signals and another does slow work", () =>

@@ -12,6 +12,7 @@ it("`analyzeContextUsage` assumes that a handler reads every context property if
   expect(analyzeContextUsage(handler.bind(undefined)).mayRead("run")).toBe(true)
 })
 
+// `undefined` means that the analysis cannot tell which fields are read.
 it.each([
   ["({payload:e})=>refund(e.receipt)", ["receipt"]],
   ["async({payload:e,run:t})=>{await refund(e.receipt,t.workKey,e.cents)}", ["receipt", "cents"]],
@@ -23,7 +24,7 @@ it.each([
   ["({payload:e})=>refund(e[t])", undefined],
   ["({payload:e})=>e.refund()", undefined]
 ])(
-  "source analysis finds the payload fields that a minified compensation reads (source: `%s`, fields: %j)",
+  "source analysis finds the payload fields that a minified compensation reads (source code: `%s`)",
   (source, fields) => {
     expect(fieldsRead(compile(source), "payload")).toEqual(isHidden ? undefined : fields)
   }

@@ -38,7 +38,7 @@ it.effect.each([
   { name: "signals that arrive during the rollback", after: "24.5 hours", sent: [1, 2], left: [1, 2] },
   { name: "a signal whose handler died", after: "1 hour", sent: [-1], left: [-1] }
 ] as const)(
-  "an ended run lists its unhandled signals in `leftOver` and logs a warning about them: $name",
+  "a finished run lists its unhandled signals in `leftOver` and warns about them (unhandled signals: $name)",
   ({ after, left, sent }) =>
     Effect.gen(function* () {
       const playing = Effect.gen(function* () {

@@ -303,7 +303,7 @@ describe("logging for interrupted runs", () => {
   )
 
   it.for(["run", "fork"])(
-    "after Ctrl-C, a failed compensation is printed to the terminal exactly once (started with `%s`)",
+    "after Ctrl-C, a failed compensation is printed to the terminal exactly once (method that starts the run: `%s`)",
     async (how) => {
       const program = fileURLToPath(new URL("../../support/interrupted.ts", import.meta.url))
       const child = spawn(process.execPath, [program, how], { env: { ...process.env, NO_COLOR: "1" } })
@@ -330,7 +330,7 @@ describe("starting a workflow inside a handler", () => {
 
   // The warning is logged once, although the handler executes twice.
   it.effect.each([0, 10])(
-    "a warning recommends `Workflow.call` when a handler directly starts a workflow that has compensations (inner run takes: %i ms)",
+    "a warning recommends `Workflow.call` when a handler directly starts a workflow that has compensations (duration of that workflow in ms: %i)",
     (millis) =>
       Effect.gen(function* () {
         const workflow = booking(Effect.succeed("box"))

@@ -25,7 +25,7 @@ class Shop extends Workflow.define("Shop")
 type Context = Pick<Workflow.Context<typeof Shop, "Open">, "store" | "to">
 
 it.effect.each(["retry", "timeout", "beside work"] as const)(
-  "an in-place store update is reverted when the signal handler that made it fails (%s)",
+  "an in-place store update is reverted when the signal handler that made it fails (setup of the state: %s)",
   (kind) => {
     let calls = 0
     const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))

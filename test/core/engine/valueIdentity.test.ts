@@ -19,8 +19,9 @@ it.each<readonly [string, unknown, number]>([
   ["a Map that contains a Set", new Map([[1, new Set(["b", "a"])]]), 3268961847037896],
   ["an error", new TypeError("x"), 2429684301414564],
   ["a date", new Date(0), 125229287461665]
-])("`fingerprintOf` returns the same hash for a value as it did in release 0.1.0c (%s)", (_, value, fingerprint) =>
-  assert.strictEqual(fingerprintOf(value), fingerprint)
+])(
+  "`fingerprintOf` returns the same hash for a value as it did in release 0.1.0c (value: %s)",
+  (_, value, fingerprint) => assert.strictEqual(fingerprintOf(value), fingerprint)
 )
 
 it.each([1, 9, 10, 11, 100, 101, 1234])(

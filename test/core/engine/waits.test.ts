@@ -33,7 +33,7 @@ describe("the deadline of a waiting state", () => {
     { name: "a Duration", limit: Duration.seconds(1) },
     { name: "an instant", limit: instant(1_000) },
     { name: "an instant in a time zone", limit: DateTime.setZoneOffset(instant(1_000), 3_600_000) }
-  ] as const)("a wait expires at the right moment when its deadline is given as $name", ({ limit }) =>
+  ] as const)("a wait expires exactly at its deadline (form of the deadline: $name)", ({ limit }) =>
     Effect.gen(function* () {
       const workflow = implement(wait.after(limit, ({ payload, to }) => to.Late(`late ${payload}`)))
       const handle = yield* workflow.fork(7)
@@ -181,26 +181,28 @@ describe("the deadline of a waiting state", () => {
   it.effect.each([
     [50, "in time"],
     [99, "late"]
-  ] as const)("a queued signal is handled only if it arrived before the deadline: %j", ([sent, payload]) =>
-    Effect.gen(function* () {
-      class Slow extends Workflow.define("Slow")
-        .signal("Answer", Schema.String)
-        .state("Before", Schema.Void, ["Wait"])
-        .state("Wait", Schema.Void, ["Done"])
-        .exit("Done", Schema.String)
-        .start("Before") {}
-      const slow = Slow.implement({
-        Before: ({ to }) => succeedAfter(100, to.Wait()),
-        Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
-          to.Done("late")
-        )
+  ] as const)(
+    "a queued signal is handled only if it arrived by the deadline (arrival time in ms: %j)",
+    ([sent, payload]) =>
+      Effect.gen(function* () {
+        class Slow extends Workflow.define("Slow")
+          .signal("Answer", Schema.String)
+          .state("Before", Schema.Void, ["Wait"])
+          .state("Wait", Schema.Void, ["Done"])
+          .exit("Done", Schema.String)
+          .start("Before") {}
+        const slow = Slow.implement({
+          Before: ({ to }) => succeedAfter(100, to.Wait()),
+          Wait: Slow.wait("Wait", { Answer: ({ signal, to }) => to.Done(signal) }).after(instant(50), ({ to }) =>
+            to.Done("late")
+          )
+        })
+        const handle = yield* slow.fork()
+        yield* TestClock.adjust(sent)
+        yield* handle.signal("Answer", "in time")
+        yield* TestClock.adjust(100 - sent)
+        expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
       })
-      const handle = yield* slow.fork()
-      yield* TestClock.adjust(sent)
-      yield* handle.signal("Answer", "in time")
-      yield* TestClock.adjust(100 - sent)
-      expect(ended(handle.fiber)).toEqual(Exit.succeed({ _tag: "Done", payload }))
-    })
   )
 
   it.effect("a signal that arrives at the exact moment of the deadline wins over the timer", () =>
@@ -349,7 +351,7 @@ describe("`pause` states", () => {
   it.effect.each([
     { name: "a duration", until: "10 minutes" },
     { name: "an instant", until: instant(600_000) }
-  ] as const)("a pause ends at the right moment when its end is given as $name", ({ until }) =>
+  ] as const)("a pause ends at the requested time (form of the time: $name)", ({ until }) =>
     Effect.gen(function* () {
       const workflow = Rest.implement({
         Cool: Rest.pause("Cool", until, ({ payload, to }) => to.Read(`rested ${payload}`)),
@@ -706,27 +708,29 @@ describe("invalid time limits at run time", () => {
     { given: Number.NaN, problem: "the deadline is neither a duration nor a point in time: NaN" },
     { given: -5, problem: "the deadline is less than zero: -5" },
     { given: "soon" as "1 second", problem: 'the deadline is neither a duration nor a point in time: "soon"' }
-  ])("a run dies with `InvalidLimit`, naming the state, if a computed deadline is $given", ({ given, problem }) =>
-    Effect.gen(function* () {
-      const late = wait.after(
-        () => given,
-        ({ to }) => to.Late("late")
-      )
-      const paused = Later.implement({
-        First: Later.wait("First", {}).after(
+  ])(
+    "a run dies with `InvalidLimit` if a function computes an invalid deadline (deadline: $given)",
+    ({ given, problem }) =>
+      Effect.gen(function* () {
+        const late = wait.after(
           () => given,
-          ({ payload, to }) => to.Second(payload)
-        ),
-        Second: ({ payload, to }) => to.Third(payload),
-        Third: ({ payload, to }) => to.Done(payload)
+          ({ to }) => to.Late("late")
+        )
+        const paused = Later.implement({
+          First: Later.wait("First", {}).after(
+            () => given,
+            ({ payload, to }) => to.Second(payload)
+          ),
+          Second: ({ payload, to }) => to.Third(payload),
+          Third: ({ payload, to }) => to.Done(payload)
+        })
+        // The error is a defect, so neither the retry nor the catch receives it.
+        const handler = late.retry({ times: 3 }).catch(({ to }) => to.Late("caught"))
+        expect(defectsOf(yield* settle(Ask.implement({ Wait: handler }).run(7)))).toEqual([
+          invalid("Ask", "Wait", problem)
+        ])
+        expect(defectsOf(yield* settle(paused.run("a")))).toEqual([invalid("Later", "First", problem)])
       })
-      // The error is a defect, so neither the retry nor the catch receives it.
-      const handler = late.retry({ times: 3 }).catch(({ to }) => to.Late("caught"))
-      expect(defectsOf(yield* settle(Ask.implement({ Wait: handler }).run(7)))).toEqual([
-        invalid("Ask", "Wait", problem)
-      ])
-      expect(defectsOf(yield* settle(paused.run("a")))).toEqual([invalid("Later", "First", problem)])
-    })
   )
 
   it.effect("a run dies with `InvalidLimit` if a transition's delay is invalid", () =>
@@ -774,7 +778,7 @@ describe("invalid time limits at run time", () => {
   )
 
   it.effect.each(["timeout", "compensationTimeout"] as const)(
-    "an invalid `%s` option causes a defect before any handler runs",
+    "an invalid timeout option causes a defect before the first handler is called (option: `%s`)",
     (option) =>
       Effect.gen(function* () {
         let begun = 0

@@ -51,7 +51,7 @@ describe("forbidding paths with `.never`", () => {
     { reach: "Ship", after: "Ship" },
     { reach: "any exit", without: "Check" },
     { reach: "any exit", after: "Approve -> Ship", without: ["Shipped"] }
-  ])("`.start` accepts the rule %j, which no path violates", (rule) => {
+  ])("a workflow definition is accepted if none of its paths breaks a rule (rule: %j)", (rule) => {
     expect(problemsOf(draft, [rule])).toEqual([])
   })
 

@@ -37,11 +37,11 @@ const describeCase = ({ deaths, scenario }: Case) =>
 /** Only one seed, because a durable case takes several times as long as an in-memory case. */
 const oneSeed = seeds.slice(0, 1)
 
-it.each(oneSeed)("random durable workflows behave as the reference interpreter predicts (seed %i)", (seed) =>
+it.each(oneSeed)("random durable workflows behave as the reference interpreter predicts (random seed: %i)", (seed) =>
   check({ seed, usual: 75, cases: immortals, compare: compareStored, describe: describeCase })
 )
 
 it.each(oneSeed)(
-  "random durable workflows behave as the reference interpreter predicts, despite repeated process crashes (seed %i)",
+  "repeated process crashes do not make random durable workflows deviate from the reference interpreter (random seed: %i)",
   (seed) => check({ seed, usual: 200, cases: survivors, compare: compareStored, describe: describeCase })
 )

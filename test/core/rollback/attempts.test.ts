@@ -43,8 +43,9 @@ const twice = (log: Array<string>) =>
     .compensate({ quick: ({ value }) => Effect.sync(() => void log.push(`undo ${value}`)) })
     .join(Join.all, ({ to }) => to.Next("joined"))
 
-describe("compensating steps wrapped in `.guard`", () => {
-  it.effect("a `split` compensates its completed branches before retrying when a guard times it out", () =>
+describe("compensating work inside a `.guard` wrapper", () => {
+  // The timeout comes from a `.guard` wrapper or from `.timeout`.
+  it.effect("a timed-out `split` compensates its completed branches before it is retried", () =>
     Effect.gen(function* () {
       const again = { times: 1 }
       const cutOff = failAfter(50, "cut off")
@@ -86,7 +87,7 @@ describe("compensating steps wrapped in `.guard`", () => {
     return { log, task: task.guard(guard) }
   }
 
-  it.effect("if a guard executes a step twice and keeps one result, the other execution is compensated", () =>
+  it.effect("a discarded result is compensated when a `.guard` wrapper executes a step twice", () =>
     Effect.gen(function* () {
       const kept = [
         { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
@@ -132,7 +133,8 @@ describe("compensating steps wrapped in `.guard`", () => {
   )
 
   // The parent fails with `CompensationFailed`, whether the timeout comes from `.guard` or from `.timeout`.
-  it.effect("a parent cannot retry or catch the failed rollback of a child that timed out", () =>
+  // A `.retry` on the call does not hide the failure either.
+  it.effect("a parent's catch handler cannot hide the failed rollback of a timed-out child workflow", () =>
     Effect.gen(function* () {
       const call = Job.task(
         "Work",
@@ -179,7 +181,7 @@ describe("successful polls", () => {
     })
   )
 
-  it.effect("a polling state finishes without consulting its schedule if the first check succeeds", () =>
+  it.effect("a polling state finishes without computing a polling delay if its first attempt succeeds", () =>
     Effect.gen(function* () {
       const steps = [Effect.die("stepped"), Effect.fail("stepped"), Effect.never]
       for (const step of steps) {
@@ -229,7 +231,8 @@ describe("the order of `.catch` and `.compensate`", () => {
 })
 
 describe("signals received by a failed attempt", () => {
-  it.effect("a retry receives the failed attempt's signal again, before any later signals", () =>
+  // A later signal is already queued, and must not overtake the first one.
+  it.effect("a retried step receives the same signal that its failed attempt received", () =>
     Effect.gen(function* () {
       const wait = (log: Array<number>) =>
         Job.wait("Work", {

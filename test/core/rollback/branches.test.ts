@@ -42,23 +42,25 @@ describe("a timeout on a join", () => {
   )
 
   // The `rollback: Cause.hasFails` option compensates after errors, but not after interruptions.
-  it.effect("a timeout counts as an error, not an interruption, when deciding whether to compensate branches", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const workflow = Round.implement(
-        {
-          Before: ({ payload, to }) => to.Work(payload),
-          Work: oneOfTwo(ledger)
-            .timeout(50)
-            .catch(({ to }) => to.Recovered("caught")),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) => to.Done(payload)
-        },
-        { rollback: Cause.hasFails }
-      )
-      expect((yield* valueOf(workflow.run("x"))).payload).toBe("caught")
-      expect(ledger.undone).toEqual(["a"])
-    })
+  it.effect(
+    "a timed-out join compensates its branches in a workflow that rolls back on errors but not on interruptions",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const workflow = Round.implement(
+          {
+            Before: ({ payload, to }) => to.Work(payload),
+            Work: oneOfTwo(ledger)
+              .timeout(50)
+              .catch(({ to }) => to.Recovered("caught")),
+            After: ({ payload, to }) => to.Done(payload),
+            Recovered: ({ payload, to }) => to.Done(payload)
+          },
+          { rollback: Cause.hasFails }
+        )
+        expect((yield* valueOf(workflow.run("x"))).payload).toBe("caught")
+        expect(ledger.undone).toEqual(["a"])
+      })
   )
 })
 
@@ -183,7 +185,7 @@ describe("late results from uninterruptible branches", () => {
     })
   )
 
-  it.effect("a branch is undone if it succeeds after its state is interrupted or times out", () =>
+  it.effect("a branch is compensated if it succeeds after its `split` is interrupted or times out", () =>
     Effect.gen(function* () {
       const stubborn = (ledger: Ledger) =>
         Round.split("Work", { slow: () => succeedAfter(50, "slow"), never: () => Effect.as(Effect.never, "never") })

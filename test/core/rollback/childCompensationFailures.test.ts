@@ -173,8 +173,9 @@ describe("a failed rollback inside a child", () => {
   )
 })
 
-describe("an interrupted child whose own rollback fails", () => {
-  it.effect("an interrupted parent reports the child's `CompensationFailed` as a defect", () =>
+describe("failed rollbacks of interrupted child workflows", () => {
+  // The interruption reaches the running child. The defect is the child's `CompensationFailed`.
+  it.effect("interrupting a parent workflow ends the parent with a defect if its child's rollback fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const run = journey(ledger, sleep, refused).run("Rome")

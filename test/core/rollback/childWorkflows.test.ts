@@ -83,7 +83,8 @@ describe("rolling back a completed child workflow", () => {
     })
   )
 
-  it.effect("a child's compensation receives the child's context and the parent's error", () =>
+  // The child's own data is its input, payload, run id and store.
+  it.effect("a child's compensation receives the child's own data and the error that made the parent fail", () =>
     Effect.gen(function* () {
       const seen: Array<unknown> = []
       class Inner extends Workflow.define("Inner")

@@ -182,7 +182,8 @@ describe("the `CompensationFailed` error", () => {
 })
 
 describe("failed compensations in interrupted runs", () => {
-  it.effect("the run ends with both the interruption and a single `CompensationFailed` defect", () =>
+  // The cause of the run's exit also keeps the interruption.
+  it.effect("an interrupted run ends with a `CompensationFailed` defect if a compensation fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = trip({ ...written(ledger), hotel: () => Effect.fail(noRefund) }, () => Effect.never)
@@ -350,7 +351,7 @@ describe("failing compensations in a `split`", () => {
       })
   )
 
-  it.effect("a timed-out `split` fails the run without a retry or catch when a branch's compensation fails", () =>
+  it.effect("a timed-out `split` skips its retry and its catch handler if a branch's compensation fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })

@@ -50,7 +50,7 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
 
 describe("rolling back a chain of steps", () => {
   it.effect.each(chains)(
-    "a failed or interrupted run compensates exactly its completed steps (steps: $length, written as: $name)",
+    "a failed or interrupted run compensates exactly its completed steps (number of steps: $length, kind of step: $name)",
     ({ form, length }) =>
       Effect.gen(function* () {
         const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)
@@ -114,7 +114,7 @@ describe("rolling back synchronous steps", () => {
     })
   )
 
-  it.effect("a handler that throws is not compensated, but the previous step is", () =>
+  it.effect("a step that throws is not compensated, but the previous step is", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Pair.implement({

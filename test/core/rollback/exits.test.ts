@@ -26,7 +26,7 @@ const noRefund = new Boom({ id: "no refund" })
 const booked: Car<never, never> = ({ to }) => Effect.succeed(to.Booked("enjoy"))
 const cancelled: Car<never, never> = ({ to }) => Effect.succeed(to.Cancelled("no car"))
 
-describe("exit states with `rollback: true`", () => {
+describe("ending in a `rollback: true` state", () => {
   it.effect("a run that reaches a rollback exit undoes its steps in reverse order before it returns the outcome", () =>
     Effect.gen(function* () {
       const time = new Timeline()
@@ -46,7 +46,7 @@ describe("exit states with `rollback: true`", () => {
     })
   )
 
-  it.effect("a catch handler that goes to a rollback exit undoes the earlier steps", () =>
+  it.effect("a run compensates its steps when a catch handler sends it to a `rollback: true` state", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Trip.implement({
@@ -101,21 +101,23 @@ describe("exit states with `rollback: true`", () => {
     })
   )
 
-  it.effect("a `split` has its branches compensated when its next state is an exit state with `rollback: true`", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      class Fan extends Workflow.define("Fan")
-        .state("Work", Schema.Void, ["Off"])
-        .exit("Off", Schema.Void, { rollback: true })
-        .start("Work") {}
-      const workflow = Fan.implement({
-        Work: Fan.split("Work", { a: () => succeedAfter(20, "a"), b: () => succeedAfter(10, "b") })
-          .compensate({ a: ({ value }) => ledger.undo(value), b: ({ value }) => ledger.undo(value) })
-          .join(Join.all, ({ to }) => to.Off())
+  it.effect(
+    "a run compensates completed branches when it goes straight from a `split` to a `rollback: true` state",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        class Fan extends Workflow.define("Fan")
+          .state("Work", Schema.Void, ["Off"])
+          .exit("Off", Schema.Void, { rollback: true })
+          .start("Work") {}
+        const workflow = Fan.implement({
+          Work: Fan.split("Work", { a: () => succeedAfter(20, "a"), b: () => succeedAfter(10, "b") })
+            .compensate({ a: ({ value }) => ledger.undo(value), b: ({ value }) => ledger.undo(value) })
+            .join(Join.all, ({ to }) => to.Off())
+        })
+        yield* valueOf(workflow.run())
+        expect(ledger.undone).toEqual(["a", "b"])
       })
-      yield* valueOf(workflow.run())
-      expect(ledger.undone).toEqual(["a", "b"])
-    })
   )
 
   it.effect("a run fails with `CompensationFailed` if a compensation fails", () =>
@@ -139,16 +141,15 @@ describe("exit states with `rollback: true`", () => {
     })
   )
 
-  it.effect(
-    "`CompensationFailed` has no `exit` value when an error, rather than an exit state, triggered the rollback",
-    () =>
-      Effect.gen(function* () {
-        const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
-        const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
-        const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
-        expect(error.exit).toBeUndefined()
-        expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
-      })
+  // The field is set when an exit state triggers the rollback.
+  it.effect("the `exit` field of `CompensationFailed` is undefined if an error triggered the rollback", () =>
+    Effect.gen(function* () {
+      const undos = { hotel: () => Effect.fail(noRefund), flight: () => Effect.void }
+      const failing = trip(undos, () => Effect.fail(new Boom({ id: "no car" })))
+      const error = errorOf(yield* settle(failing.run("4A", { id: "t-1" }))) as CompensationFailed
+      expect(error.exit).toBeUndefined()
+      expect(Option.getOrThrow(Workflow.failureContext(error.cause))).toMatchObject({ runId: "t-1", state: "Car" })
+    })
   )
 
   it.effect("`compensationTimeout` limits how long the rollback may take", () =>
@@ -180,7 +181,8 @@ describe("exit states with `rollback: true`", () => {
     })
   )
 
-  it.effect("a failed compensation becomes a defect if the run is interrupted during the rollback", () =>
+  // An exit state starts the rollback, and the run is interrupted while a compensation is executing.
+  it.effect("an interrupted run ends with a `CompensationFailed` defect if a compensation fails", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const hotel = () => Effect.andThen(Effect.sleep(100), Effect.fail(noRefund))
@@ -196,7 +198,7 @@ describe("exit states with `rollback: true`", () => {
   )
 })
 
-describe("exit states without `rollback: true`", () => {
+describe("ending a run without `rollback: true`", () => {
   it.effect("a run compensates nothing when it reaches an exit state that lacks `rollback: true`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
@@ -219,7 +221,7 @@ describe("exit states without `rollback: true`", () => {
   )
 
   // The last handler interrupts its own run, then returns the transition to the exit state.
-  it.effect("a run rolls back if it is interrupted just before it reaches an exit state", () =>
+  it.effect("a run rolls back if it is interrupted just before it would end normally", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []

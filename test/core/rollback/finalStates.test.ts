@@ -24,8 +24,9 @@ const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
   })
 
 describe("points of no return (`final: true`)", () => {
+  // If the list of signals is empty, an interruption triggers the rollback.
   it.effect.each<ReadonlyArray<Sent>[]>([[[]], [["Break"]], [["Refuse"]]])(
-    "a rollback compensates just the steps after the most recent point of no return (signals before the rollback: %j)",
+    "a rollback compensates just the steps after the most recent `final: true` state (signals that trigger the rollback: %j)",
     ([end]) =>
       Effect.map(undoneAfter(["Settle", "Renew", "Settle", "Renew", ...end!]), (undone) =>
         assert.deepStrictEqual(undone, refundsOf(3))
@@ -47,7 +48,7 @@ describe("points of no return (`final: true`)", () => {
 
 // A state marked `final` is a point of no return.
 it.effect.each(["Kept", "Done"] as const)(
-  "a step is compensated if the run is interrupted just before a point of no return (next state: '%s')",
+  "a step is compensated if the run is interrupted before entering the following `final: true` state (state: '%s')",
   (target) =>
     Effect.gen(function* () {
       const Sale = Workflow.define("Sale")
@@ -77,7 +78,7 @@ it.effect.each(["Kept", "Done"] as const)(
 
 // A state marked `final` is a point of no return. An exit state can be marked `final` too.
 it.effect.each(basketCases)(
-  "a parent cannot compensate its earlier steps once its child passes a point of no return (child's ending: %s)",
+  "a parent's rollback skips the steps that a child completed before a `final: true` state (child's outcome: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

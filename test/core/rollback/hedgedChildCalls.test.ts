@@ -85,38 +85,40 @@ const play = (around: keyof typeof searches, parent: "memory" | "journal", { ask
   })
 
 describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
-  "racing two runs of one child (duplicated work: %s)",
+  "racing work against a delayed duplicate (kind of work: %s)",
   (around) => {
-    describe.each(["memory", "journal"] as const)("parent storage: %s", (parent) => {
+    describe.each(["memory", "journal"] as const)("duplicate child workflows (parent's storage: %s)", (parent) => {
       // A run begins a side effect by reading its idempotency key.
-      it.effect("the faster run wins if neither run has begun a side effect", () =>
+      it.effect("a parent uses the faster copy of a child if neither copy has begun a side effect", () =>
         Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
           expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
         )
       )
 
       // A run begins a side effect by reading its idempotency key. Only the winner may charge the customer.
-      it.effect("the second run wins if it begins a side effect before the first run does", () =>
-        Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
-          expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
-        )
+      it.effect(
+        "a parent uses the duplicate child if the duplicate begins a side effect before the original does",
+        () =>
+          Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+          )
       )
 
       // A run begins a side effect by reading its idempotency key.
-      it.effect("the first run wins if it begins a side effect before the second run does", () =>
+      it.effect("a parent uses the original child if the original begins a side effect before the duplicate does", () =>
         Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
           expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
         )
       )
 
       // A run begins a side effect by reading its idempotency key, and only one of the two may obtain a key.
-      it.effect("a side effect happens just once when both runs reach it at the same moment", () =>
+      it.effect("a side effect happens once when two copies of a child reach it at the same moment", () =>
         Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("a durable child is not started twice, and a warning is logged instead", () =>
+      it.effect("Sluice warns instead of starting a second copy of a durable child", () =>
         Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
@@ -125,7 +127,7 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   }
 )
 
-describe("`.guard` around a child workflow call", () => {
+describe("racing or repeating child workflow calls", () => {
   const found = Search.task(
     "Find",
     Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
@@ -135,7 +137,7 @@ describe("`.guard` around a child workflow call", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("deliberately repeating a successful child call gives each child run its own idempotency key", () =>
+  it.effect("each child run gets its own idempotency key when `Effect.repeat` repeats a successful call", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
@@ -144,7 +146,7 @@ describe("`.guard` around a child workflow call", () => {
   )
 
   // A guard starts the two runs. The parent's handler for the second result must not get an idempotency key.
-  it.effect("a parent handles just the first result when it races two runs of a child and both finish", () =>
+  it.effect("a parent ignores the later result when it races two runs of a child workflow", () =>
     Effect.gen(function* () {
       const charged: Array<readonly [string, number]> = []
       let asked = 0
@@ -168,7 +170,7 @@ describe("`.guard` around a child workflow call", () => {
 
   // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
   it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "an abandoned attempt at a child workflow cannot obtain a new idempotency key (abandoned after: %s)",
+    "a child's handler cannot get a new idempotency key after a second attempt replaces it (source of the second attempt: %s)",
     (policy) =>
       Effect.gen(function* () {
         const late: Array<() => string> = []
@@ -199,7 +201,7 @@ describe("`.guard` around a child workflow call", () => {
   )
 
   // A guard starts the second attempt. One branch calls the child, and the other waits for a signal.
-  it.effect("a run does not hang when a `split` with a child workflow is raced against a copy of itself", () =>
+  it.effect("a run does not hang when it races two attempts of a `split` that calls a child workflow", () =>
     Effect.gen(function* () {
       class Vote extends Workflow.define("Vote")
         .signal("Yes", Schema.Void)

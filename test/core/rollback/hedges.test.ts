@@ -31,21 +31,22 @@ const play = (undo: "nothing" | "completed work" | "unfinished work") =>
     return { charges: charges.size, warnings }
   })
 
-describe("racing two attempts with `.guard`", () => {
+describe("racing two attempts of a step", () => {
   // Each of the two runs must leave exactly one charge.
   it.effect.each([
     ["nothing", 0],
     ["unfinished work", 1]
   ] as const)(
-    "overlapping attempts of a step share one idempotency key (work that has a compensation: %s)",
+    "overlapping attempts of a step share one idempotency key (what the step can compensate: %s)",
     ([undo, warnings]) =>
       Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
   )
 
   // The workflow runs twice, but the warning is logged once.
   // The warning suggests using `.retry` instead of the race.
+  // The step's `.compensate` lacks the `unfinished` option.
   it.effect(
-    "Sluice warns if a `.guard` wrapper races two attempts of a step that has no `unfinished` compensation",
+    "Sluice warns about racing two attempts of a step whose compensation does not cover interrupted attempts",
     () =>
       Effect.map(play("completed work"), ({ warnings }) =>
         expect(warnings).toEqual([

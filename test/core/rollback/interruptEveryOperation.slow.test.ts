@@ -508,7 +508,7 @@ const stride = 181
 const variationsOf = (pair: number) =>
   Array.from({ length: turns }, (_, turn) => variations[((pair * turns + turn) * stride) % variations.length]!)
 
-describe("stopping a run at every point", () => {
+describe("stopping runs at every possible moment", () => {
   // Also checks that a step is never undone while the run still uses its result.
   it.effect.each(kinds.map((kind, nth) => ({ kind, nth, name: kind.name })))(
     "each completed step is compensated exactly once, no matter when the run is stopped (handler: $name)",
@@ -527,7 +527,7 @@ describe("stopping a run at every point", () => {
   )
 
   // The run's fiber interrupts itself. The test tries this at each point of the run.
-  it.effect("a run that calls a child workflow compensates each completed step once when the run is interrupted", () =>
+  it.effect("an interrupted parent compensates its own steps and its child's steps exactly once", () =>
     Effect.gen(function* () {
       const [onlooker, kind, policy, form] = [onlookers[0]!, kinds.at(-1)!, policies[0]!, forms[0]!]
       const happening = { what: "interrupts itself", budget: 7 } as const
@@ -535,7 +535,7 @@ describe("stopping a run at every point", () => {
     })
   )
 
-  it("this suite stops runs at more than 4,000 different moments", () => {
+  it("the tests in this group cover more than 4,000 moments at which a run can be stopped", () => {
     const { cases, kept, undone } = counts
     console.log(
       `${cases} moments, in ${undone} of which there was more than a step to undo; ${kept} runs went as far as they should`

@@ -24,7 +24,7 @@ it("a rollback compensates failed `forEach` items before completed ones, even wi
 })
 
 it.each([1, 3])(
-  "a looping run does not block the event loop when steps return resolved Promises (every nth step, n: %i)",
+  "a looping run does not block the event loop when steps return resolved Promises (steps per Promise: %i)",
   async (period) => {
     class Loop extends Workflow.define("Loop")
       .state("Count", Schema.Int, ["Count", "Done"])

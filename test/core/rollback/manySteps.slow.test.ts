@@ -54,7 +54,7 @@ describe("rolling back 100,000 steps", () => {
   )
 })
 
-describe("rolling back a recursive workflow that is 2,000 levels deep", () => {
+describe("rolling back 2,000 nested workflow levels", () => {
   class Pages extends Workflow.define("Pages")
     .failure(Schema.Union([Ended, CompensationFailed]))
     .state("Read", Schema.Number, ["Rest", "End"])
@@ -66,7 +66,7 @@ describe("rolling back a recursive workflow that is 2,000 levels deep", () => {
   const levels = 2_000
 
   it.effect.each([{ fails: levels }, { fails: 1 }])(
-    "every level is undone once, deepest first, when level $fails fails",
+    "every level is compensated once, deepest first, after a failure (depth of the failure: $fails)",
     ({ fails }) =>
       Effect.gen(function* () {
         const undone: Array<number> = []

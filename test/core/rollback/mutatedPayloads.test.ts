@@ -7,7 +7,7 @@ import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, play } from "../../support/job.ts"
 
-describe("mutating a compensation's payload", () => {
+describe("payloads mutated before a rollback", () => {
   type Paid = { receipt: string; card: { hold: string }; parts: Array<string>; tracking: string | null }
   class Order extends Workflow.define("Order")
     .state("Pay", Workflow.type<void>(), ["Ship"])
@@ -22,7 +22,7 @@ describe("mutating a compensation's payload", () => {
     ["length", (paid) => paid.parts.push("p-2")],
     [undefined, (paid) => Object.assign(paid, { tracking: "t-1", note: "new" })]
   ])(
-    "a rollback warns if a later step mutated the payload that a compensation receives (changed field: %s)",
+    "a rollback warns if a payload changed between a step and its compensation (changed field: %s)",
     async (field, change) => {
       const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: ["p-1"], tracking: null }
       const received: Array<Paid> = []
@@ -53,7 +53,7 @@ describe("mutating a compensation's payload", () => {
     [1, ({ payload: paid }) => paid.card.hold],
     [1, (context) => ({ ...context }).payload.card.hold]
   ])(
-    "a rollback warns about a mutated field only if the compensation reads that field (warnings: %i, compensation: %s)",
+    "a rollback warns about a changed field only if the compensation reads that field (expected warnings: %i, compensation's code: %s)",
     async (count, undo) => {
       const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
       const order = Order.implement({
@@ -68,7 +68,8 @@ describe("mutating a compensation's payload", () => {
   )
 
   // The join handler mutates both the payload and the result that the branch's compensation receives.
-  it("a rollback logs one warning that lists all the mutated fields that a compensation reads", async () => {
+  // The warning lists a changed field if the compensation reads it.
+  it("one warning lists every field that changed between a step and its compensation", async () => {
     const paid: Paid = { receipt: "r-1", card: { hold: "h-1" }, parts: [], tracking: null }
     const label = { id: "l-1" }
     const order = Order.implement({
@@ -130,7 +131,7 @@ it("a step is compensated when it fails and is interrupted at the same time", as
 // The child workflow is retried. Its `payout` branch has no compensation, so it is repeated without being undone.
 // There is no warning if the handler never reads the key.
 it.each([true, false])(
-  "Sluice warns if a repeated branch reuses an idempotency key for a different payload (handler reads the key: %s)",
+  "Sluice warns if a retry reuses a branch's idempotency key for a different payload (branch uses its key: %s)",
   async (paysOut) => {
     class Sale extends Workflow.define("Sale")
       .failure(Schema.Unknown)

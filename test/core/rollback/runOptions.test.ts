@@ -69,32 +69,34 @@ describe("the `rollback` predicate", () => {
   )
 
   // The predicate returns false for the join's failure, which is caught, and true for the later one.
-  it.effect("a compensation skipped by the predicate is still called if the run rolls back later", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const asked: Array<unknown> = []
-      const workflow = Round.implement(
-        {
-          Before: ({ payload, to }) => to.Work(payload),
-          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-            .compensate({ a: ({ value }) => ledger.undo(value) })
-            .join(Join.all, ({ to }) => to.After("joined"))
-            .catch(({ to }) => to.Recovered([...ledger.undone])),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) =>
-            Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-        },
-        {
-          rollback: (cause) => {
-            asked.push(Cause.squash(cause))
-            return Cause.squash(cause) === boom
+  it.effect(
+    "a branch is compensated in a later rollback if the predicate declined to compensate it when its join failed",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        const asked: Array<unknown> = []
+        const workflow = Round.implement(
+          {
+            Before: ({ payload, to }) => to.Work(payload),
+            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
+              .compensate({ a: ({ value }) => ledger.undo(value) })
+              .join(Join.all, ({ to }) => to.After("joined"))
+              .catch(({ to }) => to.Recovered([...ledger.undone])),
+            After: ({ payload, to }) => to.Done(payload),
+            Recovered: ({ payload, to }) =>
+              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
+          },
+          {
+            rollback: (cause) => {
+              asked.push(Cause.squash(cause))
+              return Cause.squash(cause) === boom
+            }
           }
-        }
-      )
-      expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-      expect(asked).toEqual([new Boom({ id: "b" }), boom])
-      expect(ledger.undone).toEqual(["a"])
-    })
+        )
+        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
+        expect(asked).toEqual([new Boom({ id: "b" }), boom])
+        expect(ledger.undone).toEqual(["a"])
+      })
   )
 
   it.effect("the predicate receives the run's original failure even if a branch's compensation also fails", () =>
@@ -237,7 +239,7 @@ describe("a run's `timeout` option", () => {
     })
   )
 
-  it.effect("the timeout applies to forked runs and to runs started with `from`", () =>
+  it.effect("the timeout applies to a forked run and to a run that begins at an alternative start state", () =>
     Effect.gen(function* () {
       class Entered extends Workflow.define("Entered")
         .state("First", Schema.Void, ["Second"])

@@ -51,9 +51,9 @@ const interruptedAt = <A, E>(millis: number, run: Effect.Effect<A, E>, after: Ef
     return ended(fiber)
   })
 
-describe("interrupting a running compensation", () => {
+describe("interruptions and compensations", () => {
   // The call that interrupts the run returns after the last compensation.
-  it.effect("compensations continue to the end if the run is interrupted during a rollback", () =>
+  it.effect("a rollback finishes all of its compensations when the run is interrupted partway through", () =>
     Effect.gen(function* () {
       const time = new Timeline()
       const undos = {
@@ -189,9 +189,9 @@ describe("the `uninterruptible` option of `.compensate`", () => {
   )
 })
 
-describe("a state timeout with a compensation", () => {
+describe("compensating a timed-out step", () => {
   // A slow `.guard` wrapper keeps the state busy after the handler has returned.
-  it.effect("a step is compensated if its handler succeeds but a slow `.guard` wrapper then exceeds the timeout", () =>
+  it.effect("a step is compensated if it times out after its handler has already succeeded", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
@@ -205,7 +205,7 @@ describe("a state timeout with a compensation", () => {
     })
   )
 
-  it.effect("a step is not compensated if its state times out before the handler returns", () =>
+  it.effect("a step is not compensated if it times out before its handler returns", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(100, to.Review("r")))
@@ -304,19 +304,22 @@ describe("compensating a retried step", () => {
     })
   )
 
-  it.effect("a successful attempt is compensated if the step's `.guard` wrapper then fails", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      let asked = 0
-      const reluctant: Guard<string, never> = (effect) =>
-        Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
-      const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
-        .guard(reluctant)
-        .retry({ times: 5 })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
-    })
+  // The `.guard` wrapper rejects the first two results, so the step is retried twice.
+  it.effect(
+    "a successful attempt is compensated if a wrapper around the step then turns the success into a failure",
+    () =>
+      Effect.gen(function* () {
+        const ledger = new Ledger()
+        let asked = 0
+        const reluctant: Guard<string, never> = (effect) =>
+          Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
+        const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
+          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+          .guard(reluctant)
+          .retry({ times: 5 })
+        expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+        expect(ledger.undone).toEqual(["charge 1", "charge 2", "charge 3"])
+      })
   )
 
   it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>

@@ -132,7 +132,7 @@ describe("compensating a step with `.undo`", () => {
   )
 
   // `.compensate` warns when a later step mutates a payload that it reads. `.undo` does not.
-  it.effect("unlike `.compensate`, `.undo` does not warn if a later step mutates the compensated step's result", () =>
+  it.effect("`.undo` does not warn if a step's result changes before the rollback", () =>
     Effect.gen(function* () {
       const bank = makeBank()
       const Charge = Order.task("Charge", ({ payload, to }) =>
@@ -189,7 +189,7 @@ describe("`.undo` on an Effect handler", () => {
   )
 
   it.effect.each(["branch", "item"] as const)(
-    "the loser of a `Join.any` race finishes its work first and is then compensated (kind of loser: %s)",
+    "a losing branch of `Join.any` is allowed to finish before it is compensated (kind of branch: %s)",
     (kind) =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -254,7 +254,7 @@ describe("`.undo` on an Effect handler", () => {
   )
 
   it.effect(
-    "a compensation declared with `.compensate` instead of `.undo` starts without waiting for the interrupted handler",
+    "unlike `.undo`, `.compensate` does not wait for an interrupted step to finish before compensating it",
     () =>
       Effect.gen(function* () {
         const bank = makeBank()
@@ -278,16 +278,15 @@ describe("`.undo` on an Effect handler", () => {
     })
   )
 
-  it.effect(
-    "under `Testing.run`, a step's compensation waits for an interrupted stub until the `grace` period expires",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
-        const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
-        yield* Effect.provide(testing, Logger.layer([]))
-        expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
-      })
+  // The compensation waits for the stub until the default `grace` period of 30 seconds has passed.
+  it.effect("`Testing.run` eventually compensates an interrupted step whose stubbed handler never finishes", () =>
+    Effect.gen(function* () {
+      const bank = makeBank()
+      const order = Order.implement({ Charge: charging(bank, 0).undo(bank.refund), Ship })
+      const testing = Testing.run(order, cart, { id: "o", stubs: { Charge: Effect.never }, interruptAt: "1 second" })
+      yield* Effect.provide(testing, Logger.layer([]))
+      expect(bank.calls).toEqual(["31s refund o/0 as o/0/refund"])
+    })
   )
 })
 
@@ -343,7 +342,7 @@ describe("`.undo` on an async handler", () => {
       warning: "waits for the Promise"
     }
   ])(
-    "compensation waits for an interrupted handler to end (work: $seconds s, abortable: $obeys, `grace`: $grace)",
+    "a compensation waits for an interrupted handler to end (handler's duration: $seconds s, abortable: $obeys, grace period: $grace)",
     (row) =>
       Effect.gen(function* () {
         const bank = makeBank()

@@ -54,15 +54,17 @@ describe("the `unfinished` option of `.compensate`", () => {
     ["Boom", failing],
     ["Die", Effect.delay(Effect.die("no"), 10)],
     ["StateTimeout", Effect.never]
-  ] as const)("a failed step is undone before the earlier steps (failure: %s)", ([reason, end]) =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const task = acting(log, () => end)
-        .compensate({}, { unfinished: undoing(log) })
-        .timeout("1 second")
-      yield* settle(agent(log, task).run("mail", options))
-      expect(log).toEqual(["act 1 as r/1", `undo mail of r/1: ${reason}`, "undo Begin"])
-    })
+  ] as const)(
+    "a rollback compensates the failed step first, and then the completed steps (kind of failure: %s)",
+    ([reason, end]) =>
+      Effect.gen(function* () {
+        const log: Array<string> = []
+        const task = acting(log, () => end)
+          .compensate({}, { unfinished: undoing(log) })
+          .timeout("1 second")
+        yield* settle(agent(log, task).run("mail", options))
+        expect(log).toEqual(["act 1 as r/1", `undo mail of r/1: ${reason}`, "undo Begin"])
+      })
   )
 
   it.effect("a running step is undone when the run is interrupted or times out", () =>
@@ -84,7 +86,7 @@ describe("the `unfinished` option of `.compensate`", () => {
     })
   )
 
-  it.effect("the `unfinished` compensation is not called when the step and the run both succeed", () =>
+  it.effect("no compensation is called when a step and its run both succeed", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => Effect.sleep(10)).compensate(
@@ -167,7 +169,7 @@ describe("the `unfinished` option of `.compensate`", () => {
   )
 })
 
-describe("branches with an `unfinished` compensation", () => {
+describe("compensating incomplete branches (`unfinished` option)", () => {
   const racing = (log: Array<string>) =>
     Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),

@@ -67,7 +67,7 @@ describe("`Join.atLeast`", () => {
       results: { successes: [slow, fast], failures: [bad], interrupted: [] }
     }
   ])(
-    "the join continues as soon as the required count or percentage of branches has succeeded (case %#)",
+    "a join continues as soon as the required count or percentage of branches has succeeded (table row: %#)",
     ({ after, results, rule, size }) =>
       Effect.gen(function* () {
         expect(yield* ending(rule, size)).toEqual([after, results])
@@ -152,7 +152,7 @@ describe("invalid arguments to a join rule", () => {
 
   // The value is a constant. A value that a function computes is checked during the run instead.
   it.each(cases)(
-    "implementing a workflow throws if a join rule is given an invalid value (problem: %s)",
+    "`.implement` throws if a join rule has an invalid argument (error message: %s)",
     (problem, make, value) => {
       expect(() => joinedBy(make(value as never))).toThrow(
         new WorkflowDefinitionError({ workflow: "Sized", problems: [`state 'Work': ${problem}`] })
@@ -176,7 +176,7 @@ describe("invalid arguments to a join rule", () => {
   })
 })
 
-describe("displaying a join rule", () => {
+describe("join rules in events and diagrams", () => {
   const naming: ReadonlyArray<readonly [rule: Strategy<Context>, event: string, picture: string]> = [
     [Join.atLeast(1), "atLeast", "join atLeast 1"],
     [Join.atLeast("60%"), "atLeast", "join atLeast 60%"],
@@ -194,14 +194,14 @@ describe("displaying a join rule", () => {
   const workflowOf = (rule: Strategy<Context>) =>
     Sized.implement({ Work: Sized.split("Work", { a: () => 1 }).join(rule, ({ to }) => to.Done(1)) })
 
-  it.effect.each(naming)("the `Joined` event contains the name of the join rule (case %#)", ([rule, name]) =>
+  it.effect.each(naming)("a `Joined` event contains the name of the join rule (table row: %#)", ([rule, name]) =>
     Effect.gen(function* () {
       const events = yield* eventsOf(workflowOf(rule).run(0))
       expect(events.flatMap((event) => (event._tag === "Joined" ? [event.strategy] : []))).toEqual([name])
     })
   )
 
-  it.each(naming)("a Mermaid diagram labels the state with its join rule (case %#)", (rule, _, text) => {
+  it.each(naming)("a Mermaid diagram labels a `split` with its join rule (table row: %#)", (rule, _, text) => {
     expect(Diagram.mermaid(workflowOf(rule))).toContain(text.replace("%", "#37;"))
   })
 })

@@ -117,20 +117,19 @@ describe("policies on a single branch", () => {
   )
 
   // The branch times out and `catch` supplies a fallback, but the work succeeds later.
-  it.effect(
-    "a branch that succeeds after its timeout is compensated with the late result, not the `catch` fallback",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
-          .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
-          .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
-          .compensate({ good: ({ value }) => ledger.undo(value) })
-          .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
-        const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
-        expect(defectsOf(exit)).toEqual(["later"])
-        expect(ledger.undone).toEqual(["late", "good", "before"])
-      })
+  // The compensation must not receive the fallback.
+  it.effect("a branch's compensation receives the real result if the branch succeeds after timing out", () =>
+    Effect.gen(function* () {
+      const ledger = new Ledger()
+      const work = Round.split("Work", { late: () => succeedAfter(20, "late"), good: () => succeedAfter(5, "good") })
+        .policy({ late: (branch) => branch.timeout(10).catch(() => "nothing") })
+        .compensate({ late: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+        .compensate({ good: ({ value }) => ledger.undo(value) })
+        .join(Join.all, ({ results, to }) => to.After([results.late, ...ledger.undone]))
+      const exit = yield* settle(round(ledger, work, Effect.die("later")).run("x"))
+      expect(defectsOf(exit)).toEqual(["later"])
+      expect(ledger.undone).toEqual(["late", "good", "before"])
+    })
   )
 
   it.effect("a branch's timeout and retry still apply when a test stubs the branch", () =>

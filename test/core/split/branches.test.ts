@@ -157,7 +157,7 @@ describe("branches that complete synchronously", () => {
 
 describe("exceptions thrown in a split", () => {
   it.effect.each(everyStrategy)(
-    "a branch that throws ends the run with a defect and interrupts the other branches (join rule $name)",
+    "a throwing branch ends the run with a defect and interrupts the other branches (join rule: $name)",
     ({ strategy }) =>
       Effect.gen(function* () {
         const time = new Timeline()
@@ -302,7 +302,7 @@ describe("services in branches", () => {
 
 describe("the scope of a branch", () => {
   it.effect.each([{ concurrency: "unbounded" as const }, { concurrency: 1 }, { concurrency: 2 }])(
-    "each branch has its own scope, which closes as soon as the branch ends (concurrency $concurrency)",
+    "each branch has its own scope, which closes as soon as the branch ends (concurrency limit: $concurrency)",
     ({ concurrency }) =>
       Effect.gen(function* () {
         const time = new Timeline()

@@ -20,7 +20,7 @@ const failing = Quote.split("Ask", { a: () => Effect.andThen(Effect.yieldNow, Ef
 const book = ({ to }: Context) => to.Book()
 
 describe.each(["join", "catch", "catch of a join that fails later"] as const)(
-  "a split's handlers returning Effects (handler: %s)",
+  "Effects in a split's handlers (kind of handler: %s)",
   (place) => {
     const handlerOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
       const then = ({ to }: Context) => Effect.as(effect, to.Book())
@@ -31,7 +31,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
         .catch(then)
     }
 
-    it.effect("a handler can fork a fiber that keeps running until the run ends", () =>
+    it.effect("a fiber stays alive until the run ends if a handler forks it", () =>
       Effect.gen(function* () {
         const log: Array<string> = []
         const note = (what: string) => Effect.sync(() => log.push(what))
@@ -47,7 +47,7 @@ describe.each(["join", "catch", "catch of a join that fails later"] as const)(
       })
     )
 
-    it.effect("the printed trace of a handler's defect names the state exactly once", () =>
+    it.effect("a defect's stack trace names the failed state exactly once", () =>
       Effect.gen(function* () {
         const Ask = handlerOf(Effect.andThen(Effect.yieldNow, Effect.die("boom")))
         const cause = yield* Effect.flip(Effect.sandbox(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run()))

@@ -64,18 +64,16 @@ describe("join rules with a computed argument", () => {
         [35, Join.partialTimeout(35)]
       ]
     }
-  ])(
-    "a join rule accepts a function of the payload instead of a constant (join rule: $strategy._tag)",
-    ({ sizes, strategy }) =>
-      Effect.gen(function* () {
-        const workflow = workflowOf(strategy)
-        const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
-        const expected = yield* Effect.forEach(sizes, ([size, same]) =>
-          Effect.result(valueOf(workflowOf(same).run(size)))
-        )
-        expect(outcomes).toEqual(expected)
-        expect(outcomes[0]).not.toEqual(outcomes[1])
-      })
+  ])("a join rule can compute its argument from the payload (join rule: $strategy._tag)", ({ sizes, strategy }) =>
+    Effect.gen(function* () {
+      const workflow = workflowOf(strategy)
+      const outcomes = yield* Effect.forEach(sizes, ([size]) => Effect.result(valueOf(workflow.run(size))))
+      const expected = yield* Effect.forEach(sizes, ([size, same]) =>
+        Effect.result(valueOf(workflowOf(same).run(size)))
+      )
+      expect(outcomes).toEqual(expected)
+      expect(outcomes[0]).not.toEqual(outcomes[1])
+    })
   )
 
   it.effect("a computed quorum larger than the number of branches fails immediately with `QuorumNotReached`", () =>

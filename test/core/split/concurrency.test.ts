@@ -27,7 +27,7 @@ describe("a split without a concurrency limit", () => {
 
 describe("a split with a concurrency limit", () => {
   it.effect.each([{ concurrency: 1 }, { concurrency: 2 }, { concurrency: 3 }, { concurrency: 20 }])(
-    "a `forEach` runs as many items in parallel as its limit of $concurrency allows, and no more",
+    "a `forEach` executes as many items in parallel as its limit allows, and no more (limit: $concurrency)",
     ({ concurrency }) =>
       Effect.gen(function* () {
         let running = 0
@@ -111,7 +111,7 @@ describe("a split with a concurrency limit", () => {
   ] satisfies ReadonlyArray<{ name: string; strategy: Strategy; first: () => Effect.Effect<number, unknown> }>
 
   it.effect.each(ends)(
-    "queued branches never start once the outcome of the join is known (join rule $name)",
+    "queued branches never start once the outcome of the join is known (join rule: $name)",
     ({ strategy, first }) =>
       Effect.gen(function* () {
         const started: Array<number> = []
