@@ -74,7 +74,7 @@ it.effect("a process makes no journal calls while all of its runs are waiting", 
   }).pipe(Effect.provide(live))
 })
 
-it.effect("500 `follow` streams on waiting runs share one periodic journal query", () => {
+it.effect("watching runs with 500 calls to `Durable.follow` needs just one periodic journal query", () => {
   const { live, takeAsked } = setUp()
   return Effect.gen(function* () {
     for (const id of ["c", "d"]) yield* Durable.start(Count, 0, { id })
@@ -90,27 +90,30 @@ it.effect("500 `follow` streams on waiting runs share one periodic journal query
   }).pipe(Effect.provide(live))
 })
 
-it.effect.each([1, 2000])("a run with %i earlier steps resumes without reading or repeating any of them", (before) => {
-  const { live, steps, takeAsked } = setUp()
-  return Effect.gen(function* () {
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Count, before - 1, { id: "c" })
-      yield* until(waits)
-    }).pipe(Effect.provide(live))
-    takeAsked()
-    yield* Effect.gen(function* () {
-      yield* Count.signal("c", "Go")
-      yield* TestClock.adjust("1 second")
-      const stepwise = ["commit", "visits", "cellsAt", "toUndo"]
-      assert.deepStrictEqual(
-        takeAsked().filter((name) => stepwise.includes(name)),
-        ["commit"]
-      )
-      assert.strictEqual((yield* Durable.get(Count, "c")).status, "done")
-    }).pipe(Effect.provide(live))
-    assert.strictEqual(steps(), before)
-  })
-})
+it.effect.each([1, 2000])(
+  "a run resumes without reading or repeating its earlier steps (number of earlier steps: %i)",
+  (before) => {
+    const { live, steps, takeAsked } = setUp()
+    return Effect.gen(function* () {
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Count, before - 1, { id: "c" })
+        yield* until(waits)
+      }).pipe(Effect.provide(live))
+      takeAsked()
+      yield* Effect.gen(function* () {
+        yield* Count.signal("c", "Go")
+        yield* TestClock.adjust("1 second")
+        const stepwise = ["commit", "visits", "cellsAt", "toUndo"]
+        assert.deepStrictEqual(
+          takeAsked().filter((name) => stepwise.includes(name)),
+          ["commit"]
+        )
+        assert.strictEqual((yield* Durable.get(Count, "c")).status, "done")
+      }).pipe(Effect.provide(live))
+      assert.strictEqual(steps(), before)
+    })
+  }
+)
 
 describe("many workflows in one process", () => {
   /**
@@ -261,7 +264,7 @@ describe("processing cost as runs grow", () => {
   )
 
   it.each(["update", "blind"] as const)(
-    "saving one branch's store change costs the same however many branches there are (kind of change: %s)",
+    "saving a branch's change to the run's store does not take more work as the number of branches grows (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
         const key = new UnwrittenKey(Option.some(0))
@@ -288,7 +291,7 @@ describe("processing cost as runs grow", () => {
 // The retry starts the `forEach` over, so it needs the same signals again.
 // The caller resends them with their original ids.
 it.effect.each(["its join", "a later state"])(
-  "a signal is not dropped as a duplicate when it is resent after `Durable.retry` (where the run failed: %s)",
+  "a retried run accepts a resent signal that the run had already received before failing (where the run failed: %s)",
   (where) => {
     class Collect extends Workflow.define("Collect")
       .failure(Schema.Unknown)

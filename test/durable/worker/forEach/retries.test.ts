@@ -19,13 +19,14 @@ class Order extends Workflow.define("Order")
   .start("Reserve") {}
 
 describe.each(["a catch", "allSettled"] as const)(
-  "retrying runs whose `forEach` list changes (item failures handled by: %s)",
+  "retries with a changed `forEach` list (item failures handled by: %s)",
   (kind) => {
+    // If every earlier item was compensated, the new items are processed. Otherwise the run is blocked.
     it.effect.each([
-      ["the new items are paid if all earlier items were refunded", undefined, "done", ["a2", "b2"]],
-      ["the run is blocked if an earlier item failed and may still have been paid", "a1", "blocked", ["a1"]]
+      ["all compensated", undefined, "done", ["a2", "b2"]],
+      ["one failed and was not compensated", "a1", "blocked", ["a1"]]
     ] as const)(
-      "a retried run processes a different list only if all the original items were compensated (scenario: %s)",
+      "retrying a run does not process new `forEach` items on top of uncompensated old items (earlier items: %s)",
       ([, lost, status, paid]) => {
         const bank = new Bank()
         let reservations = 0

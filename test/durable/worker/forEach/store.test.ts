@@ -88,21 +88,23 @@ const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at)
 // The results of the items are saved with `.journal`.
 describe("updating the store from `forEach` items", () => {
   // The items execute one at a time.
-  it.effect.each(endings)("a restart neither loses nor repeats an item's update (process ending: %j)", (ends) =>
-    Effect.gen(function* () {
-      const bill = Bill.implement({
-        Serve: Bill.forEach(
-          "Serve",
-          () => [1, 10, 100, 1000],
-          ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
-          { concurrency: 1 }
-        )
-          .journal(Schema.Void)
-          .join(Join.all, ({ to }) => to.Sum()),
-        Sum
+  it.effect.each(endings)(
+    "a process restart neither loses nor repeats an item's update to the run's store (kind and time of the shutdown: %j)",
+    (ends) =>
+      Effect.gen(function* () {
+        const bill = Bill.implement({
+          Serve: Bill.forEach(
+            "Serve",
+            () => [1, 10, 100, 1000],
+            ({ item, store }) => Effect.andThen(ways.set(store, item), seconds(2)),
+            { concurrency: 1 }
+          )
+            .journal(Schema.Void)
+            .join(Join.all, ({ to }) => to.Sum()),
+          Sum
+        })
+        expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
       })
-      expect((yield* billed(Durable.layer(bill, options), () => Effect.void, ends))?.total).toBe(1111)
-    })
   )
 })
 
@@ -137,7 +139,7 @@ describe("updating the store from `split` branches", () => {
 
   // One update comes from a branch, and the other from a signal handler.
   it.effect.each(endings)(
-    "a restart neither loses nor repeats concurrent updates to one key (process ending: %j)",
+    "a process restart neither loses nor repeats concurrent updates to one key of the run's store (kind and time of the shutdown: %j)",
     (ends) =>
       Effect.gen(function* () {
         const bill = Bill.implement({
@@ -213,7 +215,7 @@ describe("updating the store from `split` branches", () => {
 
 // The state has no signal handlers.
 describe("timer handlers after a crash", () => {
-  it.effect("an interrupted handler keeps its idempotency key even if a deploy changes the timer's duration", () =>
+  it.effect("a restarted handler keeps its idempotency key after a deploy changes the timer's duration", () =>
     Effect.gen(function* () {
       const [memory, keys] = [new MemoryDatabase(), new Set<string>()]
       const withLimit = (limit: number) =>

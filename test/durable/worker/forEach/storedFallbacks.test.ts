@@ -90,21 +90,22 @@ const wrapped =
     f(...given)
 
 // If the handler may have had a side effect, repeating the branch could do the same work twice.
+// The branch is repeated (2 calls) if the engine can tell that the handler had no side effect.
 it.effect.each([
-  ["is wrapped and returns a constant", wrapped(() => null), 2],
-  ["is bound and returns a constant", (() => null).bind(null), 2],
-  ["is wrapped and returns a constant Effect", wrapped(() => Effect.succeed(null)), 2],
-  ["is wrapped and reads its idempotency key", wrapped(({ run }) => run.idempotencyKey), 1],
-  ["is wrapped and builds a key from the run id", wrapped(({ run }) => `${run.id}/cheque`), 1],
-  ["passes `run` to a function that reads it later", ({ run }: Context) => void setImmediate(() => run.id), 1],
-  ["clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
-  ["is wrapped and changes the store", wrapped(({ store }) => store.set("cheques", 1)), 1],
-  ["returns a constant", () => null, 2],
-  ["returns a constant Effect", () => Effect.succeed(null), 2],
-  ["is async", async () => null, 1],
-  ["reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+  ["a wrapped function that returns a constant", wrapped(() => null), 2],
+  ["a bound function that returns a constant", (() => null).bind(null), 2],
+  ["a wrapped function that returns a constant Effect", wrapped(() => Effect.succeed(null)), 2],
+  ["a wrapped function that reads its idempotency key", wrapped(({ run }) => run.idempotencyKey), 1],
+  ["a wrapped function that builds a key from the run id", wrapped(({ run }) => `${run.id}/cheque`), 1],
+  ["a function that reads `run` in a later callback", ({ run }: Context) => void setImmediate(() => run.id), 1],
+  ["a function that clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
+  ["a wrapped function that changes the store", wrapped(({ store }) => store.set("cheques", 1)), 1],
+  ["a function that returns a constant", () => null, 2],
+  ["a function that returns a constant Effect", () => Effect.succeed(null), 2],
+  ["an async function", async () => null, 1],
+  ["a function that reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "retrying a run repeats a failed branch only if the branch's `catch` handler is known to have no side effects (behaviour: the handler %s)",
+  "retrying a run does not risk repeating a side effect of a branch's `catch` handler (handler: %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
@@ -160,7 +161,7 @@ it.effect.each([
   ["a constant Effect", () => Effect.succeed("none"), 2],
   ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
 ] as const)(
-  "the engine detects whether a `catch` handler created with `bind` may have side effects (handler returns: %s)",
+  "retrying a run repeats a failed branch whose `catch` handler is a bound function that returns a constant (handler's return value: %s)",
   ([, fallback, expected]) => {
     let calls = 0
     const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })

@@ -102,7 +102,8 @@ it.effect(
 )
 
 // The failed item got no response, so its side effect may have happened.
-it.effect("a restarted run compensates a failed `forEach` item after another item wins a `Join.any` race", () => {
+// One item fails and the other wins. The process then restarts while the join handler is executing.
+it.effect("a restart does not lose the compensation of a `forEach` item that failed in a `Join.any` race", () => {
   const bank = new Bank()
   const Pay = Payout.forEach(
     "Pay",

@@ -110,7 +110,7 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
 }
 
 describe.each(["memory", "journal", "deaths", "clients"] as const)(
-  "repeated calls to one child workflow (setup: %s)",
+  "repeated calls to one child workflow (how the runs are hosted: %s)",
   (kind) => {
     /** Checks how the order ends, and how many different idempotency keys it has charged under. */
     const check = (testCase: Case, charges: number, end: RegExp) =>
@@ -122,7 +122,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       })
 
     describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-      "retries and races (applied to: %s)",
+      "retried and raced calls (repeated part of the parent: %s)",
       (place) => {
         it.effect.each([
           ["hedge", "succeeds", false, 1, /^done$/],
@@ -136,12 +136,12 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ["retry", "fails", true, 1, /has final steps/],
           ["retry", "early", false, 1, /down/]
         ] as const)(
-          "a child's step gets the same idempotency key in every call (repeated by: %s, child's outcome: %s, nested: %s)",
+          "a child's step keeps one idempotency key when the parent repeats the call (parent's policy: %s, child's outcome: %s, called indirectly: %s)",
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
         )
 
         // The child has no irreversible state, that is, none marked with `final: true`.
-        it.effect("a child's step gets the same idempotency key in two concurrent calls", () =>
+        it.effect("a child's step keeps one idempotency key when the parent races two attempts of the call", () =>
           check({ place, policy: "hedge", way: "succeeds", isFinal: false }, 1, /^done$/)
         )
       }
@@ -149,7 +149,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
 
     // The parent fails with the child's error.
     it.effect(
-      "racing two calls with `Effect.raceFirst` does not duplicate the side effect of a child that fails",
+      "a failing child does not duplicate its side effect when the parent races two attempts with `Effect.raceFirst`",
       () =>
         kind === "deaths"
           ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
@@ -157,8 +157,9 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
     )
 
     // No state of the nested child is marked `final`.
-    it.effect("racing two calls does not duplicate the side effect of a workflow nested inside the child", () =>
-      check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
+    it.effect(
+      "a grandchild workflow does not duplicate its side effect when the parent races two attempts of one call",
+      () => check({ place: "state", policy: "hedge", way: "succeeds", isFinal: false, isNested: true }, 1, /^done$/)
     )
 
     // The child's state is marked as irreversible with `final: true`.
@@ -169,7 +170,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
       ["item", "hedge", true],
       ["join", "retry", true]
     ] as const)(
-      "`Join.allSettled` tolerates a child that fails in an irreversible state (repeated part: %s, repeated by: %s)",
+      "a parent with `Join.allSettled` completes when a retried or raced child fails in an irreversible state (kind of repetition: %s %s)",
       ([place, policy, isNested]) =>
         check(
           { place, policy, way: "fails", isNested, isTolerant: true },
@@ -182,7 +183,8 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
 )
 
 // A state is marked as irreversible with `final: true`.
-it.effect("racing two attempts of a task in an irreversible state still compensates the slower attempt", () =>
+// The guard races two attempts of each task. The faster attempt of the earlier task is not compensated.
+it.effect("a rollback compensates both attempts of a task that a guard started twice in an irreversible state", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])

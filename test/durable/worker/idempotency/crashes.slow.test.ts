@@ -159,10 +159,10 @@ const outcomeOf = <R>(run: Effect.Effect<unknown, unknown, R>) =>
     return yield* Effect.result(run)
   })
 
-describe.each(["ok", "no", "off"])("crashing at every journal write (run input: '%s')", (input) => {
+describe.each(["ok", "no", "off"])("process crashes at every journal write (run input: '%s')", (input) => {
   // The expected values come from an in-memory run that never crashes.
   it.effect.each(Object.entries(kinds))(
-    "a run has the same outcome and side effects with and without crashes (behaviour: the run %s)",
+    "a run has the same outcome and side effects with and without process crashes (run's behaviour: %s)",
     ([, Work]) =>
       Effect.gen(function* () {
         const trip = { Plan, Work, Pay }
@@ -187,7 +187,7 @@ describe.each(["ok", "no", "off"])("crashing at every journal write (run input: 
 })
 
 it.effect.each([1, 3, 1000])(
-  "concurrent runs all end with the expected status despite repeated crashes (concurrency: %i)",
+  "repeated process crashes do not change whether concurrent runs complete, fail or roll back (concurrency: %i)",
   (concurrency) =>
     Effect.gen(function* () {
       const live = Layer.provideMerge(

@@ -170,7 +170,7 @@ it.effect.each([
 
 describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
-    "a child does not repeat its side effects if a restart changes its input (child's storage: %s)",
+    "a child does not repeat its side effects when a restarted parent computes a different input for it (kind of child: %s)",
     (where) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -222,8 +222,9 @@ describe("deploys that add or remove `.compensate`", () => {
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
   const cases = [true, false].flatMap((isDeadline) => [true, false].map((isCutOff) => ({ isDeadline, isCutOff })))
 
+  // With `isDeadline`, the deploy adds the compensation. With `isCutOff`, the crash interrupts the handler.
   it.effect.each(cases)(
-    "a deploy does not make a timer's handler repeat its side effect (setup: %o)",
+    "a timer's handler does not repeat its side effect after a deploy adds or removes the state's compensation (kind of timer and crash: %o)",
     ({ isCutOff, isDeadline }) =>
       Effect.gen(function* () {
         const office = new Office()

@@ -139,7 +139,8 @@ it.effect("retrying one `forEach` item after a restart does not compensate a com
   )
 })
 
-it.effect("a join handler keeps its idempotency key across a restart, a failed attempt and a retry", () => {
+// A crash interrupts the handler. After the restart a branch fails, so the run fails and is then retried.
+it.effect("the handler passed to `.join` keeps its idempotency key when a failed run is retried", () => {
   const [bank, reached] = [new Bank(), Latch.makeUnsafe()]
   let attempts = 0
   const voucher = ({ run }: Context) =>

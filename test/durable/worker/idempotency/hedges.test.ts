@@ -148,12 +148,13 @@ type Place = keyof typeof places
 
 // A `.guard` wrapper starts the attempts.
 describe.each(["memory", "a journal"] as const)("racing several attempts of one step (run storage: %s)", (kind) => {
-  describe.each(Object.entries(guards))("side effects (kind of race: %s)", (name, guard: Guard) => {
+  describe.each(Object.entries(guards))("side effects of racing attempts (kind of race: %s)", (name, guard: Guard) => {
     // When a state is compensated, its branches get new keys, so the mail would be sent twice.
     const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
     const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+    // The attempts have the same idempotency key, so the external service applies their request once.
     it.effect.each(around)(
-      "overlapping attempts cause a single side effect, which a rollback can compensate (step: %s)",
+      "overlapping attempts share one side effect, which a rollback compensates (guarded step: %s)",
       (place) =>
         Effect.gen(function* () {
           assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
@@ -162,7 +163,7 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
     )
   })
 
-  it.effect("a timed-out attempt in one branch does not cause another branch to be compensated", () =>
+  it.effect("a branch is not compensated when one of the racing attempts of another branch times out", () =>
     Effect.map(
       setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
       ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
@@ -176,7 +177,7 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
   ] as const)(
-    "a second attempt does not start if the step's compensation cannot handle an interrupted attempt (step: %s)",
+    "a guard cannot start a second, overlapping attempt of a step whose compensation lacks the `unfinished` option (step: %s)",
     ([place, expected]) =>
       Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
         assert.deepStrictEqual(requests.sort(), [...expected])

@@ -68,6 +68,7 @@ const afterOutage = Effect.fnUntraced(function* (shop: Shop, Ship?: object) {
 })
 
 // The retry repeats the compensated first step, which passes a new payload to the failed task.
+// The number in each row is how many warnings are expected.
 it.effect.each<[string, number, (shop: Shop) => object]>([
   ["a task", 1, (shop) => shop.ship()],
   [
@@ -96,7 +97,7 @@ it.effect.each<[string, number, (shop: Shop) => object]>([
     (shop) => shop.ship().compensate({ Done: shop.bank.refund }, { unfinished: shop.bank.refund })
   ]
 ])(
-  "retrying a run with a changed payload does not duplicate the failed task's side effect (task: %s, number of warnings: %i)",
+  "a failed task does not duplicate its side effect when a retried run gives the task a different payload (task: %s)",
   ([, warnings, Ship]) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -132,7 +133,7 @@ it.effect("a failed task keeps its idempotency key across several unsuccessful r
 
 // The process ends after `Durable.retry`, before the run reaches the failed task again.
 it.effect.each(ends)(
-  "a restart during a retry does not change the failed task's idempotency key (process ended by: %s)",
+  "a failed task keeps its idempotency key when the process restarts while the run is being retried (kind of shutdown: %s)",
   (end) =>
     Effect.gen(function* () {
       const shop = new Shop()
@@ -189,23 +190,25 @@ it.effect("a retried run becomes `blocked` if the `split` state that failed now 
   })
 )
 
-it.effect("a retried run becomes `blocked` if a failed task inside a loop now gets a different payload", () =>
-  Effect.gen(function* () {
-    const shop = new Shop()
-    const Tour = Workflow.define("Tour")
-      .failure(Failure)
-      .state("Pick", Schema.Void, ["Ship", "Done"])
-      .state("Ship", Schema.Int, ["Pick"])
-      .exit("Done")
-      .start("Pick")
-    const tour = Tour.implement({
-      Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
-        Ship: () => Effect.void
-      }),
-      Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
+it.effect(
+  "a retried run becomes `blocked` if a task in a loop gets a different payload than when the task failed",
+  () =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      const Tour = Workflow.define("Tour")
+        .failure(Failure)
+        .state("Pick", Schema.Void, ["Ship", "Done"])
+        .state("Ship", Schema.Int, ["Pick"])
+        .exit("Done")
+        .start("Pick")
+      const tour = Tour.implement({
+        Pick: Tour.task("Pick", ({ to }) => (shop.receipts < 2 ? to.Ship(++shop.receipts) : to.Done())).compensate({
+          Ship: () => Effect.void
+        }),
+        Ship: (c) => Effect.as(shop.pay("parcel", c), c.to.Pick())
+      })
+      yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
+      yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
+      assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
     })
-    yield* shop.process(Durable.layer(tour), Durable.start(Tour, undefined, { id: "t" }))
-    yield* shop.process(Durable.layer(tour), Durable.retry(Tour, "t"))
-    assertBlocked(yield* shop.process(Durable.layer(tour), Durable.get(Tour, "t")), /another payload/)
-  })
 )

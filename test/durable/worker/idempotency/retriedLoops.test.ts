@@ -19,18 +19,14 @@ class Account extends Workflow.define("Account")
   .state("Sleep", Schema.Int, ["Hold"], { final: true })
   .start("Hold") {}
 
+// A different payload blocks the run, because the step may be making the same payment again.
 it.effect.each([
-  ["an invoice that a signal requests again is paid only once", "Idle", 50, ["Idle", "waiting"]],
-  ["a different invoice amount blocks the run, because it may be the same payment", "Idle", 70, ["Pay", "blocked"]],
-  [
-    "a payment keeps its idempotency key if the run passes a final state on the way to it",
-    "Review",
-    50,
-    ["Idle", "waiting"]
-  ],
-  ["a payment keeps its idempotency key if the run loops back to it without a signal", "Sleep", 50, ["Idle", "waiting"]]
+  ["a signal with the same payload", "Idle", 50, ["Idle", "waiting"]],
+  ["a signal with a different payload", "Idle", 70, ["Pay", "blocked"]],
+  ["through a final state", "Review", 50, ["Idle", "waiting"]],
+  ["a delay, with no signal", "Sleep", 50, ["Idle", "waiting"]]
 ] as const)(
-  "retrying a run that loops does not duplicate a side effect from before the failure (scenario: %s)",
+  "retrying a run that loops does not duplicate a side effect from before the failure (way back to the step: %s)",
   ([, detour, invoice, end]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -81,7 +81,7 @@ describe.each(Object.entries(uncompensated))("retries that change a step's paylo
     ["the old payload reuses the idempotency key", { Pay: 1 }, ["seller"]],
     ["the new payload gets a new idempotency key", { Pay: 2 }, ["seller", "seller"]]
   ] as const)(
-    "a run stays `blocked` until an operator decides whether to repeat an uncompensated step (operator's choice: %s)",
+    "a retried run stays `blocked` until an operator decides whether to repeat a step that was never compensated (operator's choice: %s)",
     ([, from, kept]) => {
       const office = new Office()
       const steps = Effect.gen(function* () {
@@ -99,7 +99,7 @@ describe.each(Object.entries(uncompensated))("retries that change a step's paylo
 })
 
 it.effect.each(Object.entries(compensated))(
-  "a retried run repeats a compensated step when the previous step produces a different payload (step: %s)",
+  "a retried run repeats a compensated step whose payload differs from before the retry (compensated step: %s)",
   ([, Pay]) => {
     const office = new Office()
     return Effect.map(office.process(layerOf(office, Pay(office)), retried), ({ status }) => {
@@ -142,7 +142,7 @@ it.effect("cancelling and then retrying a blocked run does not duplicate a side 
 })
 
 // Otherwise the child would repeat work that was never compensated.
-it.effect("a durable child becomes `blocked` if retrying the parent changes the child's input", () => {
+it.effect("a durable child becomes `blocked` if its retried parent calls it with a different input than before", () => {
   const office = new Office()
   const steps = Effect.gen(function* () {
     assert.strictEqual((yield* retried).status, "waiting")
@@ -155,17 +155,20 @@ it.effect("a durable child becomes `blocked` if retrying the parent changes the 
   return office.process(layerOf(office, call()), steps)
 })
 
-it.effect("a retried parent becomes `blocked` if its in-memory child would get a different input than before", () => {
-  const office = new Office()
-  return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
-    assertBlocked(run, /is in memory, and has worked for another input or payload/)
-    office.bank.check("fee seller")
-  })
-})
+it.effect(
+  "a retried parent becomes `blocked` if it calls a non-durable child with a different input than before",
+  () => {
+    const office = new Office()
+    return Effect.map(office.process(layerOf(office, call(), "memory"), retried), (run) => {
+      assertBlocked(run, /is in memory, and has worked for another input or payload/)
+      office.bank.check("fee seller")
+    })
+  }
+)
 
 // The operator skips the first step with `from`, and the run is blocked again at the second.
 // Both steps had their side effects before the retry.
-it.effect("skipping one step of a retried run does not let the next step duplicate its side effect", () => {
+it.effect("a retried run does not duplicate a later step's side effect when an operator skips a blocked step", () => {
   const office = new Office()
   let holds = 0
   const order = Order.implement({
@@ -186,7 +189,7 @@ it.effect("skipping one step of a retried run does not let the next step duplica
 describe("retrying runs with changed `forEach` lists", () => {
   const items = ({ payload }: { readonly payload: number }) => [`seat ${payload}`]
 
-  it.effect("a retried run processes the changed list if the original items were compensated", () => {
+  it.effect("a retried run processes the changed list if the rollback compensated the items of the old list", () => {
     const office = new Office()
     const Pay = Order.forEach("Pay", items, (c) => office.pay(c.item, c))
       .journal(Schema.String)
@@ -196,19 +199,22 @@ describe("retrying runs with changed `forEach` lists", () => {
   })
 
   // The retry lists a different item, which calls the child with the same input.
-  it.effect("a child workflow becomes `blocked` rather than repeat a side effect for a new item", () => {
-    const office = new Office()
-    const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-    const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-    return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-      assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-      office.bank.check("fee seller")
-    })
-  })
+  it.effect(
+    "a child workflow becomes `blocked` instead of repeating work that was done for an item of the old list",
+    () => {
+      const office = new Office()
+      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
+      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
+      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
+        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
+        office.bank.check("fee seller")
+      })
+    }
+  )
 })
 
 // The run is blocked because it might repeat work that was never compensated.
-it.effect("deploying a new compensation does not make an earlier side effect count as compensated", () =>
+it.effect("a retried run does not repeat a step whose compensation was added after the run had rolled back", () =>
   Effect.gen(function* () {
     const office = new Office()
     const { refund } = office.bank

@@ -30,7 +30,7 @@ describe.each(["task", "item"] as const)("terminated child workflows (child's st
     [100, "done"],
     [101, "blocked"]
   ] as const)(
-    "a retried parent does not duplicate the side effect of a child that was terminated (replacement child's payload: %s)",
+    "retrying a parent replaces a terminated child without duplicating that child's side effect (new child's payload: %s)",
     ([rate, status]) =>
       Effect.gen(function* () {
         const office = new Office()

@@ -66,16 +66,16 @@ const journalOf = (memory: MemoryDatabase) =>
   )
 
 // The first attempt times out, then succeeds and is compensated.
-describe.each(Object.entries(chains))(
-  "late success of a timed-out attempt (methods chained on the task: %s)",
-  (_, chain) => {
-    // If the next attempt fails, it is compensated under its new key.
-    it.effect.each([
-      ["lost", "memory"],
-      ["lost", "a journal"],
-      ["paid", "memory"],
-      ["paid", "a journal"]
-    ] as const)("the next attempt gets a new idempotency key (outcome of that attempt: %s)", ([ending, where]) =>
+describe.each(Object.entries(chains))("attempts succeeding after their timeout (task's policies: %s)", (_, chain) => {
+  // If the next attempt fails, it is compensated under its new key.
+  it.effect.each([
+    ["lost", "memory"],
+    ["lost", "a journal"],
+    ["paid", "memory"],
+    ["paid", "a journal"]
+  ] as const)(
+    "a task's second attempt gets a new idempotency key after the first attempt is compensated (second attempt's outcome: %s, run storage: %s)",
+    ([ending, where]) =>
       Effect.gen(function* () {
         const given = partner("late", ending)
         const order = Order.implement({ Pay: chain(given) })
@@ -84,37 +84,40 @@ describe.each(Object.entries(chains))(
         const last = ending === "lost" ? ["refund 0.2"] : []
         assert.deepStrictEqual(given.log, ["charge 0", "refund 0", "charge 0.2", ...last])
       }).pipe(passing)
-    )
-  }
-)
+  )
+})
 
 // The handler makes a charge and loses the response, so the `unfinished` compensation refunds the charge.
 // The key differs from the key of the attempt whose error was caught.
-it.effect("the `unfinished` compensation receives the idempotency key of a `catch` handler if that handler fails", () =>
-  Effect.gen(function* () {
-    const { charge, log, refund } = partner("paid", "lost")
-    const Pay = Order.task("Pay", charge)
-      .guard((work) => Effect.andThen(work, Effect.fail("refused")))
-      .catch(charge)
-      .compensate({ Paid: refund }, { unfinished: refund })
-    yield* Effect.exit(Order.implement({ Pay }).run())
-    assert.deepStrictEqual(log, ["charge 0", "refund 0", "charge 0.2", "refund 0.2"])
-  })
+it.effect(
+  "a failed `catch` handler is compensated under its own idempotency key when the task has the `unfinished` option",
+  () =>
+    Effect.gen(function* () {
+      const { charge, log, refund } = partner("paid", "lost")
+      const Pay = Order.task("Pay", charge)
+        .guard((work) => Effect.andThen(work, Effect.fail("refused")))
+        .catch(charge)
+        .compensate({ Paid: refund }, { unfinished: refund })
+      yield* Effect.exit(Order.implement({ Pay }).run())
+      assert.deepStrictEqual(log, ["charge 0", "refund 0", "charge 0.2", "refund 0.2"])
+    })
 )
 
 // The first attempt succeeded after its timeout and was compensated, so the retry has a new key.
 // A shutdown interrupts the retry.
-it.effect("cancelling a run compensates an interrupted second attempt with that attempt's own idempotency key", () =>
-  Effect.gen(function* () {
-    const given = partner("late", "hangs")
-    const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
-    const memory = new MemoryDatabase()
-    const process = () => Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journalOf(memory))
-    const start = Durable.start(Order, undefined, { id: "o-1" })
-    yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
-    yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))
-    yield* Effect.provide(Effect.exit(Durable.wait(Order, "o-1")), process())
-    assert.deepStrictEqual(given.log.slice(0, 3), ["charge 0", "refund 0", "charge 0.2"])
-    assert.include(given.log, "refund 0.2")
-  }).pipe(passing)
+it.effect(
+  "cancelling a run compensates a task's interrupted second attempt, using the idempotency key of that attempt",
+  () =>
+    Effect.gen(function* () {
+      const given = partner("late", "hangs")
+      const order = Order.implement({ Pay: chains["timeout, retry, compensate"](given) })
+      const memory = new MemoryDatabase()
+      const process = () => Layer.provide(Durable.layer(order, { shutdownTimeout: 0 }), journalOf(memory))
+      const start = Durable.start(Order, undefined, { id: "o-1" })
+      yield* Effect.provide(Effect.andThen(start, Effect.sleep("90 seconds")), process())
+      yield* Effect.provide(Durable.cancel(Order, "o-1"), Layer.provide(Durable.client(Order), journalOf(memory)))
+      yield* Effect.provide(Effect.exit(Durable.wait(Order, "o-1")), process())
+      assert.deepStrictEqual(given.log.slice(0, 3), ["charge 0", "refund 0", "charge 0.2"])
+      assert.include(given.log, "refund 0.2")
+    }).pipe(passing)
 )

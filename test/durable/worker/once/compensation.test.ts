@@ -74,11 +74,11 @@ const go = Effect.delay(Transfer.signal(id, "Go"), 1)
 type Act = Effect.Effect<unknown, unknown, ServiceOf<typeof Transfer>>
 
 const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
-  ["when the run reaches a rollback exit", plain, Effect.void],
-  ["when the step times out during the commit", task.timeout("10 seconds").catch(stop), Effect.void],
-  ["when a signal interrupts the step during the commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
+  ["the run reaches a rollback exit", plain, Effect.void],
+  ["the step times out during the commit", task.timeout("10 seconds").catch(stop), Effect.void],
+  ["a signal interrupts the step during the commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
   [
-    "when a step that also has `unfinished` times out",
+    "a step that also has `unfinished` times out",
     Transfer.task("Debit", debit)
       .compensate({ Send: credit }, { unfinished: credit })
       .timeout("10 seconds")
@@ -86,7 +86,7 @@ const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
     Effect.void
   ],
   [
-    "when the handler times out later, after the commit",
+    "the handler times out later, after the commit",
     Transfer.task("Debit", (context) => Effect.tap(debit(context), Effect.sleep("1 hour")))
       .compensate({ Send: credit })
       .timeout("10 minutes")
@@ -102,7 +102,7 @@ const inMemory = (pay: Debit, act: Act, database: Layer.Layer<SqlClient.SqlClien
   )
 
 describe("compensating a debit made with `Durable.once`", () => {
-  it.effect.each(cases)("an in-memory run refunds the debit exactly once (case: %s)", ([, pay, act]) =>
+  it.effect.each(cases)("an in-memory run refunds the debit exactly once (reason for the refund: %s)", ([, pay, act]) =>
     Effect.map(
       ledgerAfter((database) => inMemory(pay, act, database)),
       (lines) => assert.deepStrictEqual(lines, [-100, 100])
@@ -125,14 +125,14 @@ describe("compensating a debit made with `Durable.once`", () => {
 
   const cancel = soon(Durable.cancel(Transfer, id))
   const cancelled: typeof cases = [
-    ["when the run is cancelled during the commit", plain, cancel],
+    ["the run is cancelled during the commit", plain, cancel],
     [
-      "when a `wait` handler makes the debit and the run is cancelled",
+      "a `wait` handler makes the debit and the run is cancelled",
       Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit }),
       Effect.andThen(go, cancel)
     ],
     [
-      "when a signal handler with `unfinished` is cancelled",
+      "a signal handler with `unfinished` is cancelled",
       Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Stopped()))
         .on({ Go: debit })
         .compensate(
@@ -142,27 +142,29 @@ describe("compensating a debit made with `Durable.once`", () => {
       Effect.andThen(go, cancel)
     ],
     [
-      "when an `.on` handler makes the debit and the run is cancelled",
+      "an `.on` handler makes the debit and the run is cancelled",
       Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit }),
       Effect.andThen(go, cancel)
     ]
   ]
 
-  it.effect.each([...cases, ...cancelled])("a durable run refunds the debit exactly once (case: %s)", ([, pay, act]) =>
-    Effect.gen(function* () {
-      const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
-        const journal = yield* serve("one process", Layer.provide(Durable.layer(transferOf(pay)), database))
-        yield* Effect.provide(
-          Effect.andThen(Durable.start(Transfer, undefined, { id }), act),
-          Layer.provide(Durable.client(Transfer), journal)
-        )
+  it.effect.each([...cases, ...cancelled])(
+    "a durable run refunds the debit exactly once (reason for the refund: %s)",
+    ([, pay, act]) =>
+      Effect.gen(function* () {
+        const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {
+          const journal = yield* serve("one process", Layer.provide(Durable.layer(transferOf(pay)), database))
+          yield* Effect.provide(
+            Effect.andThen(Durable.start(Transfer, undefined, { id }), act),
+            Layer.provide(Durable.client(Transfer), journal)
+          )
+        })
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
       })
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
-    })
   )
 
   it.effect.each([...cases.slice(0, -1), ...cancelled])(
-    "despite a crash after the commit, the debit is refunded exactly once (case: %s)",
+    "a run refunds the debit exactly once if the process crashes after the debit's transaction commits (reason for the refund: %s)",
     ([, pay, act]) =>
       Effect.gen(function* () {
         const scenario = Effect.fnUntraced(function* (database: Layer.Layer<SqlClient.SqlClient>) {

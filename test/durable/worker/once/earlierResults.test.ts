@@ -207,7 +207,7 @@ const withoutRecordOfPay = (real: Journal): Journal => ({
 // Older Sluice releases did not record that outcome in the journal.
 // The run gets the status `blocked`.
 it.live.each(["written", "not written"])(
-  "a retried run waits for an operator if nobody knows whether a `Durable.once` transaction committed (actual state of the data: %s)",
+  "a retried run waits for an operator if no record shows whether a `Durable.once` transaction committed (transaction's data: %s)",
   (sql) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()

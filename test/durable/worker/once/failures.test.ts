@@ -56,22 +56,28 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     ["fails", Effect.fail("deadlock")],
     ["times out", Effect.never]
   ] as const)(
-    "rolling back a transaction also discards the callback's changes to the run's store (the callback: %s)",
+    "a failed transaction discards the changes that its callback made to the run's store (callback's outcome: %s)",
     ([, trouble]) =>
       Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
         expect(result).toEqual({ total: 100, lines: [100], log: [] })
       )
   )
 
-  it.effect("the SQL and store changes are discarded if a compensation times out while making them", () => {
-    let calls = 0
-    const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
-      yield* insert(yield* store.update("total", (total) => total - 100))
-      if (calls++ === 0) yield* Effect.never
-    })
-    const Book = Bill.task("Book", book(100)).compensate({ Sum: credit }, { timeout: "1 minute", retry: { times: 1 } })
-    return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
-  })
+  it.effect(
+    "a compensation's timeout discards what its transaction wrote to the database and to the run's store",
+    () => {
+      let calls = 0
+      const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
+        yield* insert(yield* store.update("total", (total) => total - 100))
+        if (calls++ === 0) yield* Effect.never
+      })
+      const Book = Bill.task("Book", book(100)).compensate(
+        { Sum: credit },
+        { timeout: "1 minute", retry: { times: 1 } }
+      )
+      return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
+    }
+  )
 
   it.effect(
     "rolling back a transaction keeps a change that a timer handler made to the run's store in the meantime",

@@ -53,24 +53,29 @@ const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work"
 
 // The row's key must keep the format of release 0.2.0.
 // The handlers share one row, as they execute beside a task that is still working.
-it.live("signals do not each add a row to the `sluice_once` table when their handlers call `Durable.once`", () =>
-  Effect.gen(function* () {
-    let key = ""
-    const Work = endless.on({
-      Add: (context) => {
-        key = context.run.idempotencyKey
-        return Effect.orDie(Durable.once(add)(context))
-      }
-    })
-    const live = Layer.provide(
-      Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
-      layerOf(make(new MemoryDatabase()))
-    )
-    const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
-    yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
-    const [origin] = key.split("/signal/")
-    assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [`${origin} beside`, key])
-  }).pipe(withLedger)
+it.live(
+  "signal handlers share one row of the `sluice_once` table when they call `Durable.once` during the same task",
+  () =>
+    Effect.gen(function* () {
+      let key = ""
+      const Work = endless.on({
+        Add: (context) => {
+          key = context.run.idempotencyKey
+          return Effect.orDie(Durable.once(add)(context))
+        }
+      })
+      const live = Layer.provide(
+        Durable.layer(Till.implement({ Work, Count }), immediateShutdown),
+        layerOf(make(new MemoryDatabase()))
+      )
+      const adding = (id: string) => Effect.forEach([1, 2], (sum) => Till.signal(id, "Add", sum))
+      yield* Effect.provide(Effect.flatMap(Durable.start(Till, undefined), adding), live)
+      const [origin] = key.split("/signal/")
+      assert.deepStrictEqual(yield* column("select run, visit from sluice_once order by run"), [
+        `${origin} beside`,
+        key
+      ])
+    }).pipe(withLedger)
 )
 
 class Inner extends Workflow.define("Inner")
@@ -276,7 +281,7 @@ it.live.each(["during the commit", "before the repetition", "during a transactio
 // The handler updates the store during the failed attempt, after the task's transaction has committed.
 // The run is in memory. The retry reuses the transaction's saved result.
 it.live(
-  "a retried task does not overwrite a store update that a signal handler made after the task's `Durable.once` committed",
+  "retrying a task that uses `Durable.once` does not overwrite a signal handler's update to the run's store",
   () =>
     Effect.gen(function* () {
       const { halt, reached, resume } = newHalt()

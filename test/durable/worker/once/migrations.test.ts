@@ -67,23 +67,23 @@ const database = Effect.provide(
 )
 
 // Ending the run would leave the committed SQL uncompensated, so the run is blocked instead.
-it.effect(
-  "a migration is refused if it would end a run whose interrupted step has committed a `Durable.once` transaction",
-  () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const second = yield* crash(office, true, "Done")
-      assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
-      yield* office.process(second, Durable.cancel(V2, "o"))
-      assert.strictEqual(yield* balance, 0)
-    }).pipe(database)
+it.effect("a migration cannot move a run to an exit if a crashed step has committed a `Durable.once` transaction", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    const second = yield* crash(office, true, "Done")
+    assertBlocked(yield* office.process(second, later), /would end the run at 'Done', but state 'Debit'/)
+    yield* office.process(second, Durable.cancel(V2, "o"))
+    assert.strictEqual(yield* balance, 0)
+  }).pipe(database)
 )
 
+// A committed debit is refunded, since the new state uses no idempotency key.
+// If the debit had not committed, the migration may move the run to an exit.
 it.effect.each([
-  ["a committed debit is refunded if the new state uses no idempotency key", true, "Open"],
-  ["the run may move to an exit if the debit had not committed", false, "Done"]
+  ["after the commit", true, "Open"],
+  ["before the commit", false, "Done"]
 ] as const)(
-  "a migration leaves no SQL behind from a `Durable.once` step that crashed (scenario: %s)",
+  "migrating a run does not leave behind database changes from a `Durable.once` step that crashed (time of the crash: %s)",
   ([, hasCommitted, place]) =>
     Effect.gen(function* () {
       const office = new Office()

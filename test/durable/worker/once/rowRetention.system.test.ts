@@ -88,26 +88,28 @@ const newHalt = () => {
 describe.each([
   ["SQLite", inFile],
   ["PostgreSQL", inServer]
-] as const)("the `sluice_once` table in %s", (_, database) => {
-  it.effect("a step's row is deleted only after the journal has recorded the step's transition", () =>
-    Effect.gen(function* () {
-      const { halt, reached, resume } = newHalt()
-      const book = yield* begin({ after: (cents) => (cents === 1 ? halt : Effect.void) })
-      const first = yield* Effect.forkChild(book(1))
-      yield* reached
-      yield* book(2)
-      yield* book(3)
-      assert.deepStrictEqual(yield* runsWithRows, ["b-1", "b-3"])
-      yield* resume
-      yield* Fiber.join(first)
-      yield* TestClock.adjust("1 second")
-      yield* book(4)
-      assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
-    }).pipe(withAccount(database))
+] as const)("records of `Durable.once` transactions (database: %s)", (_, database) => {
+  it.effect(
+    "the record of a step's transaction is kept until the journal has saved the step's result, and is then deleted",
+    () =>
+      Effect.gen(function* () {
+        const { halt, reached, resume } = newHalt()
+        const book = yield* begin({ after: (cents) => (cents === 1 ? halt : Effect.void) })
+        const first = yield* Effect.forkChild(book(1))
+        yield* reached
+        yield* book(2)
+        yield* book(3)
+        assert.deepStrictEqual(yield* runsWithRows, ["b-1", "b-3"])
+        yield* resume
+        yield* Fiber.join(first)
+        yield* TestClock.adjust("1 second")
+        yield* book(4)
+        assert.deepStrictEqual(yield* runsWithRows, ["b-4"])
+      }).pipe(withAccount(database))
   )
 
   it.effect.each([3, 495, 3000])(
-    "a restarted step does not repeat its `Durable.once` SQL, however long the run id is (length: %s)",
+    "a step does not repeat a committed transaction after a restart, whether the run id is short or long (length of the id: %s)",
     (length) =>
       Effect.gen(function* () {
         const [memory, id] = [new MemoryDatabase(), "x".repeat(length)]
@@ -152,7 +154,7 @@ it.effect("`Durable.once` retries its transaction if the journal is unavailable 
 
 // The new owner commits the same transaction, and records that in the `sluice_once` table.
 it.effect.each(["exists", "is deleted"])(
-  "a stalled process cannot commit a `Durable.once` transaction after another process takes over the run (the new owner's `sluice_once` row: %s)",
+  "a stalled process cannot commit a `Durable.once` transaction after another process takes over the run (record of the other process's commit: %s)",
   (row) =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
@@ -207,7 +209,7 @@ it.effect("a lost database connection does not hide the error of a handler that 
 // The process stops right after the commit. The sender must still get the handler's reply.
 // The run either stays in its state or leaves it.
 it.live.each(["stays", "leaves"])(
-  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (the run's response to the signal: %s)",
+  "a restart does not repeat SQL that a signal handler committed with `Durable.once` (run's next move: %s)",
   (how) => {
     class Till extends Workflow.define("Till")
       .signal("Pay", Schema.Int, { reply: Schema.Int })

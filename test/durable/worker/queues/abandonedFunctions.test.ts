@@ -107,7 +107,7 @@ describe.each([
     { how: "timeout", state: "Limited", by: undefined },
     { how: "parked", state: "Limited", by: undefined }
   ] as const)(
-    "a run keeps its slot while a step continues executing despite being aborted (scenario: $how, ended by operator: $by)",
+    "a run keeps its slot while an aborted step is still executing (kind of abort: $how, operator's command: $by)",
     ({ by, how, state }) =>
       Effect.gen(function* () {
         const { ended, id, provided, seen, settle, untilWarnings, warnings } = yield* twoRuns(kind, how)
@@ -128,17 +128,19 @@ describe.each([
       })
   )
 
-  it.effect("a run frees its slot without waiting for a branch that lost a `Join.any` race", () =>
-    Effect.gen(function* () {
-      const { ended, warnings } = yield* twoRuns(kind, "loser")
-      yield* TestClock.adjust("1 second")
-      yield* ended
-      expect(warnings).toEqual([])
-    })
+  it.effect(
+    "a finished run frees its slot while an aborted branch is still executing after losing a `Join.any` race",
+    () =>
+      Effect.gen(function* () {
+        const { ended, warnings } = yield* twoRuns(kind, "loser")
+        yield* TestClock.adjust("1 second")
+        yield* ended
+        expect(warnings).toEqual([])
+      })
   )
 
   // The handler aborts the function by leaving the state. The signal's reply does not wait either.
-  it.effect("a run does not keep its slot for a step that a signal handler aborted", () =>
+  it.effect("a run frees its slot without waiting for a step that a signal handler aborted", () =>
     Effect.gen(function* () {
       const { ended, id, provided } = yield* twoRuns(kind, "handler")
       expect(yield* provided(Sync.signal(id, "Stop"))).toBe("stopped")
@@ -165,7 +167,7 @@ describe.each([
   )
 
   // The step has timed out, and its run still holds the slot.
-  it.effect("a shutdown does not wait for a step that ignores being aborted", () =>
+  it.effect("a worker shuts down without waiting for a step that holds a slot and ignores its `abortSignal`", () =>
     Effect.gen(function* () {
       const { seen, stop, untilWarnings, warnings } = yield* twoRuns(kind, "timeout")
       yield* untilWarnings(1)

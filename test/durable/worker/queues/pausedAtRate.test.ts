@@ -70,7 +70,7 @@ describe("pausing a rate-limited run", () => {
     ["at a date", DateTime.makeUnsafe(200)]
   ] as const)
     it.live(
-      `a paused run does not execute its rate-limited task until the run is resumed (when the run starts: ${when})`,
+      `a paused run does not execute its rate-limited task until the run is resumed (run's start time: ${when})`,
       () => {
         const { calls, task } = reading()
         return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
@@ -89,19 +89,22 @@ describe("pausing a rate-limited run", () => {
     )
 
   for (const millis of [100, 3000])
-    it.live(`a paused \`forEach\` starts no more items until it is resumed (item duration: ${millis} ms)`, () => {
-      const { calls, pages } = reading(millis)
-      const Read = pages
-        .policy((page) => page.timeout("30 seconds").guard(everySecond))
-        .journal(Schema.Int)
-        .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
-        expect(yield* pauseSoon(20)).toBe("paused in Read")
-        expect(calls).toEqual([1, 2, 3])
-        yield* resume
-        expect(calls).toEqual(Array.range(1, 20))
-      })
-    })
+    it.live(
+      `pausing a run stops a \`forEach\` from starting more items until the run is resumed (milliseconds per item: ${millis})`,
+      () => {
+        const { calls, pages } = reading(millis)
+        const Read = pages
+          .policy((page) => page.timeout("30 seconds").guard(everySecond))
+          .journal(Schema.Int)
+          .join(Join.all, toFile)
+        return play(Document.implement({ Read, File }), function* () {
+          expect(yield* pauseSoon(20)).toBe("paused in Read")
+          expect(calls).toEqual([1, 2, 3])
+          yield* resume
+          expect(calls).toEqual(Array.range(1, 20))
+        })
+      }
+    )
 
   it.live("a paused run does not retry a failed rate-limited task until the run is resumed", () => {
     const attempts: Array<number> = []
@@ -122,28 +125,27 @@ describe("pause requests during rate-limit waits", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
-    "has branch results that are not journaled": ({ pages }: Reading) =>
+    "results that are not journaled": ({ pages }: Reading) =>
       pages.policy((page) => page.guard(everySecond)).join(Join.all, toFile),
-    "has a timeout": (parts: Reading) => stored(parts).join(Join.all, toFile).timeout("1 minute"),
-    "has a timer": (parts: Reading) =>
+    "a timeout": (parts: Reading) => stored(parts).join(Join.all, toFile).timeout("1 minute"),
+    "a timer": (parts: Reading) =>
       stored(parts)
         .join(Join.all, toFile)
         .after("1 minute", () => Effect.fail("too late")),
-    "has a join with a time limit": (parts: Reading) =>
-      stored(parts).join(Join.allSettled({ within: "1 minute" }), toFile),
-    "has an item timeout that includes the wait for the rate": ({ pages }: Reading) =>
+    "a join with a time limit": (parts: Reading) => stored(parts).join(Join.allSettled({ within: "1 minute" }), toFile),
+    "an item timeout that includes the wait for the rate": ({ pages }: Reading) =>
       pages
         .policy((page) => page.guard(everySecond).timeout("6 seconds"))
         .journal(Schema.Int)
         .join(Join.all, toFile),
-    "waits within another guard": (parts: Reading) =>
+    "another guard around the state": (parts: Reading) =>
       stored(parts)
         .join(Join.all, toFile)
         .guard((work) => work)
   }
   for (const [what, handlerOf] of Object.entries(cases))
     it.live(
-      `a run finishes its current state before pausing if interrupting that state is unsafe (reason: the state ${what})`,
+      `a run finishes a rate-limited \`forEach\` before pausing if the \`forEach\` could not be resumed midway (obstacle: ${what})`,
       () => {
         const parts = reading()
         return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
@@ -154,35 +156,41 @@ describe("pause requests during rate-limit waits", () => {
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live("a run finishes its `split` before pausing if a branch is executing a child workflow", () => {
-    const { call, calls } = reading()
-    const Read = Document.split("Read", {
-      cover: Workflow.call(Cover, () => undefined),
-      a: () => call(1),
-      b: () => call(2)
-    })
-      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-      .journal({ a: Schema.Int, b: Schema.Int })
-      .join(Join.all, toFile)
-    return play(Document.implement({ Read, File }), function* () {
-      expect([yield* pauseSoon(1), calls]).toEqual(["paused in File", [1, 2]])
-    })
-  })
+  it.live(
+    "a run finishes a rate-limited `split` before pausing if one of the branches is executing a child workflow",
+    () => {
+      const { call, calls } = reading()
+      const Read = Document.split("Read", {
+        cover: Workflow.call(Cover, () => undefined),
+        a: () => call(1),
+        b: () => call(2)
+      })
+        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+        .journal({ a: Schema.Int, b: Schema.Int })
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect([yield* pauseSoon(1), calls]).toEqual(["paused in File", [1, 2]])
+      })
+    }
+  )
 
   // The `index` branch waits for a `Deferred` that the rate-limited branch `b` completes.
-  it.live("a run finishes its `split` before pausing if one branch depends on a rate-limited branch", () => {
-    const { call } = reading()
-    const isRead = Deferred.makeUnsafe<void>()
-    const Read = Document.split("Read", {
-      a: () => call(1),
-      b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
-      index: () => Deferred.await(isRead)
-    })
-      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-      .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
-      .join(Join.all, toFile)
-    return play(Document.implement({ Read, File }), function* () {
-      expect(yield* pauseSoon(1)).toBe("paused in File")
-    })
-  })
+  it.live(
+    "a run finishes a `split` before pausing if one branch is waiting for another branch that is rate-limited",
+    () => {
+      const { call } = reading()
+      const isRead = Deferred.makeUnsafe<void>()
+      const Read = Document.split("Read", {
+        a: () => call(1),
+        b: () => Effect.tap(call(2), Deferred.succeed(isRead, undefined)),
+        index: () => Deferred.await(isRead)
+      })
+        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+        .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
+        .join(Join.all, toFile)
+      return play(Document.implement({ Read, File }), function* () {
+        expect(yield* pauseSoon(1)).toBe("paused in File")
+      })
+    }
+  )
 })

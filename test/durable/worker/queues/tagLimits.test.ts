@@ -53,7 +53,7 @@ const paying = <A, E>(use: (kill: () => void) => Effect.Effect<A, E, Payment>) =
 const start = (id: string, customer: string, options: DurableStartOptions = {}) =>
   Effect.andThen(Durable.start(Payment, { customer, takes: 1000 }, { id, ...options }), TestClock.adjust(1))
 
-it.effect("`concurrency: 1` executes runs with the same tag one at a time, even across crashes", () =>
+it.effect("a concurrency limit of 1 per tag value keeps runs executing one at a time across process crashes", () =>
   paying((kill) =>
     Effect.gen(function* () {
       for (const id of ["a1", "a2", "a3"]) yield* start(id, "Ada")
@@ -73,7 +73,7 @@ it.effect("`concurrency: 1` executes runs with the same tag one at a time, even 
   )
 )
 
-it.effect("a run takes no slot in a tag's concurrency limit if it is cancelled, timed out or not yet due", () =>
+it.effect("cancelled, timed-out and not yet due runs do not count toward a concurrency limit", () =>
   paying(() =>
     Effect.gen(function* () {
       yield* start("tomorrow", "Ada", { at: DateTime.makeUnsafe(24 * 3600 * 1000) })
@@ -172,34 +172,32 @@ it.effect("a new version's higher `concurrency` also applies to runs that were q
   })
 )
 
-it.effect(
-  "runs with the same tag values share one `concurrency` limit, even if a deploy reorders the tag declarations between their starts",
-  () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      const deploy = (first: "shop" | "customer", id: string) => {
-        // The casts are sound because both orders declare the same tags, and so have the same type.
-        class Refund extends Workflow.define("Refund")
-          .tag(first as "shop", Schema.String, { concurrency: 1 })
-          .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
-          .signal("Approval", Schema.Void)
-          .state("Approve", Schema.Void, ["Refunded"])
-          .exit("Refunded", Schema.Void)
-          .start("Approve") {}
-        const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
-        const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
-        return Durable.start(Refund, undefined, { id }).pipe(
-          Effect.andThen(minutes(1)),
-          Effect.andThen(Durable.counts(Refund)),
-          Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
-        )
-      }
-      expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
-      expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
-    })
+it.effect("old and new runs share one concurrency limit after a deploy reorders the workflow's tag declarations", () =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const deploy = (first: "shop" | "customer", id: string) => {
+      // The casts are sound because both orders declare the same tags, and so have the same type.
+      class Refund extends Workflow.define("Refund")
+        .tag(first as "shop", Schema.String, { concurrency: 1 })
+        .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
+        .signal("Approval", Schema.Void)
+        .state("Approve", Schema.Void, ["Refunded"])
+        .exit("Refunded", Schema.Void)
+        .start("Approve") {}
+      const refund = Refund.implement({ Approve: Refund.wait("Approve", { Approval: ({ to }) => to.Refunded() }) })
+      const live = Durable.layer(refund, { tags: () => ({ shop: "s-1", customer: "Ada" }) })
+      return Durable.start(Refund, undefined, { id }).pipe(
+        Effect.andThen(minutes(1)),
+        Effect.andThen(Durable.counts(Refund)),
+        Effect.provide(Layer.provide(live, Layer.succeed(Durable.Journal, make(memory))))
+      )
+    }
+    expect(yield* deploy("shop", "r-1")).toEqual({ waiting: 1 })
+    expect(yield* deploy("customer", "r-2")).toEqual({ waiting: 1, queued: 1 })
+  })
 )
 
-it.effect("a tag with a `rate` of 2 per 10 minutes lets at most two runs per tag value start in any 10 minutes", () =>
+it.effect("a rate limit caps how many runs with the same tag value can start within a time window", () =>
   Effect.gen(function* () {
     log.length = 0
     const { Copy, copy } = changes("Copy", { rate: { limit: 2, window: "10 minutes" } })
@@ -226,7 +224,7 @@ it.effect("a tag with a `rate` of 2 per 10 minutes lets at most two runs per tag
   })
 )
 
-describe("tags with the option `latest: true`", () => {
+describe("replacing queued inputs with `latest: true`", () => {
   const { Copy, copy } = changes("Copy", { concurrency: 1, latest: true })
   const live = () =>
     Layer.provide(
@@ -257,7 +255,7 @@ describe("tags with the option `latest: true`", () => {
       }).pipe(Effect.provideService(Durable.Operator, "Ada"), Effect.provide(live()))
   )
 
-  it.effect("a delayed run keeps its start time when a later `Durable.start` call replaces the run's input", () =>
+  it.effect("a delayed run keeps its start time when `Durable.start` replaces its input with a newer one", () =>
     Effect.gen(function* () {
       log.length = 0
       for (const n of [0, 1, 2, 3, 4]) {
@@ -271,7 +269,7 @@ describe("tags with the option `latest: true`", () => {
   )
 
   // With `latest: true`, the input may go to an existing run, which already has an id.
-  it.effect("`Durable.start` rejects a run `id` chosen by the caller", () =>
+  it.effect("`Durable.start` rejects a custom run id if the workflow has a tag with `latest: true`", () =>
     Effect.gen(function* () {
       const exit = yield* Effect.exit(Durable.start(Copy, { shop: "s-1", n: 0 }, { id: "own" }))
       expect(exit).toMatchObject({ _tag: "Failure" })

@@ -90,7 +90,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
   const limited = (limits: TagOptions) => Effect.flatMap(open, (journal) => setUp(journal, limits))
 
   it.live.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 day" } }])(
-    "a signal does not start a queued run early to get a reply (limits: %j)",
+    "a run cannot skip the queue by receiving a signal that expects a reply (queue's limit: %j)",
     (limits) =>
       Effect.gen(function* () {
         const { Copy, begun, journal, outside, reaches, start, taken, working } = yield* limited(limits)
@@ -112,7 +112,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
   )
 
   // Resuming, retrying and timing out each wake the queued run, which must not start it.
-  it.live("an unread signal does not let a queued run bypass the concurrency limit", () =>
+  it.live("sending a signal to a queued run does not let the run bypass the concurrency limit", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
       const ids = yield* outside(Effect.forEach([0, 1, 2, 3], (n) => start(n, n === 3 ? { timeout: 1 } : {})))
@@ -136,7 +136,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
     })
   )
 
-  it.live("pausing and resuming does not make a run take a concurrency slot before its scheduled start", () =>
+  it.live("a delayed run takes no concurrency slot before its start time when the run is paused and resumed", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, reaches, start, working } = yield* limited({ concurrency: 1 })
       yield* gate.open
@@ -183,7 +183,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
       })
   )
 
-  it.live("a queued run's `wakeAt` time is capped if a rate limit would delay the run beyond the largest `Date`", () =>
+  it.live("a queued run's `wakeAt` is the largest valid `Date` if a rate limit would delay the run even longer", () =>
     Effect.gen(function* () {
       const { Copy, hasBegun, start, working } = yield* limited({
         rate: { limit: 1, window: Number.MAX_SAFE_INTEGER }
@@ -198,7 +198,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
     })
   )
 
-  describe("tags with the option `latest: true`", () => {
+  describe("replacing queued inputs with `latest: true`", () => {
     const latest = limited({ concurrency: 1, latest: true })
 
     it.live("`Durable.start` does not replace the input of a run that is queued for a retry", () =>
@@ -215,46 +215,50 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
     )
 
     // A run that `fork` has queued also counts as the last run, although its input is never replaced.
-    it.live("`Durable.start` gives its input to the last run in the queue, not to an earlier one", () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
-        yield* working(
-          Effect.gen(function* () {
-            yield* Effect.andThen(start(0), hasBegun(1))
-            yield* start(1)
-            yield* Copy.fork({ shop: "s-1", n: 2 })
-            const last = yield* start(3)
-            expect(yield* start(4)).toBe(last)
-            yield* gate.open
-            yield* reaches(last, "done")
-            expect(begun).toEqual([0, 1, 2, 4])
-          })
-        )
-      })
+    it.live(
+      "`Durable.start` replaces the input of the last queued run when several runs with the same tag value are queued",
+      () =>
+        Effect.gen(function* () {
+          const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+          yield* working(
+            Effect.gen(function* () {
+              yield* Effect.andThen(start(0), hasBegun(1))
+              yield* start(1)
+              yield* Copy.fork({ shop: "s-1", n: 2 })
+              const last = yield* start(3)
+              expect(yield* start(4)).toBe(last)
+              yield* gate.open
+              yield* reaches(last, "done")
+              expect(begun).toEqual([0, 1, 2, 4])
+            })
+          )
+        })
     )
 
     // The new run does not start before the paused run either.
-    it.live("a new run queues behind a paused run instead of replacing that run's input", () =>
-      Effect.gen(function* () {
-        const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
-        yield* working(
-          Effect.gen(function* () {
-            const first = yield* Effect.tap(start(0), hasBegun(1))
-            const paused = yield* start(1)
-            yield* Effect.andThen(Durable.pause(Copy, paused), reaches(paused, "paused"))
-            const last = yield* Effect.tap(start(2), (id) => reaches(id, "queued"))
-            yield* Effect.andThen(gate.open, reaches(first, "done"))
-            yield* Durable.resume(Copy, paused)
-            yield* reaches(last, "done")
-            expect(begun).toEqual([0, 1, 2])
-          })
-        )
-      })
+    it.live(
+      "`Durable.start` queues a new run instead of replacing the input of a paused run with the same tag value",
+      () =>
+        Effect.gen(function* () {
+          const { Copy, begun, gate, hasBegun, reaches, start, working } = yield* latest
+          yield* working(
+            Effect.gen(function* () {
+              const first = yield* Effect.tap(start(0), hasBegun(1))
+              const paused = yield* start(1)
+              yield* Effect.andThen(Durable.pause(Copy, paused), reaches(paused, "paused"))
+              const last = yield* Effect.tap(start(2), (id) => reaches(id, "queued"))
+              yield* Effect.andThen(gate.open, reaches(first, "done"))
+              yield* Durable.resume(Copy, paused)
+              yield* reaches(last, "done")
+              expect(begun).toEqual([0, 1, 2])
+            })
+          )
+        })
     )
 
     // The run is scheduled for an hour from now. In the meantime, a newer run with the same tag value starts and
     // finishes.
-    it.live("a delayed run executes with the newest input that was submitted for its tag value", () =>
+    it.live("a delayed run uses the input of a newer run with the same tag value instead of its own", () =>
       Effect.gen(function* () {
         const { inHour, skipHour, withClock } = yield* skipping
         const { Copy, begun, gate, start, working } = yield* latest
@@ -310,7 +314,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
 
     // The parents are marked as stalled.
     it.live.each([1, 2])(
-      "a deadlock is reported if parents hold all the concurrency slots that their children need (limit: %i)",
+      "a worker logs a deadlock when parent runs hold all the concurrency slots that their children need (number of slots: %i)",
       (places) =>
         Effect.gen(function* () {
           const { logged, stalled } = yield* calling(places, places, "s-1")
@@ -322,7 +326,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
         })
     )
 
-    it.live("no deadlock is reported if a concurrency slot is free for a child run", () =>
+    it.live("waiting parents are not marked as deadlocked while a concurrency slot is free for their children", () =>
       Effect.gen(function* () {
         expect((yield* calling(2, 2, "s-2")).stalled.join("")).toBe("")
         expect((yield* calling(3, 2, "s-1")).stalled.join("")).toBe("")
@@ -332,16 +336,21 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
 })
 
 // Only the last run in the queue may have its input replaced. A run queued in a transaction counts too.
-it.live("the tag option `latest` preserves queue order when a run is started inside an SQL transaction", () =>
-  Effect.gen(function* () {
-    const sql = yield* connect(server().url)
-    const journal = yield* openWith(sql, { schema: newSchema() })
-    const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
-    const last = yield* outside(start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2))))
-    yield* gate.open
-    yield* working(reaches(last, "done"))
-    expect(begun).toEqual([0, 1, 2])
-  })
+// The tag has `latest: true`, so a new start normally replaces the input of a queued run.
+it.live(
+  "`Durable.start` does not replace a queued run's input if an SQL transaction has queued another run behind that run",
+  () =>
+    Effect.gen(function* () {
+      const sql = yield* connect(server().url)
+      const journal = yield* openWith(sql, { schema: newSchema() })
+      const { begun, gate, outside, reaches, start, working } = yield* setUp(journal, { concurrency: 1, latest: true })
+      const last = yield* outside(
+        start(0).pipe(Effect.andThen(sql.withTransaction(start(1))), Effect.andThen(start(2)))
+      )
+      yield* gate.open
+      yield* working(reaches(last, "done"))
+      expect(begun).toEqual([0, 1, 2])
+    })
 )
 
 it.effect.each<readonly [TagOptions, number]>([

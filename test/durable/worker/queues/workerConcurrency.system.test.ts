@@ -19,24 +19,27 @@ const server = serverOfTests()
 describe.each([
   ["SQLite", () => Layer.effect(Journal, Effect.flatten(sqliteJournal))],
   ["PostgreSQL", () => Layer.effect(Journal, openIn(server().url, { schema: newSchema() }))]
-])("a worker on %s", (_, newJournal) => {
-  it.each([1, 2])("the worker never exceeds `concurrency: %i` while runs start and wake up", async (concurrency) => {
-    let [running, peak] = [0, 0]
-    const render = Render.implement({
-      Draw: async ({ payload, to }) => {
-        peak = Math.max(peak, ++running)
-        await setTimeout(5)
-        running--
-        return payload === 0 ? to.Done() : to.Draw.after(10, payload - 1)
+])("worker concurrency (journal: %s)", (_, newJournal) => {
+  it.each([1, 2])(
+    "a worker never executes more runs at once than its `concurrency` option allows (concurrency: %i)",
+    async (concurrency) => {
+      let [running, peak] = [0, 0]
+      const render = Render.implement({
+        Draw: async ({ payload, to }) => {
+          peak = Math.max(peak, ++running)
+          await setTimeout(5)
+          running--
+          return payload === 0 ? to.Done() : to.Draw.after(10, payload - 1)
+        }
+      })
+      await using renders = await open(render, { journal: newJournal(), concurrency })
+      const ids: Array<string> = []
+      for (let n = 0; n < 60; n++) {
+        ids.push(await renders.start(n % 2))
+        await setTimeout(n % 4)
       }
-    })
-    await using renders = await open(render, { journal: newJournal(), concurrency })
-    const ids: Array<string> = []
-    for (let n = 0; n < 60; n++) {
-      ids.push(await renders.start(n % 2))
-      await setTimeout(n % 4)
+      await Promise.all(ids.map((id) => renders.wait(id)))
+      expect(peak).toBeLessThanOrEqual(concurrency)
     }
-    await Promise.all(ids.map((id) => renders.wait(id)))
-    expect(peak).toBeLessThanOrEqual(concurrency)
-  })
+  )
 })
