@@ -135,8 +135,8 @@ describe("warnings about the `forEach` option `name`", () => {
     Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 
-  // The items that need a name are objects taken from the state's payload.
-  it("`sluice check` finds items that need a name, without executing code that fetches data", () => {
+  // The check finds objects in the state's payload. It must not execute a list function that fetches data.
+  it("`sluice check` reports a `forEach` over objects that has no `name` option to identify them", () => {
     const Rows = Workflow.define("Rows")
       .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
       .exit("Done")
@@ -165,6 +165,7 @@ const compensated = Child.implement({
 })
 
 describe("warnings about non-durable child workflows", () => {
+  // The warning is logged once, although two runs call the child.
   it.effect.each([
     ["has steps to undo", compensated],
     [
@@ -181,7 +182,7 @@ describe("warnings about non-durable child workflows", () => {
       })
     ]
   ] as const)(
-    "a durable parent warns once about a non-durable child with side effects (case: the child %s)",
+    "a warning is logged when a durable parent calls a non-durable child with side effects (reason in the warning: %s)",
     ([effect, child]) =>
       Effect.gen(function* () {
         const pay = Pay.implement({ Work: calling() })
@@ -208,7 +209,7 @@ describe("warnings about non-durable child workflows", () => {
   })
 })
 
-describe("warnings about wrappers that repeat work", () => {
+describe("warnings about `.guard` wrappers around steps", () => {
   const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
   const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
   const slow = () => Effect.sleep("5 seconds")
@@ -234,7 +235,7 @@ describe("warnings about wrappers that repeat work", () => {
       })
     ]
   ] as const)(
-    "a warning is given if a `.guard` wrapper repeats work that has a compensation (behaviour: the wrapper %s)",
+    "a warning is logged if a wrapper repeats a step that has a compensation (wrapper's behaviour: %s)",
     ([_, pay]) =>
       Effect.gen(function* () {
         expect(yield* warningsOf(pay, compensated, [])).toEqual([
@@ -276,7 +277,7 @@ describe("warnings about wrappers that repeat work", () => {
       })
     ]
   ] as const)(
-    "a wrapper causes no warning if it does not repeat compensable work (behaviour: the wrapper %s)",
+    "no warning is logged for a wrapper that never repeats a step with a compensation (wrapper's behaviour: %s)",
     ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
   )
 })

@@ -71,19 +71,17 @@ describe("observer events of a durable run", () => {
     })
   })
 
-  it.effect(
-    "cancelling a run that was removed from memory while it waits emits its compensation events and then `RunFinished`",
-    () => {
-      const { live, outside, told: takeEvents } = setUp()
-      return Effect.gen(function* () {
-        yield* Effect.provide(Effect.andThen(start, hour), live)
-        takeEvents()
-        yield* Effect.provide(Durable.cancel(Order, "o"), outside)
-        yield* Effect.provide(hour, live)
-        assert.deepStrictEqual(takeEvents(), ["RunResumed message", ...undone])
-      })
-    }
-  )
+  // The run has been removed from memory by the time it is cancelled.
+  it.effect("a waiting run emits its compensation events and then `RunFinished` when it is cancelled", () => {
+    const { live, outside, told: takeEvents } = setUp()
+    return Effect.gen(function* () {
+      yield* Effect.provide(Effect.andThen(start, hour), live)
+      takeEvents()
+      yield* Effect.provide(Durable.cancel(Order, "o"), outside)
+      yield* Effect.provide(hour, live)
+      assert.deepStrictEqual(takeEvents(), ["RunResumed message", ...undone])
+    })
+  })
 
   it.effect("a run scheduled for later emits `RunStarted` only when its start time arrives", () => {
     const { live, told: takeEvents } = setUp()

@@ -56,7 +56,7 @@ it.effect("a migration cannot end a parent run while its child is still running"
 
 // The migration moves the parent to an exit while the child is still running.
 // The timeout belongs to the old version's state that called the child.
-it.effect("a migrated parent becomes blocked if it times out while waiting for its child", () =>
+it.effect("a timeout blocks a parent run if a migration is waiting for the parent's child to finish", () =>
   Effect.gen(function* () {
     const office = new Office()
     yield* office.process(first("5 minutes"), start)

@@ -35,6 +35,7 @@ const outcomesOf = (report: Result & { readonly crashes: ReadonlyArray<Result> }
 
 const quietly = Effect.provide(Logger.layer([]))
 
+// The children stay stopped wherever the process crashes.
 it.live.each([
   { when: "one child fails", All: allOrders, last: "fails", outcome: "failed: kept , shipped " },
   {
@@ -50,7 +51,7 @@ it.live.each([
     outcome: "done: kept wins, shipped wins"
   }
 ])(
-  "a crash does not let a child continue after its parent stops needing the result (reason: $when)",
+  "a parent stops the child workflows that it no longer needs, despite a crash (reason: $when)",
   ({ All, last, outcome }) =>
     Effect.gen(function* () {
       const shop = makeShop()
@@ -63,7 +64,8 @@ it.live.each([
     }).pipe(quietly)
 )
 
-it.live("a grandchild starts no new step once the top-level run times out, even if the process crashes", () =>
+// The process crashes at each journal write in turn. No grandchild run may start a new step after the timeout.
+it.live("a parent's timeout stops the children of its child workflows, despite a crash", () =>
   Effect.gen(function* () {
     const shop = makeShop()
     const All = Region.forEach(

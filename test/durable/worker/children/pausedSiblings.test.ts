@@ -55,7 +55,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("parents with several running children (executed by: %s)", (_, host) => {
+describe.each(Object.entries(hosts))("parents with several unfinished children (worker: %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -80,7 +80,8 @@ describe.each(Object.entries(hosts))("parents with several running children (exe
       })
   )
 
-  it.live("cancelling the parent undoes waiting children one at a time, in reverse order", () =>
+  // The children are waiting for a signal.
+  it.live("cancelling a parent compensates its children one at a time, from the last started to the first", () =>
     play(function* () {
       const shop = new Shop()
       shop.refundTime = "10 minutes"
@@ -112,10 +113,10 @@ describe.each(Object.entries(hosts))("parents with several running children (exe
 
   // The grandchildren are compensated one at a time.
   it.live.each([
-    { when: "are in the middle of a step", seconds: 2, shipped: [] },
-    { when: "wait for a signal", seconds: 20, shipped: rows }
+    { when: "executing a step", seconds: 2, shipped: [] },
+    { when: "waiting for a signal", seconds: 20, shipped: rows }
   ])(
-    "cancelling a parent compensates its grandchildren in reverse order (situation: the grandchildren $when)",
+    "cancelling a parent compensates its grandchild runs from the last started to the first (grandchildren's activity: $when)",
     ({ seconds, shipped }) =>
       play(function* () {
         const shop = new Shop()
@@ -140,7 +141,8 @@ describe.each(Object.entries(hosts))("parents with several running children (exe
     })
   )
 
-  it.live("calling `undoAgain` after a rollback times out compensates the remaining children", () =>
+  // The operator calls `Durable.undoAgain` on the parent, which compensates the remaining children.
+  it.live("an operator can resume a parent's timed-out rollback to compensate the remaining children", () =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
@@ -153,23 +155,25 @@ describe.each(Object.entries(hosts))("parents with several running children (exe
     })
   )
 
-  // The parent pauses its children before it undoes them.
+  // The parent pauses its children before it compensates them. None may stay paused if a compensation fails.
   it.live.each([
     { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
     { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])("no child stays paused after a sibling's compensation fails (parent's status: $end)", ({ batch, end }) =>
-    play(function* () {
-      const shop = new Shop()
-      shop.unrefundable.add("d")
-      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-      yield* host(shop.layerOf(batch))
-      expect(yield* endOfBatch).toBe(end)
-      expect(yield* statusesOfOrders).not.toContain("paused")
-      expect([...shop.shipped]).toEqual(["wins"])
-    })
+  ])(
+    "a parent leaves no child paused when it fails to compensate one of them (parent's final status: $end)",
+    ({ batch, end }) =>
+      play(function* () {
+        const shop = new Shop()
+        shop.unrefundable.add("d")
+        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+        yield* host(shop.layerOf(batch))
+        expect(yield* endOfBatch).toBe(end)
+        expect(yield* statusesOfOrders).not.toContain("paused")
+        expect([...shop.shipped]).toEqual(["wins"])
+      })
   )
 
-  it.live("a failed child's siblings continue if the parent is configured to skip its rollback", () =>
+  it.live("a parent with rollback turned off lets its other children continue when one child fails", () =>
     play(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
@@ -217,10 +221,10 @@ describe.each(Object.entries(hosts))("parents with several running children (exe
   }
 
   it.live.each([
-    ["its compensation", true],
-    ["its current step", false]
+    ["each child's compensation", true],
+    ["each child's current step", false]
   ] as const)(
-    "cancelling a parent does not deadlock children that share a lock (part of a child needing the lock: %s)",
+    "cancelling a parent does not deadlock children that share a lock (lock needed by: %s)",
     ([, refundNeedsLock]) =>
       play(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)

@@ -193,35 +193,33 @@ it.effect("a parent compensates the side effects of a handler that fails while p
   return Effect.map(Effect.flip(Effect.provide(order.run(undefined), Workflow.layer(flaky))), () => bank.check())
 })
 
-// The child handles a different signal in each of the three attempts.
-it.effect(
-  "a non-durable child's signal handler gets a new idempotency key each time the parent retries the child",
-  () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const Card = define("Card")
-        .signal("Card", Schema.String)
-        .state("Wait", Schema.Void, ["Paid"])
-        .exit("Paid")
-        .start("Wait")
-      const card = Card.implement({
-        Wait: Card.wait("Wait", { Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Paid()) })
-      })
-      let calls = 0
-      const order = Order.implement({
-        Reserve: ({ to }) => to.Pay(),
-        Pay: Order.task(
-          "Pay",
-          Workflow.call(Card, () => undefined, {
-            Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
-          })
-        ).retry({ times: 2 })
-      })
-      const sending = Effect.forEach(["a", "b", "c"], (name) =>
-        Effect.delay(card.signal("o/Pay", "Card", name), "1 minute")
-      )
-      const running = Effect.provide(order.run(undefined, { id: "o" }), Workflow.layer(card))
-      yield* passing(Effect.all([running, sending], { concurrency: 2 }))
-      bank.check("a", "b", "c")
+// The child handles a different signal in each of the three attempts, so its handler needs a new key each time.
+it.effect("retrying a non-durable child workflow gives its signal handler a new idempotency key", () =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    const Card = define("Card")
+      .signal("Card", Schema.String)
+      .state("Wait", Schema.Void, ["Paid"])
+      .exit("Paid")
+      .start("Wait")
+    const card = Card.implement({
+      Wait: Card.wait("Wait", { Card: (context) => Effect.as(bank.pay(context.signal, context), context.to.Paid()) })
     })
+    let calls = 0
+    const order = Order.implement({
+      Reserve: ({ to }) => to.Pay(),
+      Pay: Order.task(
+        "Pay",
+        Workflow.call(Card, () => undefined, {
+          Paid: ({ to }) => (++calls < 3 ? Effect.fail("down") : Effect.succeed(to.Done()))
+        })
+      ).retry({ times: 2 })
+    })
+    const sending = Effect.forEach(["a", "b", "c"], (name) =>
+      Effect.delay(card.signal("o/Pay", "Card", name), "1 minute")
+    )
+    const running = Effect.provide(order.run(undefined, { id: "o" }), Workflow.layer(card))
+    yield* passing(Effect.all([running, sending], { concurrency: 2 }))
+    bank.check("a", "b", "c")
+  })
 )

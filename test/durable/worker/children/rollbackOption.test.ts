@@ -71,28 +71,13 @@ const durably = <A, E>(
 }
 
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept: ReadonlyArray<string>]> = [
-  ["the child's steps are not undone if the parent fails with the child's error", call, "failed", ["card"]],
+  ["failing with the child's error", call, "failed", ["card"]],
+  ["failing at a join with the child's error", split.join(Join.all, ({ to }) => to.Done()), "failed", ["card"]],
+  ["catching the error and rolling back", call.catch(({ to }) => to.Refused()), "Refused", []],
+  ["continuing past a join without the child", split.join(Join.allSettled, ({ to }) => to.Done()), "Done", []],
+  ["retrying the state", call.retry(hourly), "Done", ["card"]],
   [
-    "the child's steps are not undone if the parent's join fails with the child's error",
-    split.join(Join.all, ({ to }) => to.Done()),
-    "failed",
-    ["card"]
-  ],
-  [
-    "the child's steps are undone if the parent catches the error and goes to a rollback exit",
-    call.catch(({ to }) => to.Refused()),
-    "Refused",
-    []
-  ],
-  [
-    "the child's steps are undone if the parent's join proceeds without the child",
-    split.join(Join.allSettled, ({ to }) => to.Done()),
-    "Done",
-    []
-  ],
-  ["the child's steps are undone before the parent retries its state", call.retry(hourly), "Done", ["card"]],
-  [
-    "the child's steps are undone before the parent retries the child's branch",
+    "retrying the child's branch",
     split.policy({ card: (branch) => branch.retry(hourly) }).join(Join.all, ({ to }) => to.Done()),
     "Done",
     ["card"]
@@ -102,8 +87,9 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, exit: string, kept:
 const ending = Effect.map(Effect.exit(Order.run()), (exit) => (Exit.isSuccess(exit) ? exit.value._tag : "failed"))
 
 // The child fails, and its `rollback` option returns false.
+// A parent that fails with the same error compensates nothing.
 it.effect.each(cases)(
-  "an in-memory parent compensates a child when it handles the child's failure (expected: %s)",
+  "a non-durable parent compensates a failed child's steps only when handling the error (parent's reaction: %s)",
   ([, Pay, exit, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -114,9 +100,10 @@ it.effect.each(cases)(
 )
 
 // The parent is durable. The child fails, and its `rollback` option returns false.
-describe.each(durableHosts)("failed children without automatic rollback (host: %s)", (host) => {
+describe.each(durableHosts)("children that fail without rolling back (worker setup: %s)", (host) => {
+  // A parent that fails with the child's error compensates nothing.
   it.effect.each(cases)(
-    "a durable parent compensates a child when it handles the child's failure (expected: %s)",
+    "a durable parent compensates a failed child's steps only when handling the error (parent's reaction: %s)",
     ([, pay, exit, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -127,7 +114,7 @@ describe.each(durableHosts)("failed children without automatic rollback (host: %
 })
 
 it.effect.each(children)(
-  "cancelling a parent undoes the steps that a failed child did not roll back (child: %s)",
+  "cancelling a parent compensates a child that failed with its own rollback turned off (kind of child: %s)",
   (child) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -155,15 +142,15 @@ const actions = {
 }
 
 // The child takes a payment and then fails without rolling back, which makes the parent fail.
-describe.each(children)("failed, uncompensated children (child: %s)", (child) => {
-  describe.each([undefined, never])("failed parents (rollback option: %o)", (options) => {
+describe.each(children)("children that fail without rolling back (kind of child: %s)", (child) => {
+  describe.each([undefined, never])("operator actions on the parent (parent's options: %o)", (options) => {
     it.effect.each([
       ["retry", "done", ["card"]],
       ["undoAgain", "failed", []],
       ["from", "RunNotReady", ["card"]],
       ["visit", "RunNotReady", ["card"]]
     ] as const)(
-      "an operator's intervention does not duplicate the child's side effects (action: `%s`)",
+      "retrying or compensating a failed parent does not duplicate its child's side effects (operator's action: `%s`)",
       ([action, result, kept]) =>
         Effect.gen(function* () {
           const bank = new Bank()

@@ -84,37 +84,22 @@ const dropped = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => t
 
 const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kept: ReadonlyArray<string>]> = [
   [
-    "the steps of children called by `forEach` items are neither repeated nor undone",
+    "the join uses the results of all `forEach` items",
     each("a", "slow", "final").join(Join.all, done),
     "Done",
     ["a", "slow", "final"]
   ],
+  ["the join uses the result of a `split` branch", beside("a").join(Join.all, done), "Done", ["a"]],
+  ["one child loses a race", each("a", "b", "slow").join(Join.atLeast(2), done), "Done", ["a", "b"]],
   [
-    "the steps of a child called by a `split` branch are neither repeated nor undone",
-    beside("a").join(Join.all, done),
-    "Done",
-    ["a"]
-  ],
-  [
-    "the steps of the winning children are kept while the losing child is undone",
-    each("a", "b", "slow").join(Join.atLeast(2), done),
-    "Done",
-    ["a", "b"]
-  ],
-  [
-    "the child's steps are kept if another branch fails under `Join.allSettled`",
+    "another branch fails under `Join.allSettled`",
     beside("a", Effect.fail("no")).join(Join.allSettled, done),
     "Done",
     ["a"]
   ],
+  ["the join fails", beside("a", Effect.fail("no")).join(Join.all, done).catch(done), "Done", []],
   [
-    "the child's steps are undone if the join fails",
-    beside("a", Effect.fail("no")).join(Join.all, done).catch(done),
-    "Done",
-    []
-  ],
-  [
-    "retrying the state undoes the child's steps and calls the child again",
+    "the state is retried",
     beside("a")
       .join(Join.all, ({ attempt, to }) => (attempt === 1 ? Effect.fail("no") : Effect.succeed(to.Done())))
       .retry({ times: 1 }),
@@ -124,38 +109,41 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
 ]
 
 // The process restarts after the parent has stored the result of a branch that called a child workflow.
-describe.each(["durable", "in memory"] as const)("completed children across worker restarts (child: %s)", (child) => {
-  it.effect.each(cases)(
-    "a parent keeps a child's work if it uses the result, and otherwise compensates it (expected: %s)",
-    ([, book, exit, kept]) =>
+describe.each(["durable", "in memory"] as const)(
+  "completed children across worker restarts (kind of child: %s)",
+  (child) => {
+    // The steps of the other children are neither repeated nor compensated.
+    it.effect.each(cases)(
+      "a restarted parent compensates just the children whose results it discards (events at the join: %s)",
+      ([, book, exit, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual(yield* booked(child, bank, book), exit)
+          bank.check(...kept)
+        })
+    )
+
+    // A child that ends at an exit marked `final` can no longer be compensated.
+    it.effect("a parent's rollback skips a child that ended in a state marked `final` (irreversible)", () =>
       Effect.gen(function* () {
         const bank = new Bank()
-        assert.strictEqual(yield* booked(child, bank, book), exit)
-        bank.check(...kept)
+        const book = Trip.split("Book", {
+          a: Workflow.call(Booking, () => "a"),
+          final: Workflow.call(Booking, () => "final"),
+          other: () => until(100)
+        }).journal({ a: Schema.Any, final: Schema.Any })
+        assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
+        bank.check("final")
       })
-  )
+    )
+  }
+)
 
-  // A child that ends at an exit marked `final` can no longer be compensated.
-  it.effect("a parent's rollback compensates the completed children whose work is still reversible", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const book = Trip.split("Book", {
-        a: Workflow.call(Booking, () => "a"),
-        final: Workflow.call(Booking, () => "final"),
-        other: () => until(100)
-      }).journal({ a: Schema.Any, final: Schema.Any })
-      assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
-      bank.check("final")
-    })
-  )
-})
-
-it.effect(
-  "a completed step is compensated if a non-durable child takes a path without it after the worker restarts",
-  () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
-      bank.check()
-    })
+// The child starts over after the restart, and takes a path that does not include the step.
+it.effect("a non-durable child's completed step is compensated if the child skips that step after a restart", () =>
+  Effect.gen(function* () {
+    const bank = new Bank()
+    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
+    bank.check()
+  })
 )

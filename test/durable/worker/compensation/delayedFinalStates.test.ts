@@ -50,37 +50,36 @@ const after = <A, E, R>(days: number, effect: Effect.Effect<A, E, R>) => Effect.
 const cancel = (hours = 0) => Order.signal(id, "Cancel", hours)
 
 const cases = [
-  ["a cancelling signal during the delay undoes the earlier steps", after(1, cancel()), []],
+  ["during the delay", after(1, cancel()), []],
   [
-    "a cancelling signal during the delay undoes the earlier steps, even after another signal's handler called `stay`",
+    "during the delay, after another signal's handler called `stay`",
     Effect.andThen(after(1, Order.signal(id, "Note")), after(1, cancel())),
     []
   ],
-  [
-    "a cancelling signal during the delay undoes the earlier steps, even if its handler finishes after the delay",
-    after(13, cancel(48)),
-    []
-  ],
-  ["a cancelling signal after the delay undoes only what the final state itself did", after(15, cancel()), ["charge"]]
+  ["during the delay, with a handler that finishes afterwards", after(13, cancel(48)), []],
+  ["after the delay", after(15, cancel()), ["charge"]]
 ] as const
 
 describe.each(["memory", ...durableHosts] as const)(
-  "delayed transitions to a `final` state (workflow runs in: %s)",
+  "delayed transitions to `final` (irreversible) states (execution mode: %s)",
   (host) => {
-    it.effect.each(cases)("earlier steps become irreversible when the delay ends (expected: %s)", ([, act, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const scenario = Effect.gen(function* () {
-          const order = orderOf(bank)
-          const live =
-            host === "memory"
-              ? Workflow.layer(order)
-              : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
-          return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+    // After the delay, the rollback compensates just the work of the `final` state itself.
+    it.effect.each(cases)(
+      "a signal can roll back earlier steps until the delay ends (time of the signal: %s)",
+      ([, act, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          const scenario = Effect.gen(function* () {
+            const order = orderOf(bank)
+            const live =
+              host === "memory"
+                ? Workflow.layer(order)
+                : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
+            return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+          })
+          assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
+          bank.check(...kept)
         })
-        assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
-        bank.check(...kept)
-      })
     )
   }
 )
@@ -88,12 +87,12 @@ describe.each(["memory", ...durableHosts] as const)(
 // No worker is running when the request is sent.
 // A state marked `final` is a point of no return.
 it.effect.each([
-  ["a signal during", after(1, cancel()), []],
-  ["a cancellation during", after(1, Durable.cancel(Order, id)), []],
-  ["a signal after", after(15, cancel()), ["charge"]],
-  ["a cancellation after", after(15, Durable.cancel(Order, id)), ["charge"]]
+  ["a signal during the delay", after(1, cancel()), []],
+  ["a cancellation during the delay", after(1, Durable.cancel(Order, id)), []],
+  ["a signal after the delay", after(15, cancel()), ["charge"]],
+  ["a cancellation after the delay", after(15, Durable.cancel(Order, id)), ["charge"]]
 ] as const)(
-  "earlier steps stay reversible while a transition to a `final` state is delayed (stopped by %s the delay)",
+  "a run can be rolled back until its delayed transition to a `final` (irreversible) state is due (rollback request: %s)",
   ([, act, kept]) =>
     Effect.gen(function* () {
       const bank = new Bank()
@@ -117,9 +116,9 @@ it.effect.each([
 
 // The run waits in the journal for 14 days before it enters the state.
 describe.each([
-  ["has `.on` handlers", orderOf],
+  ["with `.on` handlers", orderOf],
   [
-    "has no `.on` handlers",
+    "without `.on` handlers",
     (bank: Bank) =>
       Order.implement(
         {
@@ -131,14 +130,14 @@ describe.each([
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }
       )
   ]
-] as const)("long delays before `final` states (the `final` state %s)", (_, implement) => {
+] as const)("14-day delays before `final` (irreversible) states (kind of state: %s)", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
     ["cancellation", 15, ["charge"]],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
   ] as const)(
-    "earlier steps become irreversible after a 14-day delay (run stopped by: %s, on day: %d)",
+    "a rollback compensates earlier steps only if it starts during the delay (cause of the rollback: %s on day %d)",
     ([end, day, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()

@@ -55,7 +55,7 @@ describe.each([
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
-] as const)("`final` states as rollback boundaries (journal: %s)", (_, kind) => {
+] as const)("points of no return marked `final` (journal: %s)", (_, kind) => {
   const setUp = Effect.gen(function* () {
     const journal = yield* yield* kind
     const undone: Array<string> = []
@@ -66,7 +66,7 @@ describe.each([
     return { journal, undone, note, over, deployed }
   })
 
-  it.live("no later rollback undoes the steps before a `final` state", () =>
+  it.live("a rollback does not compensate earlier steps once the run has passed a point of no return", () =>
     Effect.gen(function* () {
       const { deployed, journal, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -119,7 +119,7 @@ describe.each([
   )
 
   // The deploy marks the state `final`. That does apply to runs that are still in the state.
-  it.live("marking a state `final` does not affect runs that have already left it", () =>
+  it.live("marking a state `final` in a deploy does not affect runs that have already left that state", () =>
     Effect.gen(function* () {
       const { deployed, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -145,7 +145,7 @@ describe.each([
     })
   )
 
-  it.live("cancelling a forked run rolls it back no further than its latest `final` state", () =>
+  it.live("cancelling a forked run compensates just the steps since the fork's last point of no return", () =>
     Effect.gen(function* () {
       const { deployed, undone } = yield* setUp
       yield* Effect.gen(function* () {
@@ -195,8 +195,8 @@ describe.each([
   )
 })
 
-// The process crashes at every journal write. A state or exit marked `final` is a rollback boundary.
-describe("rollback boundaries with repeated crashes", () => {
+// The process crashes at every journal write. A state or exit marked `final` is a point of no return.
+describe("points of no return under crashes", () => {
   const inMemory = (memory: MemoryDatabase) =>
     Effect.provide(
       Layer.provideMerge(
@@ -212,7 +212,7 @@ describe("rollback boundaries with repeated crashes", () => {
     [["SettleLater"], 30, []],
     [["SettleLater", "Renew"], 30, refundsOf(2)]
   ] as const)(
-    "cancelling a run rolls it back to its latest `final` state (signals that advanced the run: %j)",
+    "cancelling a run compensates just the steps since its last point of no return (signals sent before the cancellation: %j)",
     ([signals, hours, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -231,7 +231,7 @@ describe("rollback boundaries with repeated crashes", () => {
   )
 
   it.effect.each(basketCases)(
-    "a parent does not compensate steps that its child has made irreversible (child's outcome: %s)",
+    "a parent's rollback does not compensate the steps before a child workflow's point of no return (child's outcome: %s)",
     ([way, expected]) =>
       Effect.gen(function* () {
         const [memory, deeds] = [new MemoryDatabase(), new Deeds()]
@@ -254,18 +254,20 @@ describe("rollback boundaries with repeated crashes", () => {
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
 // The child ends at an exit marked `final`.
-it.live("a durable parent does not compensate an in-memory child that has made its work irreversible", () =>
-  Effect.gen(function* () {
-    const undone: Array<string> = []
-    const note = (what: string) => void undone.push(what)
-    const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
-    assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
-    assert.deepStrictEqual(undone, ["release"])
-  })
+it.live(
+  "a durable parent does not compensate a non-durable child that ended in a state marked `final` (irreversible)",
+  () =>
+    Effect.gen(function* () {
+      const undone: Array<string> = []
+      const note = (what: string) => void undone.push(what)
+      const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
+      assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
+      assert.deepStrictEqual(undone, ["release"])
+    })
 )
 
 it.live.each(basketCases)(
-  "an in-memory parent does not compensate steps that its durable child has made irreversible (child's outcome: %s)",
+  "a non-durable parent does not compensate a durable child's steps before a state marked `final` (child's outcome: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []

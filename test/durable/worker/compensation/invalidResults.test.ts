@@ -78,9 +78,9 @@ const invalidReceipts = {
   "a type": untyped<typeof Receipt.Type>({ cents: 1999n, at: new Date(5) })
 }
 
-describe.each(Object.entries(kinds))("schema-invalid step results (step: %s)", (_, kind) => {
+describe.each(Object.entries(kinds))("step results that fail schema validation (kind of step: %s)", (_, kind) => {
   it.live.each(Object.entries(invalidReceipts))(
-    "the run fails, and the compensation receives the invalid result (violation: %s)",
+    "the run fails and passes the invalid result to the step's compensation (the result violates: %s)",
     ([, receipt]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

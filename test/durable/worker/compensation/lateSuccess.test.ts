@@ -15,7 +15,7 @@ class Order extends Workflow.define("Order")
 
 // The async task succeeds after the run was cancelled, so both compensations are called.
 // A task can have one compensation for finished work and another for unfinished work.
-it.effect("two different compensations of the same task get different idempotency keys", () =>
+it.effect("a task's compensations for finished work and for unfinished work get different idempotency keys", () =>
   Effect.gen(function* () {
     const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("70 seconds"))
     const requests = new Map<string, string>()
@@ -32,8 +32,9 @@ it.effect("two different compensations of the same task get different idempotenc
   })
 )
 
+// The first attempt succeeds after its timeout, and is compensated before the retry. Both write to the store.
 it.effect(
-  "the store keeps the changes of an attempt that succeeds after timing out, and those of its compensation",
+  "a run's key-value store keeps the writes from both a timed-out attempt and that attempt's compensation",
   () =>
     Effect.gen(function* () {
       const answer = Effect.runPromiseWith(yield* Effect.context())(Effect.sleep("25 seconds"))

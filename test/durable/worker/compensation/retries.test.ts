@@ -87,40 +87,42 @@ it.live("retrying a failed run does not duplicate a side effect that the rollbac
   })
 )
 
-// The run becomes `blocked` instead.
-it.live("a migration cannot end a run that still has an interrupted step to compensate", () =>
-  Effect.gen(function* () {
-    class Order2 extends Workflow.define("Order", { version: 2 })
-      .state("Pay", Schema.Int, ["Done"])
-      .exit("Done")
-      .failure(CompensationFailed)
-      .start("Pay") {}
-    const shop = yield* openShop()
-    const hasCharged = Latch.makeUnsafe()
-    const hanging = Order.task("Pay", (c) =>
-      Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
-    ).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
-    yield* shop.process(before, Effect.andThen(start, hasCharged.await))
+// The interrupted step still has to be compensated.
+it.live(
+  "a run becomes `blocked` if a migration would move it to an end state without compensating an interrupted step",
+  () =>
+    Effect.gen(function* () {
+      class Order2 extends Workflow.define("Order", { version: 2 })
+        .state("Pay", Schema.Int, ["Done"])
+        .exit("Done")
+        .failure(CompensationFailed)
+        .start("Pay") {}
+      const shop = yield* openShop()
+      const hasCharged = Latch.makeUnsafe()
+      const hanging = Order.task("Pay", (c) =>
+        Effect.as(Effect.all([shop.bank.pay("card", c), hasCharged.open, Effect.never]), c.to.Approve(receipt))
+      ).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const before = Durable.layer(Order.implement({ Pay: hanging, Approve }), { shutdownTimeout: 0 })
+      yield* shop.process(before, Effect.andThen(start, hasCharged.await))
 
-    const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
-    const migrations = [
-      Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
-    ]
-    const operating = Effect.gen(function* () {
-      const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
-        until: ({ status }) => status !== "running",
-        schedule: Schedule.spaced(1),
-        times: 5000
+      const Pay = Order2.task("Pay", ({ to }) => to.Done()).compensate({}, { unfinished: (c) => shop.refund(c) })
+      const migrations = [
+        Durable.migrate(Order, Order2, { states: { Pay: ({ to }) => to.Done(), Approve: ({ to }) => to.Done() } })
+      ]
+      const operating = Effect.gen(function* () {
+        const { reason } = yield* Effect.repeat(Durable.get(Order2, "o"), {
+          until: ({ status }) => status !== "running",
+          schedule: Schedule.spaced(1),
+          times: 5000
+        })
+        assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
+        const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
+        assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
+        yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
       })
-      assert.include(reason, "A migration would end the run at 'Done', but state 'Pay' has work that is unfinished")
-      const rejection = yield* Effect.flip(Durable.retry(Order2, "o", { from: { Pay: 100 } }))
-      assert.include(rejection.message, "would repeat the unfinished work of state 'Pay' under a new key")
-      yield* Effect.andThen(Durable.cancel(Order2, "o"), Effect.exit(Durable.wait(Order2, "o")))
+      yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
+      shop.bank.check()
     })
-    yield* shop.process(Durable.layer(Order2.implement({ Pay }), { migrations }), operating)
-    shop.bank.check()
-  })
 )
 
 // Older Sluice releases stored such a run as `cancelled`, which the test simulates.

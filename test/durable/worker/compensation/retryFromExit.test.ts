@@ -54,14 +54,14 @@ const blocked = (id: string) =>
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("ending a run by hand (journal: %s)", (_, journal) => {
+] as const)("ending a run with `Durable.retry` (journal: %s)", (_, journal) => {
   // The compensations are called only if that exit has `rollback: true`.
   it.live.each([
     [{ Sold: "by hand" }, "done", 1, ["hold"]],
     [{ Settled: "by hand" }, "done", 0, ["hold"]],
     [{ Declined: "by hand" }, "undone", 0, []]
   ] as const)(
-    "an operator can end a blocked run by choosing one of the workflow's exits (chosen exit: %j)",
+    "an operator can move a blocked run to an end state of the workflow (chosen state: %j)",
     ([from, status, steps, kept]) =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
@@ -79,7 +79,7 @@ describe.each([
       })
   )
 
-  it.live("an operator cannot end a run that still has a step to compensate", () =>
+  it.live("an operator cannot move a failed run to an end state while a step still needs compensation", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       shop.bank.isDown = true

@@ -141,18 +141,20 @@ const durably = <A, E>(
   )
 
 describe.each(["memory", ...durableHosts] as const)(
-  "compensation without a final rollback (execution mode: %s)",
+  "workflows with rollback turned off (execution mode: %s)",
   (host) => {
-    it.effect.each(cases)("a run still compensates work that it retries or abandons (scenario: %s)", ([, pay, kept]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
-        bank.check(...kept)
-      })
+    it.effect.each(cases)(
+      "a run still compensates discarded attempts and branches (reason for discarding them: %s)",
+      ([, pay, kept]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual((yield* passing(ran(host, bank, pay(bank))))?._tag, "Done")
+          bank.check(...kept)
+        })
     )
 
     // Every attempt times out. The last one fails the run, so the `rollback` option applies to it.
-    it.effect("a timed-out attempt is compensated only if a retry follows it", () =>
+    it.effect("a step's timed-out attempts are compensated, except for the last one, which fails the run", () =>
       Effect.gen(function* () {
         const bank = new Bank()
         const exit = yield* passing(Effect.exit(ran(host, bank, both(bank).timeout("1 second").retry({ times: 1 }))))
@@ -174,12 +176,14 @@ describe.each(["memory", ...durableHosts] as const)(
             .policy({ card: (branch) => branch.retry(hourly) })
             .join(Join.all, done)
       ]
-    ])("a failed attempt is compensated only if a retry follows it (retried work: %s)", ([, pay]) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
-        bank.check("card")
-      })
+    ])(
+      "a step's failed attempts are compensated, except for the last one, which fails the run (kind of step: %s)",
+      ([, pay]) =>
+        Effect.gen(function* () {
+          const bank = new Bank()
+          assert.strictEqual(yield* passing(Effect.flip(ran(host, bank, pay(bank)))), "down")
+          bank.check("card")
+        })
     )
   }
 )

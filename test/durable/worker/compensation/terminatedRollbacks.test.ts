@@ -95,7 +95,7 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
   return yield* Durable.toUndo(Order, id)
 })
 
-describe.each(durableHosts)("terminating a run during a compensation (execution mode: %s)", (host) => {
+describe.each(durableHosts)("terminating a run during a compensation (worker setup: %s)", (host) => {
   const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
     Effect.gen(function* () {
       const card: Layer.Layer<Card, never, Durable.Journal> =
@@ -122,8 +122,9 @@ describe.each(durableHosts)("terminating a run during a compensation (execution 
       })
   )
 
+  // The operator terminates the child, and then calls `Durable.undoAgain` on the parent.
   it.effect.each(["fine", "declined"])(
-    "calling `Durable.undoAgain` on a parent finishes the compensation of a child that an operator terminated (child's input: %s)",
+    "an operator can finish a terminated child's compensation by resuming the parent's rollback (child's input: %s)",
     (input) =>
       Effect.gen(function* () {
         const bank = new Bank()
@@ -139,7 +140,7 @@ describe.each(durableHosts)("terminating a run during a compensation (execution 
 })
 
 // Each run has a compensation that is stuck when the operator terminates the run.
-describe("terminating runs with no worker online", () => {
+describe("terminating runs without a permanent worker", () => {
   class Newer extends Workflow.define("Order", { version: 2 })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -175,7 +176,7 @@ describe("terminating runs with no worker online", () => {
 
   // There is no permanent worker. `Durable.work` is called every ten minutes instead.
   it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
-    "a terminated run can still be compensated by a worker that starts periodically (work being compensated: %s)",
+    "a periodically started worker can compensate a terminated run (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()

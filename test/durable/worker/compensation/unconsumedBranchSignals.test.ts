@@ -43,7 +43,7 @@ const orders: Record<string, Workflow.Workflow<typeof Order, unknown, never>> = 
 }
 
 describe.each([true, false])("discarded signals in parallel branches (run is durable: %s)", (isDurable) => {
-  it.effect("a warning is logged for each signal that every waiting branch filters out", () => {
+  it.effect("a warning is logged whenever a signal matches none of the waiting branches' filters", () => {
     const lines: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
     const order = Order.implement({
@@ -65,7 +65,7 @@ describe.each([true, false])("discarded signals in parallel branches (run is dur
 
   // The payload counts as used if the join handler or the branch's compensation receives it.
   it.effect.each(Object.entries(orders))(
-    "a run warns if a branch receives a signal whose payload is never used (scenario: %s)",
+    "a warning is logged if a branch's signal reaches neither the join handler nor a compensation (workflow feature: %s)",
     ([end, order]) => {
       const lines: Array<string> = []
       const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])

@@ -52,7 +52,8 @@ describe("cancelling runs after a shutdown", () => {
     })
   )
 
-  it.effect("the next process undoes both interrupted and completed branches", () =>
+  // The cancellation is handled by the process that starts after the shutdown.
+  it.effect("a cancelled run compensates both its completed branches and those that the shutdown interrupted", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const Charge = Order.split("Charge", { card: () => "paid", cash: () => Effect.never })
@@ -68,11 +69,12 @@ describe("cancelling runs after a shutdown", () => {
   )
 })
 
+// A shutdown interrupts both items, and the `forEach` fails after the restart.
 it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
-  ["that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
-  ["that are class instances", [new URL("card:a"), new URL("card:b")], {}]
+  ["strings that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
+  ["class instances", [new URL("card:a"), new URL("card:b")], {}]
 ])(
-  "a failed `forEach` compensates every item that an earlier shutdown interrupted (list: items %s)",
+  "a `forEach` compensates all of its interrupted items when it fails after a restart (kind of items: %s)",
   ([, items, options]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -115,30 +117,29 @@ it.effect("a compensation meant for unfinished work is not called for a complete
   })
 )
 
-it.effect(
-  "an unfinished task is compensated once, not twice, if it is interrupted by a shutdown and fails after the restart",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const memory = new MemoryDatabase()
-      const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
-        let count = 0
-        const Charge = Order.task("Charge", ({ payload, to }) =>
-          Effect.as(
-            Effect.suspend(() => ends[count++]!),
-            to.Ship(payload)
-          )
+// The shutdown interrupts the first attempt. The attempt fails after the restart, and a retry then succeeds.
+it.effect("an interrupted task is compensated just once when it resumes after a restart and fails", () =>
+  Effect.gen(function* () {
+    const log: Array<string> = []
+    const memory = new MemoryDatabase()
+    const order = (ends: ReadonlyArray<Effect.Effect<void, "sold out">>) => {
+      let count = 0
+      const Charge = Order.task("Charge", ({ payload, to }) =>
+        Effect.as(
+          Effect.suspend(() => ends[count++]!),
+          to.Ship(payload)
         )
-          .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
-          .retry({ times: 1 })
-        const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
-          payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
-        return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
-      }
-      yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
-      yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
-      assert.deepStrictEqual(log, ["o-1/0/undo/0"])
-    }).pipe(passing)
+      )
+        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+        .retry({ times: 1 })
+      const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
+        payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
+      return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
+    }
+    yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
+    yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
+    assert.deepStrictEqual(log, ["o-1/0/undo/0"])
+  }).pipe(passing)
 )
 
 it.effect("a failed attempt is undone before its retry, regardless of the workflow's `rollback` option", () =>
@@ -165,7 +166,7 @@ class Invoice extends Workflow.define("Invoice")
 
 // Each call of the compensation gets its own idempotency key.
 // The first attempt times out, and the second is cancelled.
-it.effect("a step is compensated after each unsuccessful attempt to wait for a signal", () =>
+it.effect("a step is compensated each time its wait for a signal times out or is cancelled", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
@@ -219,29 +220,19 @@ describe("tasks with several unsuccessful attempts", () => {
   const kept = { rollback: () => false }
 
   it.effect.each<[what: string, end: Effect.Effect<void, "declined">, around: (pay: Paying) => Paying, object]>([
-    ["the task is retried immediately", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
-    ["the task is retried an hour later", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
+    ["immediate retries", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
+    ["hourly retries", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
+    ["immediate retries with rollback turned off", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), kept],
+    ["hourly retries with rollback turned off", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
     [
-      "the task is retried although the `rollback` option returns false",
-      Effect.fail("declined"),
-      (pay) => pay.retry({ times: 2 }),
-      kept
-    ],
-    [
-      "the task is retried an hour later although the `rollback` option returns false",
-      Effect.fail("declined"),
-      (pay) => pay.retry(hourly),
-      kept
-    ],
-    [
-      "a guard races three copies of the task",
+      "a guard that races three copies of the task",
       Effect.never,
       (pay) =>
         pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
       {}
     ]
   ])(
-    "each unsuccessful attempt is compensated under its own idempotency key (scenario: %s)",
+    "each unsuccessful attempt is compensated under its own idempotency key (source of the attempts: %s)",
     ([, end, around, options]) =>
       Effect.gen(function* () {
         const journal = Layer.sync(Durable.Journal, () => make())
@@ -265,7 +256,8 @@ describe("tasks with several unsuccessful attempts", () => {
   )
 })
 
-it.effect("a run does not accumulate saved records of compensated attempts, even after 50 retries", () =>
+// The step is retried 50 times, and the run's saved notes must not grow with each attempt.
+it.effect("retrying a step many times does not accumulate saved records of its compensated attempts", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const memory = new MemoryDatabase()

@@ -192,11 +192,11 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
 ]
 
 describe.each(scenarios)(
-  "compensating a retried branch with `.undo` (scenario: $name)",
+  "compensating a retried branch with `.undo` (course of events: $name)",
   ({ answers, calls, chain, paid }) => {
     // In `calls`, equal numbers mean the same idempotency key.
     it.effect.each(["item", "branch", "undo first"])(
-      `an in-memory run compensates all attempts of a branch with at most one call (expected calls: ${calls}, branch kind: %s)`,
+      "a non-durable run compensates a branch at most once, however many attempts the branch makes (branch kind: %s)",
       (form) =>
         Effect.gen(function* () {
           const bank = makeBank(answers)
@@ -300,7 +300,7 @@ it.effect.each([
   { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
   { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
 ])(
-  "a waiting run still completes after a deploy switches between `.compensate` and `.undo` (before: $before, after: $after)",
+  "a waiting run still completes after a deploy switches between `.compensate` and `.undo` (change of method: $before to $after)",
   ({ after, before, calls }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "ok"])

@@ -85,14 +85,16 @@ it.effect(
   }
 )
 
-it.effect("a blocked run is rolled back under `Testing.crashes` if `onBlocked` returns `cancel`", () =>
-  Effect.gen(function* () {
-    const blocked = new Set<string>()
-    const onBlocked = ({ state }: { readonly state: string }) => {
-      blocked.add(state)
-      return "cancel" as const
-    }
-    yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
-    expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
-  }).pipe(quiet)
+it.effect(
+  "the crash simulator `Testing.crashes` rolls back a blocked run if its `onBlocked` callback returns `cancel`",
+  () =>
+    Effect.gen(function* () {
+      const blocked = new Set<string>()
+      const onBlocked = ({ state }: { readonly state: string }) => {
+        blocked.add(state)
+        return "cancel" as const
+      }
+      yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+      expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
+    }).pipe(quiet)
 )

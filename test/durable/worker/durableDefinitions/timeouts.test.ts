@@ -49,7 +49,8 @@ describe("run timeouts and their defaults", () => {
     }).pipe(Effect.provide(live))
   )
 
-  it.effect("a run's deadline takes account of a custom timeout or a delayed start", () =>
+  // A timeout given at the start replaces the default timeout.
+  it.effect("a run's deadline is its scheduled start time plus its custom or default timeout", () =>
     Effect.gen(function* () {
       const starts = [
         {},
@@ -109,7 +110,7 @@ describe("run timeouts and their defaults", () => {
   )
 
   // `Workflow.define` has no default timeout, and the fork does not inherit the one given at the start.
-  it.effect("a warning is logged when a fork does not inherit the original run's timeout", () => {
+  it.effect("forking a run logs a warning if the original run has a timeout but the fork gets none", () => {
     class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
     const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
     const warnings: Array<unknown> = []
@@ -126,16 +127,15 @@ describe("run timeouts and their defaults", () => {
     )
   })
 
-  it.effect(
-    "`Testing.run` applies the default timeout, including to a child workflow provided by `Testing.inMemory` or `Testing.layer`",
-    () =>
-      Effect.gen(function* () {
-        expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })
-        for (const child of [Testing.inMemory(hold), Testing.layer(Hold, Effect.never)]) {
-          const report = yield* Effect.provide(Testing.run(plan, undefined), child)
-          expect(report).toMatchObject({ outcome: { _tag: "Lapsed" }, duration: Duration.days(2) })
-        }
-      })
+  // The child workflow comes from `Testing.inMemory` or `Testing.layer`.
+  it.effect("`Testing.run` applies the default timeout to both a top-level run and a child workflow", () =>
+    Effect.gen(function* () {
+      expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })
+      for (const child of [Testing.inMemory(hold), Testing.layer(Hold, Effect.never)]) {
+        const report = yield* Effect.provide(Testing.run(plan, undefined), child)
+        expect(report).toMatchObject({ outcome: { _tag: "Lapsed" }, duration: Duration.days(2) })
+      }
+    })
   )
 
   it("`Workflow.durable` requires a valid duration as its `timeout`", () => {
@@ -149,7 +149,7 @@ describe("run timeouts and their defaults", () => {
   })
 })
 
-it('a durable definition\'s `implement` method throws if given `rollback` or `onFailure: "fail"`', () => {
+it('implementing a `Workflow.durable` workflow throws if the options include `rollback` or `onFailure: "fail"`', () => {
   const Wait = Hold.wait("Wait", { Release: ({ to }) => to.Released() })
   expect(() => Hold.implement({ Wait }, { onFailure: "fail" as never })).toThrow("remove `onFailure`")
   expect(() => Hold.implement({ Wait }, { rollback: (() => true) as never })).toThrow("remove `rollback`")

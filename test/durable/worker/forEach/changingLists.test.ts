@@ -24,7 +24,7 @@ const lists = [
 const cases = lists.flatMap((later, at) => ["park", "stream", "stop"].map((how) => ({ later, how, hasLost: at < 2 })))
 
 it.effect.each(cases)(
-  "a `forEach` warns about lost results only if a completed item has left the list after a restart (variant: $how, new list: $later)",
+  "a restarted `forEach` warns about lost results only if its recomputed list lacks a completed item (restart and new list: $how with $later)",
   ({ hasLost, how, later }) => {
     const warnings: Array<string> = []
     let rows = ["a", "b", "c"]
@@ -64,7 +64,7 @@ it.effect.each([
   { how: "rollback", reads: "results", paid: 1 },
   { how: "attempt", reads: "store", paid: 2 }
 ])(
-  "a repeated `forEach` warns if an item that it already completed is no longer in the list (repeated after: $how)",
+  "a `forEach` warns if it starts over with a list that lacks an already completed item (cause of the new start: $how)",
   ({ how, paid, reads }) => {
     const warnings: Array<string> = []
     const unpaid = new Set(["a", "b"])
@@ -103,7 +103,7 @@ it.effect.each([
 
 // The item that made the change has completed and left the list.
 // The item passes the store to a helper function, which makes the change.
-it.effect("a `forEach` warns after a crash that an item's changes to the store may have been lost", () =>
+it.effect("a `forEach` warns about lost store writes if a completed item is missing from its list after a crash", () =>
   Effect.gen(function* () {
     const office = new Office()
     const unpaid = new Set(["a", "b"])

@@ -16,8 +16,9 @@ class Payout extends Workflow.define("Payout")
   .exit("Paid")
   .start("Pay") {}
 
+// The `name` option gives all three items the same name, so the engine cannot tell which one is missing.
 it.effect.each([false, true])(
-  "a restarted run becomes `blocked` if one of several identically named `forEach` items has left the list (results saved: %s)",
+  "a restarted run becomes `blocked` if its recomputed `forEach` list lacks one of several items with the same name (results saved: %s)",
   (isStored) => {
     const bank = new Bank()
     const all = ["may", "june", "july"]
@@ -47,14 +48,14 @@ it.effect.each([false, true])(
   }
 )
 
-// Otherwise the run is blocked.
+// The retry's list has fewer copies of an item. The run is blocked if the side effects of those copies remain.
 it.effect.each([
-  ["had not started", [7, 50, 50], "kept", "done"],
-  ["were undone", [50, 50, 7], "undone", "done"],
-  ["were undone before the run parked", [50, 50, 7], "parked", "done"],
-  ["were paid and not undone", [50, 50, 7], "kept", "blocked"]
+  ["not started", [7, 50, 50], "kept", "done"],
+  ["compensated", [50, 50, 7], "undone", "done"],
+  ["compensated before the run parked", [50, 50, 7], "parked", "done"],
+  ["completed and not compensated", [50, 50, 7], "kept", "blocked"]
 ] as const)(
-  "a retried `forEach` accepts a list with fewer duplicates only if the removed items left no side effects (history: the duplicates %s)",
+  "a retried `forEach` may drop duplicate items from its list only if they left no side effects (status of the duplicates: %s)",
   ([, before, kind, status]) => {
     const bank = new Bank()
     const each = Payout.forEach(

@@ -265,22 +265,25 @@ describe("`history` with `joins`", () => {
 })
 
 // The journal stores the summary under that same name, so this run has no `lastJoin`.
-it.live("a user's store key is not overwritten when the engine uses the same name for a join summary", () => {
-  class Old extends Workflow.define("Old")
-    .store({ "last join": Schema.String }, { "last join": "" })
-    .state("Ask", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Ask") {}
-  const Ask = Old.split("Ask", { one: () => Effect.void }).join(Join.all, ({ store, to }) =>
-    Effect.as(store.set("last join", "mine"), to.Done())
-  )
-  return Effect.gen(function* () {
-    yield* Old.run(undefined, { id: "o" })
-    const run = yield* Durable.get(Old, "o")
-    expect([run.store, run.lastJoin]).toEqual([{ "last join": "mine" }, undefined])
-  }).pipe(
-    Effect.provide(
-      Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
+it.live(
+  "the engine does not overwrite a user's store key named `last join` with its own summary of the branches",
+  () => {
+    class Old extends Workflow.define("Old")
+      .store({ "last join": Schema.String }, { "last join": "" })
+      .state("Ask", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Ask") {}
+    const Ask = Old.split("Ask", { one: () => Effect.void }).join(Join.all, ({ store, to }) =>
+      Effect.as(store.set("last join", "mine"), to.Done())
     )
-  )
-})
+    return Effect.gen(function* () {
+      yield* Old.run(undefined, { id: "o" })
+      const run = yield* Durable.get(Old, "o")
+      expect([run.store, run.lastJoin]).toEqual([{ "last join": "mine" }, undefined])
+    }).pipe(
+      Effect.provide(
+        Layer.provide(Durable.layer(Old.implement({ Ask })), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
+      )
+    )
+  }
+)

@@ -93,7 +93,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   "`forEach` lists recomputed after a restart (list type: %s)",
   (source) => {
     describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-      "omitted items (item kind: %s)",
+      "missing or renamed items (item kind: %s)",
       (work) => {
         const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
         const program = (office: Office): Program => ({
@@ -106,7 +106,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         const known = work === "stored" || work === "compensated" ? ["A", "C"] : ["A", "B", "C"]
 
         it.effect.each(ends)(
-          "the join receives the saved result of an item that has left the list (process ended by: %s)",
+          "the join receives a finished item's saved result when the recomputed list lacks that item (process ended by: %s)",
           (end) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -116,19 +116,21 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
             })
         )
 
-        it.effect("`Join.atLeast` counts a successful item that has left the list", () =>
-          Effect.gen(function* () {
-            const office = new Office()
-            const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
-            const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
-            const run = yield* restarted(office, early, early)
-            assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
-            office.bank.check("A", "B", "C", ...fees)
-          })
+        it.effect(
+          "`Join.atLeast` counts an item that succeeded before the restart but is missing from the recomputed list",
+          () =>
+            Effect.gen(function* () {
+              const office = new Office()
+              const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+              const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+              const run = yield* restarted(office, early, early)
+              assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+              office.bank.check("A", "B", "C", ...fees)
+            })
         )
 
         // The contents of the items change too, so the engine cannot recognize them that way either.
-        it.effect("a run becomes `blocked` if a deploy changes how items are named", () =>
+        it.effect("a run becomes `blocked` if a deploy changes the `name` option that identifies the items", () =>
           Effect.gen(function* () {
             const office = new Office()
             const before = { ...program(office), rows: () => abc({ due: new Date(office.paid.size) }) }
@@ -140,13 +142,15 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
           })
         )
 
-        it.effect("a rollback compensates a recorded item that has left the list", () =>
-          Effect.gen(function* () {
-            const office = new Office()
-            office.failing.add("book")
-            assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
-            office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
-          })
+        it.effect(
+          "a rollback compensates an item that was processed before the restart but is missing from the recomputed list",
+          () =>
+            Effect.gen(function* () {
+              const office = new Office()
+              office.failing.add("book")
+              assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
+              office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? ["B"] : fees))
+            })
         )
       }
     )
@@ -157,13 +161,13 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
         const same: Program = { rows: abc, source, work }
         const changes: Readonly<Record<string, readonly [Program, Program]>> = {
-          "changed contents": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
-          "a newly added `name`": [same, { ...same, name: byId }],
-          "their `name` removed": [
+          "different contents": [same, { ...same, rows: () => abc({ readAt: 1 }) }],
+          "a newly added `name` option": [same, { ...same, name: byId }],
+          "a removed `name` option": [
             { ...same, name: byId },
             { ...same, rows: () => abc({ readAt: 1 }) }
           ],
-          "a different `name`": [
+          "a different `name` option": [
             { ...same, name: byId },
             { ...same, name: ({ id }) => `row ${id}` }
           ]
@@ -171,7 +175,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 
         // The new items may be the same work under different names.
         it.effect.each(Object.entries(changes))(
-          "a run stays `blocked` until the list has its original items again (change: the new items have %s)",
+          "a restarted run stays `blocked` until a change to its items is reverted (change to the items: %s)",
           ([, [before, after]]) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -188,7 +192,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 
         // The two items have different ids.
         it.effect.each(ends)(
-          "a run completes if the new list replaces a completed item with a different one (process ended by: %s)",
+          "a restarted run completes if a finished item was replaced by an item with a different id (process ended by: %s)",
           (end) =>
             Effect.gen(function* () {
               const office = new Office()
@@ -216,7 +220,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     )
 
     // Without keys, a changed item cannot repeat a side effect under a new key.
-    it.effect("items may change without blocking the run if they use no idempotency keys", () =>
+    it.effect("a run completes with changed items if the item handler uses no idempotency keys", () =>
       Effect.gen(function* () {
         const office = new Office()
         const program: Program = { rows: abc, source, work: "no key" }
@@ -229,7 +233,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 describe.each(["by itself", "as a child in memory"])(
-  "retrying `forEach` with a changed list (the `forEach` is executed: %s)",
+  "retrying `forEach` with a changed list (how the workflow runs: %s)",
   (how) => {
     class Flush extends Workflow.define("Flush")
       .failure(Failure)
@@ -238,39 +242,15 @@ describe.each(["by itself", "as a child in memory"])(
       .start("Send") {}
     type Ids = Readonly<Record<string, number | string | undefined>>
 
-    // The `forEach` has no `name` option to identify the items.
+    // The `forEach` has no `name` option to identify the items. The run is blocked if a new row may be an old one.
     it.effect.each<readonly [string, Ids, Ids, string, string]>([
-      ["a row with a new id is processed normally", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
-      [
-        "the run is blocked if a row has the same id but different contents",
-        { A: 1, B: 2 },
-        { B: 2, a: "1" },
-        "blocked",
-        "AB"
-      ],
-      [
-        "the run is blocked if the rows get new ids each time they are read",
-        { A: 1, B: 2 },
-        { A: 3, B: 4 },
-        "blocked",
-        "AB"
-      ],
-      [
-        "the run is blocked if the same ids now belong to different rows",
-        { A: 1, B: 2 },
-        { B: 3, C: 2, A: 1 },
-        "blocked",
-        "AB"
-      ],
-      [
-        "the run is blocked if the row that disappeared had no id",
-        { A: undefined, B: 2 },
-        { B: 2, A: 1 },
-        "blocked",
-        "AB"
-      ],
-      ["the run is blocked if the new row has no id", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
-    ])("a retry does not duplicate an item's side effect (scenario: %s)", ([, first, next, status, sent]) =>
+      ["a row with a new id replaces another", { A: 1, B: 2 }, { B: 2, C: 3 }, "done", "ABC"],
+      ["a row has the same id but different contents", { A: 1, B: 2 }, { B: 2, a: "1" }, "blocked", "AB"],
+      ["the rows get new ids each time they are read", { A: 1, B: 2 }, { A: 3, B: 4 }, "blocked", "AB"],
+      ["the same ids now belong to different rows", { A: 1, B: 2 }, { B: 3, C: 2, A: 1 }, "blocked", "AB"],
+      ["a row without an id disappears", { A: undefined, B: 2 }, { B: 2, A: 1 }, "blocked", "AB"],
+      ["a row without an id appears", { A: 1, B: 2 }, { B: 2, A: undefined }, "blocked", "AB"]
+    ])("a retry does not duplicate an item's side effect (change to the list: %s)", ([, first, next, status, sent]) =>
       Effect.gen(function* () {
         const office = new Office()
         const rows = () => {
@@ -319,7 +299,8 @@ it.effect(
     })
 )
 
-it.effect("a workflow migration does not duplicate the side effects of named `forEach` items", () =>
+// The `name` option identifies the items. One item has finished before the migration, and another is in progress.
+it.effect("migrating a run in the middle of a `forEach` does not duplicate the items' side effects", () =>
   Effect.gen(function* () {
     const office = new Office()
     const V2 = Workflow.define("Batch", { version: 2 })
@@ -349,7 +330,7 @@ it.effect("a workflow migration does not duplicate the side effects of named `fo
 // The items are class instances, which the journal cannot restore.
 // The recomputed list no longer contains the item either.
 it.effect.each(["stored", "unfinished"] as const)(
-  "a run becomes `blocked` if a restart loses a `forEach` item that had already started (item kind: %s)",
+  "a restarted run becomes `blocked` if it cannot recover a started `forEach` item that its recomputed list lacks (item kind: %s)",
   (work) =>
     Effect.gen(function* () {
       class Invoice {
@@ -416,14 +397,16 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
         })
     )
 
-    it.effect("a restarted run completes if its items have new contents but the same names", () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        const all = program(office)
-        const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
-        assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
-        office.bank.check("A", "B", "C")
-      })
+    it.effect(
+      "a restarted run recognizes items with changed contents if the `name` option gives them the same names",
+      () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const all = program(office)
+          const unpaid = { ...all, rows: () => all.rows().filter(({ id }) => !office.paid.has(id)) }
+          assert.strictEqual((yield* restarted(office, unpaid, unpaid)).status, "done")
+          office.bank.check("A", "B", "C")
+        })
     )
 
     it.effect("a retried run becomes `blocked` if a deploy has renamed its items", () =>
@@ -440,7 +423,7 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
 )
 
 // The `forEach` has no `.journal`, so the results of its items are not saved.
-describe("`forEach` lists that omit processed items", () => {
+describe("recomputed `forEach` lists without processed items", () => {
   class ObjectId {
     readonly #text: string
     constructor(text: string) {
@@ -470,14 +453,16 @@ describe("`forEach` lists that omit processed items", () => {
 
   const named = <Item>(what: string, itemOf: (id: string) => Item, name: (item: Item) => string, other: typeof name) =>
     // A deploy that changes the `name` option blocks the run.
-    it.effect(`a restarted run completes only if items are still named in the same way (items: ${what})`, () =>
-      Effect.gen(function* () {
-        const [same, changed] = [new Office(), new Office()]
-        assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
-        same.bank.check("A", "B", "C")
-        assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
-        changed.bank.check("A", "B")
-      })
+    it.effect(
+      `a restarted run completes only if the \`name\` option that identifies the items is unchanged (kind of items: ${what})`,
+      () =>
+        Effect.gen(function* () {
+          const [same, changed] = [new Office(), new Office()]
+          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+          same.bank.check("A", "B", "C")
+          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+          changed.bank.check("A", "B")
+        })
     )
 
   named(
@@ -508,7 +493,7 @@ describe("`forEach` lists that omit processed items", () => {
 
 // The engine fingerprints each item in order to recognize it after a restart.
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-  "`forEach` items with unusual contents (item kind: %s)",
+  "fingerprinting unusual `forEach` items (item kind: %s)",
   (work) => {
     const play = (more: unknown) =>
       Effect.gen(function* () {
@@ -520,7 +505,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
         assert.strictEqual(run.status, "done", run.reason)
       })
 
-    it.effect("the engine reads just a small part of a very deeply nested item", () =>
+    it.effect("computing an item's fingerprint reads just a small part of a very deeply nested value", () =>
       Effect.gen(function* () {
         let reads = 0
         const rowAt = (at: number): object => ({
@@ -535,7 +520,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
       })
     )
 
-    it.effect("the engine does not serialize a large byte array inside an item", () =>
+    it.effect("computing an item's fingerprint does not serialize a large byte array inside the item", () =>
       Effect.gen(function* () {
         let reads = 0
         class File extends Uint8Array {

@@ -168,14 +168,15 @@ it.live("a newly deployed compensation does not apply to a task that never compl
 
 // The run is cancelled after a deploy has added a compensation to a step that already ran.
 // In each case, the run fails and leaves the step for an operator to undo.
-describe("deploying a compensation for past steps", () => {
+describe("adding compensations to already executed steps", () => {
   const asking = Effect.gen(function* () {
     assert.deepStrictEqual(yield* cancelled, ["failed", 1])
     assert.include((yield* Durable.get(Order, "o")).reason, "State 'Pay' has got a compensation since step 0")
     yield* Durable.resolve(Order, "o", "refunded by hand")
   })
 
-  it.live("an operator must compensate a `forEach` by hand if its items were never saved", () =>
+  // The old code had no `.journal`, so the new compensation has no items to work with.
+  it.live("a `forEach` needs manual compensation if the old code did not save its items", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
@@ -188,7 +189,7 @@ describe("deploying a compensation for past steps", () => {
   )
 
   // The timer's handler did the work, and the new compensation belongs to the task.
-  it.live("an operator must compensate a step by hand if its timer fired before its task finished", () =>
+  it.live("a step needs manual compensation if its timer handler did the work instead of its task", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
@@ -199,7 +200,7 @@ describe("deploying a compensation for past steps", () => {
     })
   )
 
-  it.live("an operator must compensate a step by hand if its history was deleted from the journal", () =>
+  it.live("a step needs manual compensation if that part of the run's history was deleted", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
@@ -213,7 +214,7 @@ describe("deploying a compensation for past steps", () => {
   )
 
   // The task may have succeeded, or its error may have been caught.
-  it.live("an operator must compensate a step by hand if the journal does not show whether it succeeded", () =>
+  it.live("a step needs manual compensation if its outcome is unknown", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task with a catch"]![0](shop)

@@ -55,6 +55,7 @@ const layerOf = (office: Office, { active, charge, final, refunds, trial }: Code
 }
 
 // A state marked `final` is a point of no return. The work since that state is compensated.
+// The columns say whether the state was `final` before the deploy, what did the work, and what handles that state.
 it.effect.each([
   [false, "task", "task"],
   [true, "task", "task"],
@@ -62,7 +63,7 @@ it.effect.each([
   [false, "task", "task with .on"],
   [false, "task", "wait with a reminder"]
 ] as const)(
-  "deploying a compensation leaves irreversible steps alone (state was already `final`: %s, work done by: %s, `final` state's handler: %s)",
+  "a compensation added by a deploy skips the steps before a `final` (irreversible) state (old code: `final` is %s, with %s followed by a %s)",
   ([final, charge, active]) =>
     Effect.gen(function* () {
       const office = new Office()
@@ -78,7 +79,7 @@ it.effect.each([
 
 // The run is in a delayed transition to a state marked `final`.
 it.effect.each(["signal", "cancellation"])(
-  "a rollback executes a compensation that was deployed during a delayed transition (rollback caused by: %s)",
+  "a run waiting for a delayed transition uses a newly added compensation when it rolls back (cause of the rollback: %s)",
   (how) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -27,8 +27,9 @@ class Order extends Workflow.define("Order", { version: 2 })
   .failure(CompensationFailed)
   .start("Pay") {}
 
+// The step succeeds while the old worker is shutting down. The next worker migrates the run, and the step times out.
 it.effect(
-  "a new version migrates a result that arrived during the old worker's shutdown before compensating the step",
+  "a compensation receives the migrated result of a step that succeeded while the old workflow version was shutting down",
   () =>
     Effect.gen(function* () {
       const refunds: Array<unknown> = []

@@ -34,13 +34,13 @@ const cancelled = Effect.gen(function* () {
 
 // The migration has moved the run to another state.
 describe("rollbacks after a migration", () => {
-  // If that transition has no compensation, the rollback uses the one for the state that the migration chose.
+  // A step has one compensation per target state. If the original target has none, the migration's target is used.
   it.live.each([
     [["Approve"], { cents: 5 }],
     [["Approve", "Review"], { cents: 5 }],
     [["Review"], "paid"]
   ] as const)(
-    "a step's original transition selects its compensation whenever possible (compensations exist for transitions to: %s)",
+    "a rollback prefers the compensation for the transition that a step took before the migration (target states with a compensation: %s)",
     ([targets, payload]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

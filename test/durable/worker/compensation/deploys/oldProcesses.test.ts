@@ -30,7 +30,7 @@ it.effect.each([
   ["new", ["a", "b"], "cancelled"],
   ["new", ["a", "refused"], "cancelled"]
 ] as const)(
-  "compensating `forEach` items requires that their worker already had the compensation (worker's code: %s, items: %j, final status: %s)",
+  "a rollback fails if `forEach` items were processed by old code that had no compensation (setup and result: %s code with items %j ends as %s)",
   ([code, items, status]) =>
     Effect.gen(function* () {
       const office = new Office()

@@ -58,12 +58,12 @@ const retried = Effect.andThen(Durable.retry(Sale, "s"), owed)
 describe.each([
   ["memory", memoryJournal],
   ["SQLite", sqliteJournal]
-] as const)("retries after deploying a compensation (journal: %s)", (_, journal) => {
-  describe.each(kinds)("past steps (kind: %s)", (kind) => {
+] as const)("adding compensations to already executed steps (journal: %s)", (_, journal) => {
+  describe.each(kinds)("retrying the failed run (work to compensate: %s)", (kind) => {
     const first = kind === "unfinished work" ? "after Pay" : "Ship"
 
     // `toUndo` lists the work, and further retries are rejected.
-    it.live("a step needs manual compensation if a retry fails without repeating it", () =>
+    it.live("a step needs manual compensation if the retried run fails before repeating the step's work", () =>
       Effect.gen(function* () {
         for (const failing of kind === "unfinished work"
           ? ["Reserve" as const]
@@ -81,7 +81,7 @@ describe.each([
       })
     )
 
-    it.live("repeated retries never compensate the same work twice", () =>
+    it.live("retrying a run several times never compensates the same work twice", () =>
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         yield* shop.process(sale(shop, kind, false, first), Effect.andThen(started, retried))
@@ -137,7 +137,7 @@ describe("adding a compensation to a `forEach`", () => {
     ["added", "renamed"],
     ["stored", "added"]
   ] as const)(
-    "a rollback fails if the processed items were never saved (first deploy: %s, second deploy: %s)",
+    "a rollback fails if the code that processed the items did not save them (later deploys: %s, then %s)",
     ([between, last]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()

@@ -57,7 +57,7 @@ const owed = Effect.gen(function* () {
 const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
 
 // The `unfinished` compensation undoes work that started but gave no result.
-describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)", (kind) => {
+describe.each(kinds)("adding a compensation for unfinished work (kind of work: %s)", (kind) => {
   /** Ends the first process while payment B is in flight. */
   const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
     office.hanging.add("B")
@@ -72,7 +72,7 @@ describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)"
   }
 
   it.effect.each(ends)(
-    "a previously interrupted step needs manual compensation if the new code never resumes it (interrupted by: %s)",
+    "an interrupted step needs manual compensation if the run is cancelled before the new code resumes the step (cause of the interruption: %s)",
     (end) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -82,8 +82,9 @@ describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)"
       })
   )
 
+  // The rollback starts when the resumed work (B) or the next state (Ship) fails.
   it.effect.each(["B", "Ship"])(
-    "a previously interrupted step can be compensated once the new code resumes it (next step to fail: %s)",
+    "a rollback compensates a step that was interrupted before the deploy and resumed afterwards (failure that starts the rollback: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -95,18 +96,21 @@ describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)"
   )
 
   // The work failed before the deploy, and the retried run fails before it reaches that work.
-  it.effect("a previously failed step needs manual compensation if the new code never retries it", () =>
-    Effect.gen(function* () {
-      const office = new Office()
-      yield* failed(office)
-      office.failing.add("Reserve")
-      assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
-      office.bank.check("B")
-    })
+  it.effect(
+    "a failed step needs manual compensation if the run is retried after the deploy but never reaches that step",
+    () =>
+      Effect.gen(function* () {
+        const office = new Office()
+        yield* failed(office)
+        office.failing.add("Reserve")
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
+        office.bank.check("B")
+      })
   )
 
+  // The rollback starts when the retried work (B) or the next state (Ship) fails.
   it.effect.each(["B", "Ship"])(
-    "a previously failed step can be compensated once the new code retries it (next step to fail: %s)",
+    "a rollback compensates a step that failed before the deploy and was retried afterwards (failure that starts the rollback: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
@@ -120,7 +124,7 @@ describe.each(kinds)("deploying an `unfinished` compensation (kind of step: %s)"
       })
   )
 
-  it.effect("a rollback compensates an interrupted or failed step that the new code started", () =>
+  it.effect("a rollback compensates an interrupted or failed step that started after the deploy", () =>
     Effect.gen(function* () {
       const [cancelled, behind] = [new Office(), new Office()]
       yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
