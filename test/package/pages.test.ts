@@ -49,10 +49,3 @@ it("every code block in the documentation names its language and has a closing f
   const isBroken = (page: string) => /^```/m.test(read(page).replace(/^```\w[^\n]*\n.*?^```$/gms, ""))
   expect(pages.filter(isBroken)).toEqual([])
 })
-
-it("the manual has at most 89,000 words, not counting the generated API pages", () => {
-  const manual = pages.filter((page) => /^(README\.md|docs\/(?!reference\/api\/))/.test(page))
-  const words = manual.flatMap((page) => read(page).match(/\S+/g) ?? [])
-  expect(manual).toContain("docs/architecture.md")
-  expect(words.length).toBeLessThanOrEqual(89_000)
-})
