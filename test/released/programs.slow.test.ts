@@ -14,7 +14,7 @@ import { linkPackages, run } from "./run.ts"
 const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
 
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
-const releases = isLong ? all : ["447b08d", "f21d8378"]
+const releases = isLong ? all : ["447b08d", "9217c41f"]
 
 describe.each(releases)("what was written against %s", (release) => {
   let project: string
