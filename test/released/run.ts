@@ -30,8 +30,9 @@ process.on("beforeExit", () => {
 
 /** What the examples in a folder print, without the lines of logs, which have a time. */
 export const run = async (directory: string): Promise<string> => {
-  // These define workflows and print nothing. What `running.ts` uses is only declared, and only workerd loads `object.ts`.
-  const definitions = globSync("right/*.ts", { cwd: directory, exclude: ["right/{running,object}.ts"] })
+  // These define workflows and print nothing. What `running.ts` and `targets.ts` use is only declared, and only workerd
+  // loads `object.ts`.
+  const definitions = globSync("right/*.ts", { cwd: directory, exclude: ["right/{running,targets,object}.ts"] })
   const examples = globSync("examples/*/main.ts", {
     cwd: directory,
     exclude: others.map((name) => `examples/${name}/*`)
