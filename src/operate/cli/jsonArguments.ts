@@ -5,7 +5,7 @@ import { formatErrorLine, getErrorMessage } from "../../core/base/formatErrorLin
 import type { Graph } from "../../core/graph/Graph.ts"
 import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
-import { describeFormats } from "./stringFormats.ts"
+import { describeFormats } from "../../durable/versions/stringFormats.ts"
 
 export const validateJson = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)

@@ -84,6 +84,10 @@ it.each([
   ["coercion", z.coerce.date(), "March 4, 2027"],
   ["`catch`", z.iso.date().catch("2027-01-01"), "soon"],
   ["a format that is only metadata", z.string().meta({ format: "duration" }), "5 minutes"],
+  ["a custom `duration`", z.stringFormat("duration", (text) => /^\d+[mh]$/.test(text)), "30m"],
+  ["a custom `hex`", z.stringFormat("hex", /^0x[\da-f]+$/), "0xff"],
+  ["a custom `hostname`", z.stringFormat("hostname", (text) => text !== ""), "db_1"],
+  ["a custom `url`, as a check", z.string().check(z.stringFormat("url", (text) => text.startsWith("/"))), "/home"],
   ["an annotation of Effect", Schema.String.annotate({ format: "time" }), "9:30"],
   ["Valibot's `fallback`", toStandardJsonSchema(v.fallback(v.pipe(v.string(), v.isoDate()), "2027-01-01")), "soon"]
 ] as const)(
@@ -96,4 +100,9 @@ it.each([
 it("a malformed string nested in a payload is reported with its path and an example of the expected format", async () => {
   const objectionTo = await describedInJournal(z.object({ days: z.array(z.iso.date().nullable()) }))
   expect(objectionTo({ days: [null, "04.03.2027"] })).toMatch(/a date such as 2027-03-04.*"days"\]\[1\]/)
+})
+
+it("a custom format with a name of its own does not turn off the checks of other formats", async () => {
+  const objectionTo = await describedInJournal(z.object({ sku: z.stringFormat("sku", /^S/), day: z.iso.date() }))
+  expect(objectionTo({ sku: "S1", day: "04.03.2027" })).toMatch(/a date such as/)
 })

@@ -40,6 +40,8 @@ const formats = new Map(
   ])
 )
 
+export const isKnownFormat = (format: unknown): boolean => Object.hasOwn(patternsAndExamples, String(format))
+
 export const withFormatPattern = (schema: JsonSchema.JsonSchema): JsonSchema.JsonSchema => {
   const format = formats.get(String(schema.format))
   return format === undefined || schema.type !== "string" ? schema : { pattern: format.pattern, ...schema }
