@@ -33,6 +33,11 @@ const newer: Record<string, readonly [Life, string]> = {
     },
     "o-1 is cancelled"
   ],
+  // An older release ignores the condition, and keeps all three payments.
+  until: [
+    { steps: [{ id: "S0", kind: "split", join: "allSettled", until: "two", undo: true, byKey: true }] },
+    "o-1/S0:/2 to first is refunded"
+  ],
   byKey: [
     { steps: [{ id: "S0", undo: true, byKey: true }, { id: "S1" }], faults: [{ step: "S1" }] },
     "o-1/S0:/x to first is refunded"

@@ -69,6 +69,8 @@ export interface Step {
 
   /** Default: `Join.all`. */
   readonly join?: "allSettled" | "any" | "within"
+  /** Gives an `allSettled` or `within` join a condition: two successes, or the success of the second branch. */
+  readonly until?: "two" | "second"
   readonly joinPays?: true
   readonly journal?: true
   readonly concurrency?: number

@@ -4,6 +4,7 @@ import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
 import { withDurable, withUndo } from "./durable.ts"
 import { goingForward } from "./forward.ts"
+import { withJoinConditions } from "./joinConditions.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
@@ -59,7 +60,15 @@ const firstSeedWithUndo = 1_000_000
  */
 export const firstSeedWithBacklog = 2_000_000
 
+/** Only seeds from here on use `Join.allSettled({ until })`. */
+export const firstSeedWithUntil = 3_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithBacklog(seed, choices)
+  return seed < firstSeedWithUntil ? life : withJoinConditions(life, new Dice(seed ^ 0x1f1f1f1f, choices.without ?? []))
+}
+
+const generateWithBacklog = (seed: number, choices: Choices): Life => {
   const life = generateWithUndo(seed, choices)
   if (seed < firstSeedWithBacklog) return life
   const dice = new Dice(seed ^ 0x33333333, choices.without ?? [])

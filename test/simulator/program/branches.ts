@@ -23,6 +23,20 @@ const rules = {
   within: Join.allSettled({ within: "6 seconds" })
 }
 
+const conditions = {
+  two: (successes: ReadonlyArray<Result>) => successes.length >= 2,
+  second: (successes: ReadonlyArray<Result>) =>
+    successes.some(({ branch, item }) => (branch?.slice(1) ?? item?.id) === parts[1])
+}
+
+const ruleOf = ({ join, until }: Step) =>
+  until && (join === "allSettled" || join === "within")
+    ? Join.allSettled({
+        within: rules[join].within,
+        until: ({ successes }: { readonly successes: ReadonlyArray<Result> }) => conditions[until](successes)
+      })
+    : rules[join ?? "all"]
+
 /**
  * Whether a caught branch must never run again. This holds if branch results are stored and only a process restart can
  * repeat the step.
@@ -167,7 +181,7 @@ export const branches = (state: State): Handler => {
     yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })
     return state.transition(context, "paid", [...paid, "join"])
   })
-  const joined = all.join(rules[step.join ?? "all"], join)
+  const joined = all.join(ruleOf(step), join)
   // A durable run cannot store `AllBranchesFailed`, so convert it to a declared failure.
   return step.join === "any" ? joined.catchTag("AllBranchesFailed", () => Effect.fail(new Down())) : joined
 }
