@@ -5,13 +5,15 @@
  * Progress is stored per layer. Layer 0 is the state's handler, and the policies around it count outwards from 1. A
  * deploy may reorder the policies, so stored layers are matched to the current ones by name.
  */
-import { Duration, Effect, Function, Record } from "effect"
+import { Duration, Effect, Function, Predicate, Record } from "effect"
 import type { Limit } from "../../../core/base/numericValidation.ts"
 import type { FirstCall, KeyHolder } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Node } from "../../../core/engine/model.ts"
 import {
   type AttemptProgress,
   type CheckpointData,
+  type FieldsUntil,
+  fieldsUntil,
   type Layers,
   Parked,
   type StoredTimer,
@@ -80,37 +82,27 @@ export class Checkpoint implements VisitCheckpoint {
   }
 
   get data(): CheckpointData {
-    const { attempt, begun, limits, over, parts, tries } = this
-    // JSON cannot represent `Infinity`, and a limit that never expires does not need to be stored.
-    const ends = [...limits].filter(([, end]) => Number.isFinite(end))
-    return {
+    const { alarm, attempt, begun, durations, firstCall, heard, keyHolder, layers, limits, parts, timers } = this
+    const hasTimerState =
+      (heard ?? alarm ?? keyHolder ?? firstCall ?? this.deadline ?? limits.get(workLayer)) !== undefined ||
+      durations.size > 0
+    return withoutAbsentFields({
       attempt,
       begun,
       parts,
-      over: Object.fromEntries(over),
-      limits: Object.fromEntries(ends),
-      tries: Object.fromEntries(tries),
-      ...this.handlerProgress,
+      over: Object.fromEntries(this.over),
+      // JSON cannot represent `Infinity`, and a limit that never expires does not need to be stored.
+      limits: Object.fromEntries([...limits].filter(([, end]) => Number.isFinite(end))),
+      tries: Object.fromEntries(this.tries),
+      heard,
+      alarm,
+      durations: durations.size > 0 ? [...durations] : undefined,
+      keyHolder,
+      firstCall,
+      timers: hasTimerState && timers.length > 0 ? timers : undefined,
       ...(this.calling !== undefined && timerCallFields(this.calling)),
-      ...(this.layers.size === 0 ? {} : { layers: Object.fromEntries(this.layers) })
-    }
-  }
-
-  /**
-   * The fields that describe signal and timer handlers. Unlike the other fields, they carry over from one attempt to
-   * the next.
-   */
-  get handlerProgress(): Partial<CheckpointData> {
-    const { alarm, durations, firstCall, heard, keyHolder } = this
-    const calls: Partial<CheckpointData> = {
-      ...(heard && { heard }),
-      ...(alarm && { alarm }),
-      ...(durations.size > 0 && { durations: [...durations] }),
-      ...(keyHolder && { keyHolder }),
-      ...(firstCall && { firstCall })
-    }
-    const hasTimerState = Object.keys(calls).length > 0 || this.deadline !== undefined || this.limits.has(workLayer)
-    return hasTimerState && this.timers.length > 0 ? { ...calls, timers: this.timers } : calls
+      layers: layers.size > 0 ? Object.fromEntries(layers) : undefined
+    } satisfies FieldsUntil<"failure" | "transition">)
   }
 
   /**
@@ -123,7 +115,7 @@ export class Checkpoint implements VisitCheckpoint {
     const limits = Record.filter(latest as Record<string, number | undefined>, (end): end is number =>
       Number.isFinite(end)
     )
-    return { ...written, ...this.handlerProgress, limits: { ...others, ...limits } }
+    return { ...written, ...fieldsUntil("transition", this.data), limits: { ...others, ...limits } }
   }
 
   setDeadline(until: number): boolean {
@@ -217,6 +209,10 @@ export class Checkpoint implements VisitCheckpoint {
     }
   }
 }
+
+// The cast is safe because only optional fields can be `undefined`.
+const withoutAbsentFields = (checkpoint: CheckpointData): CheckpointData =>
+  Record.filter<string, unknown>(checkpoint, Predicate.isNotUndefined) as CheckpointData
 
 const remapLayers = <A>(
   byLayer: Readonly<Record<string, A>>,
