@@ -13,7 +13,7 @@ import { getRawRequest } from "../../core/graph/rawRequests.ts"
 import type { Codecs, TextCodec } from "../encoding/codecs.ts"
 import { storedIdentityOf } from "../encoding/storedIdentity.ts"
 import type { Journal, LoadedRun, NewRun } from "../journal/Journal.ts"
-import { startRequestEntryName } from "../journal/storedNames.ts"
+import { runEntries } from "../journal/runEntries.ts"
 import type { Migrations } from "../versions/Migrations.ts"
 
 /** The `Client` properties needed to read stored runs, which may be from an older or newer workflow version. */
@@ -37,7 +37,7 @@ export const makeRequestEntry = (input: unknown, inputJson: string): NewRun["cel
   if (JSON.stringify(explicitInput) === JSON.stringify(stored)) return undefined
   // Hash the encoded input as well as the raw request, because converting the raw request to JSON loses the contents of
   // a Map or `Redacted` value.
-  return { [startRequestEntryName]: JSON.stringify(hash(identityOf([request, explicitInput]))) }
+  return { [runEntries.startRequest.name]: JSON.stringify(hash(identityOf([request, explicitInput]))) }
 }
 
 /** Removes from a stored input every property that the original request did not contain. */
@@ -59,8 +59,8 @@ export const wasStartedWith = (
   run: LoadedRun,
   { cells, input }: Pick<NewRun, "cells" | "input">
 ): Effect.Effect<boolean, JournalUnavailable> => {
-  const request = cells?.[startRequestEntryName]
-  if (run.input === input || (request !== undefined && request === run.cells[startRequestEntryName]))
+  const request = cells?.[runEntries.startRequest.name]
+  if (run.input === input || (request !== undefined && request === run.cells[runEntries.startRequest.name]))
     return Effect.succeed(true)
   const codec = codecs.payload(graph.start)
   // A stored input that cannot be decoded or migrated counts as different.

@@ -1,50 +1,7 @@
-/**
- * Declares typed accessors for the JSON records that Sluice stores by name. An "entry" belongs to one run and is stored
- * alongside its store values. A "note" is stored in the journal separately from any run.
- */
+/** Declares typed accessors for "notes": JSON records that the journal stores by name, separately from any run. */
 import { Clock, Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Journal, LoadedRun } from "../journal/Journal.ts"
-
-/** A run's encoded store values and Sluice's own records for that run, by name. */
-export type Entries = Readonly<Record<string, string>>
-
-export interface Entry<A> {
-  read(cells: Entries): A
-  /** Returns what to add to `Change.cells` in order to store `value`. */
-  write(value: NonNullable<A>): Entries
-}
-
-const parseOr = <A>(text: string | undefined, defaultValue: A): A =>
-  text === undefined ? defaultValue : JSON.parse(text)
-
-/** Declares a per-run record. Reading it returns `defaultValue` if the run has never written it. */
-export const declareEntry = <A>(name: string, defaultValue: NoInfer<A>): Entry<A> => ({
-  read: (cells) => parseOr(cells[name], defaultValue),
-  write: (value) => ({ [name]: JSON.stringify(value) })
-})
-
-export interface OwnEntry<Fields extends ReadonlyArray<unknown>> {
-  read(run: Pick<LoadedRun, "cells" | "key">): Fields | readonly []
-  write(run: number, ...fields: Fields): Entries
-}
-
-/**
- * Declares a per-run record that a fork does not inherit. The record starts with the run's key: run 7 stores
- * `[7, ...fields]`. A fork with key 9 gets a copy, but reads it as empty because the keys differ.
- */
-export const declareOwnEntry = <Fields extends ReadonlyArray<unknown>>(name: string): OwnEntry<Fields> => {
-  const entry = declareEntry<readonly [run: number, ...Fields] | undefined>(name, undefined)
-  return {
-    read: ({ cells, key }) => {
-      const stored = entry.read(cells)
-      if (stored === undefined) return []
-      const [run, ...fields] = stored
-      return run === key ? fields : []
-    },
-    write: (run, ...fields) => entry.write([run, ...fields])
-  }
-}
+import type { Journal } from "../journal/Journal.ts"
 
 export type JournalEffect<A> = Effect.Effect<A, JournalUnavailable>
 
@@ -72,7 +29,7 @@ export const declareNote =
   (journal: Journal, ...owner: Of): Note<A> => {
     const name = nameOf(...owner)
     const text = Effect.suspend(() => journal.note(name))
-    const parse: Note<A>["parse"] = (text) => parseOr(text, defaultValue)
+    const parse: Note<A>["parse"] = (text) => (text === undefined ? defaultValue : JSON.parse(text))
     const write: Note<A>["write"] = (value) => journal.note(name, JSON.stringify(value))
     const replace: Note<A>["replace"] = (before, value) => journal.replaceNote(name, before, JSON.stringify(value))
     const update: Note<A>["update"] = Effect.fnUntraced(function* (change) {

@@ -6,13 +6,12 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { codecsOf } from "../../../src/durable/encoding/codecs.ts"
 import { migratedStoreChanges } from "../../../src/durable/encoding/migratedRun.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { runEntries } from "../../../src/durable/journal/runEntries.ts"
 import * as names from "../../../src/durable/journal/storedNames.ts"
 import { Migrations } from "../../../src/durable/versions/Migrations.ts"
 import { readData } from "../../../src/operate/cli/describeRun.ts"
 
-const fixed = Object.entries(names).flatMap(([key, name]) =>
-  key.endsWith("EntryName") && key !== "onceEventsEntryName" && typeof name === "string" ? [name] : []
-)
+const fixed = Object.values(runEntries).flatMap(({ name }) => (typeof name === "string" ? [name] : []))
 const reserved = [...fixed, names.finalChildEntryName("o-1/3"), names.actionEntryName(5, "retry")]
 
 it("the CLI does not show Sluice's reserved entries as part of a run's store", async () => {

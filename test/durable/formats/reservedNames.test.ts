@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { Predicate } from "effect"
+import { Predicate, Record, Struct } from "effect"
 import { expect, it } from "vitest"
+import { metadataNames } from "../../../src/core/engine/runMetadata.ts"
 import * as engineNames from "../../../src/core/engine/storedNames.ts"
+import { runEntries } from "../../../src/durable/journal/runEntries.ts"
 import * as journalNames from "../../../src/durable/journal/storedNames.ts"
 
 /** The stored rows, and the keys under which their runs continue. */
@@ -25,6 +27,8 @@ it("the sample journals contain examples of the names that Sluice reserves for i
   const all = {
     ...engineNames,
     ...journalNames,
+    ...Struct.omit(metadataNames, ["lateWork"]),
+    ...Record.map(runEntries, ({ name }) => name),
     timerCallName: engineNames.timerCallName(1, "*", 1),
     branchRecord: engineNames.branchRecord("*", "work", 0),
     onceRowName: journalNames.onceRowName("*", true, undefined)

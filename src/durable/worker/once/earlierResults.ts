@@ -1,10 +1,10 @@
 /** Finds the results that `Durable.once` committed in past states, so that `Durable.retry` does not rerun their SQL. */
 import { Effect } from "effect"
-import { earlierVisitsEntryName } from "../../journal/storedNames.ts"
+import type { EarlierWork, OnceRecord, RecordedResult } from "../../journal/entryValues.ts"
+import { runEntries } from "../../journal/runEntries.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
-import type { EarlierWork } from "../../records/entries.ts"
 import { readMetadata } from "../../records/metadata.ts"
-import { type OnceRecord, type RecordedResult, readOnceRecord } from "../../records/once.ts"
+import { readOnceRecord } from "../../records/once.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
 /** Returns the earlier executions of a step that used this idempotency key, latest first. */
@@ -57,6 +57,6 @@ const readRecord = (
     // Only a later step deletes a state's row in `sluice_once`. So if the run ended in this state, no result is
     // missing.
     const hasEndedThere =
-      after[earlierVisitsEntryName] !== (yield* journal.cellsAt(run.key, seq))[earlierVisitsEntryName]
+      after[runEntries.earlierVisits.name] !== (yield* journal.cellsAt(run.key, seq))[runEntries.earlierVisits.name]
     return hasEndedThere ? { results: record.results } : record
   })

@@ -11,8 +11,9 @@ import { Effect } from "effect"
 import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import { isDone } from "../../encoding/storedBranches.ts"
 import type { Change, LoadedRun, Part } from "../../journal/Journal.ts"
+import { runEntries } from "../../journal/runEntries.ts"
 import { isChildRun } from "../../journal/runStatus.ts"
-import { finalEntry, readLastFinalVisit } from "../../records/entries.ts"
+import { readLastFinalVisit } from "../../records/entries.ts"
 import { readFinalCalls, writeFinalCall } from "../../records/finalCalls.ts"
 import { partNumbers } from "../../records/parts.ts"
 import { ExecutionHelper, type FinalizedSteps } from "../execution/ExecutionCore.ts"
@@ -110,7 +111,7 @@ export const withFinalizedSteps = (change: Change, { isEntering, seq, steps }: F
       ...[...steps, ...parts.filter(({ undo }) => undo)].flatMap(toResultOnlyPart)
     ],
     settled: [...settled, ...steps.map(({ n, seq }) => ({ seq, n }))],
-    cells: { ...cells, ...finalEntry.write(run, seq) },
+    cells: { ...cells, ...runEntries.finalVisit.write(run, seq) },
     isFinal: isEntering
   }
 }

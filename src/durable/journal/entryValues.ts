@@ -1,0 +1,177 @@
+/** The values of the records in `runEntries.ts`. They are stored as JSON, so their field names must not change. */
+import type { EndedGenerations } from "../../core/engine/idempotency/idempotencyKeys.ts"
+import type { RuleName } from "../../core/types/JoinRule.ts"
+import type { RunRecord, Visit } from "./Journal.ts"
+
+/**
+ * What moved a run out of a state, if not the state's main handler. `aside` means a `catch`, or a signal or timer
+ * handler with its own idempotency key. `moved` means an operator or a migration.
+ */
+export type DepartureKind = "aside" | "moved"
+
+/**
+ * The signals that caused the transition out of visit `seq` (one execution of a state), or that completed the state's
+ * branches. A retry uses this record to decide which signals may be sent again.
+ */
+export interface TransitionSignals {
+  readonly seq: number
+  /**
+   * `key` is set if the signal's handler read its idempotency key. `store` is set if the handler updated a store value
+   * rather than simply overwriting it.
+   */
+  readonly signals: ReadonlyArray<{ readonly n: number; readonly key?: true; readonly store?: true }>
+  /** The message numbers of the signals that branches have consumed. */
+  readonly branches?: ReadonlyArray<number>
+}
+
+/**
+ * Store values written by a newer definition `version`. Until the run's next transition, a process with an older
+ * definition may still pick up the run. That process could not read these values, so they are stored separately. A key
+ * that is in `keys` but not in `cells` has been removed.
+ */
+export interface SeparateStore {
+  readonly version: number
+  readonly seq: number
+  readonly keys: ReadonlyArray<string>
+  readonly cells: Readonly<Record<string, string>>
+  /**
+   * The definition version of the run's input. Moving a run back to an older version's step does not convert its input.
+   * Only set in that case.
+   */
+  readonly inputVersion?: number | undefined
+}
+
+/**
+ * Everything needed to reconstruct the idempotency keys of a visit (one execution of a state) from before a retry. `id`
+ * and `origin` identify the run that made the visit.
+ */
+export interface EarlierWork extends Pick<RunRecord, "id" | "origin"> {
+  readonly seq: number
+  /** How often the state and each of its branches were undone and restarted. Each restart has a new idempotency key. */
+  readonly lives?: EndedGenerations | undefined
+  /**
+   * Only set together with `lives`. The meaning depends on how the visit ended:
+   * - The run left the state: true if the main handler chose the transition.
+   * - The run ended in the state: true if a step still needed undoing.
+   */
+  readonly isComplete?: boolean
+  /** Names what a later rollback has undone: the state itself, or individual branches. */
+  readonly undone?: ReadonlyArray<string> | undefined
+  /** Names what has a compensation: the state itself, or individual branches. Only set if `lives` is set. */
+  readonly compensated?: ReadonlyArray<string> | undefined
+  /**
+   * The signal whose handler received the state's idempotency key:
+   *
+   * - a message number, if the signal is still in the inbox;
+   * - `taken`, if the signal was consumed;
+   * - `unknown`, if the process that retried the run did not know the state.
+   */
+  readonly signal?: number | "taken" | "unknown" | undefined
+  /**
+   * What each idempotency key was used for, such as the hash of a child's input. The property names come from
+   * `usageName`.
+   */
+  readonly uses?: Readonly<Record<string, number>> | undefined
+  /**
+   * Set if a child workflow failed during the visit, and the state's work then got a new idempotency key. Only an older
+   * release writes this.
+   */
+  readonly isRenewed?: true
+  /** The visit's `Durable.once` results. Older releases do not write this. */
+  readonly once?: OnceRecord | undefined
+  readonly before?: EarlierWork | undefined
+}
+
+export interface EarlierVisit extends Pick<Visit, "place" | "payload" | "version"> {
+  readonly work: EarlierWork
+  /**
+   * Normally, entering the same state with an equal payload counts as repeating this visit. This flag turns that rule
+   * off. It is set if the visit belonged to a child run with a different input, was blocked partway through, or was
+   * rewound by an operator.
+   */
+  readonly isOther?: true
+}
+
+export interface StoredResult {
+  /** The target of the transition, or an empty string if the function returned `stay`. */
+  readonly target: string
+  readonly payload: string
+  /**
+   * The time at which a delayed transition takes effect or a timer fires again, in milliseconds since the epoch. `null`
+   * if there is no such time.
+   */
+  readonly later: number | null
+  /**
+   * The store changes as a JSON object, with each value encoded or `null` if it was removed. The reply is stored under
+   * the empty name, which no store key can have.
+   */
+  readonly cells: string
+  /** The definition version that produced the result. Releases up to 0.1.0c do not write it. */
+  readonly version?: number | undefined
+}
+
+export type StoreChanges = Readonly<Record<string, string | null>>
+
+export interface RecordedResult {
+  /** Absent if the function is known to have committed nothing, because it failed or an operator said so. */
+  readonly stored?: StoredResult
+  /** The previous values of the store keys that the function changed. */
+  readonly before?: StoreChanges | undefined
+  /** True for the state's main handler, rather than a timer handler. */
+  readonly isWork?: boolean
+}
+
+/**
+ * Store changes from a `Durable.once` function whose transaction may or may not have committed. They only apply if the
+ * function's row exists in `sluice_once`.
+ */
+export interface UnconfirmedChanges {
+  readonly key: string
+  /** The function's store changes as JSON, exactly as they appear in its `sluice_once` row. */
+  readonly ofRow: string
+  /** The changes in `ofRow`, combined with the changes that signal and timer handlers made later. */
+  readonly cells: string
+  readonly version?: number | undefined
+}
+
+/**
+ * Once no retry needs a `sluice_once` row, the row may be overwritten. These are the idempotency keys of the latest
+ * such rows: `work` for main handlers, and `beside` for concurrent signal and timer handlers.
+ */
+export type ReplaceableRows = { readonly [Slot in "work" | "beside"]?: string }
+
+export interface VisitOnceResults {
+  readonly seq?: number
+  /** Results by idempotency key. */
+  readonly results?: Readonly<Record<string, RecordedResult>> | undefined
+  readonly expected?: UnconfirmedChanges | undefined
+  readonly replaceable?: ReplaceableRows
+}
+
+export interface OnceRecord extends Pick<VisitOnceResults, "results"> {
+  /**
+   * Set if `results` may be incomplete. In that case, a missing result does not prove that the function never committed
+   * its SQL.
+   */
+  readonly hasGaps?: true | undefined
+}
+
+/** Times are in milliseconds, and `null` if they are unknown. `start` counts from the start of the join. */
+export type StoredBranch = readonly [
+  name: string | number,
+  outcome: number,
+  start: number | null,
+  duration: number | null,
+  attempts?: number,
+  error?: string
+]
+
+/** `counts` has the number of branches for each element of `outcomes`, in the same order. */
+export type StoredJoin = readonly [
+  seq: number,
+  attempt: number,
+  rule: RuleName,
+  startedAt: number,
+  counts: ReadonlyArray<number>,
+  branches: ReadonlyArray<StoredBranch>
+]
