@@ -1,4 +1,4 @@
-import { type Context, Effect } from "effect"
+import { type Cause, type Context, Effect } from "effect"
 
 const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 
@@ -9,12 +9,13 @@ const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 export const warnOnce = (
   owner: object,
   subject: string,
-  message: string = subject
+  message: string = subject,
+  cause?: Cause.Cause<unknown>
 ): Effect.Effect<void> | undefined => {
   const subjects = warnedSubjects.get(owner) ?? new Set()
   if (subjects.has(subject)) return undefined
   warnedSubjects.set(owner, subjects.add(subject))
-  return Effect.logWarning(message)
+  return cause === undefined ? Effect.logWarning(message) : Effect.logWarning(message, cause)
 }
 
 /** Logs a warning from code that runs outside any fiber, using the logger in `services`. */

@@ -3,6 +3,7 @@ import { String } from "effect"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
+import { describePendingRetry } from "../../durable/client/pendingRetry.ts"
 import { type Content, type Html, html, truncate } from "./html.ts"
 import type { DashboardWorkflow } from "./Site.ts"
 
@@ -36,10 +37,14 @@ export const drawStatusPhrase = (workflow: DashboardWorkflow, run: Run<AnyDefini
 }
 
 /** Explains why a run without an error is delayed: it is stalled, queued or retrying. */
-export const describeDelay = ({ attempt, queuedFor, stalled }: Run<AnyDefinition>): string | undefined => {
+export const describeDelay = ({ attempt, queuedFor, retrying, stalled }: Run<AnyDefinition>): string | undefined => {
   if (stalled !== undefined) return truncate(stalled)
   if (queuedFor !== undefined) return `waiting for ${queuedFor}`
-  return attempt > 1 ? `attempt ${attempt}` : undefined
+  if (retrying === undefined) return attempt > 1 ? `attempt ${attempt}` : undefined
+  // `attempt` does not count the retries of a branch or a compensation.
+  return attempt === retrying.failedAttempts + 1
+    ? `attempt ${attempt}, last error: ${retrying.error}`
+    : describePendingRetry(retrying)
 }
 
 /**

@@ -16,6 +16,8 @@ export interface Position {
   readonly count?: number
   /** When the retry schedule first advanced. */
   readonly since?: number
+  /** The tag or class of the error that is being retried. It is shown to operators, and does not affect execution. */
+  readonly error?: string
   /** Set if this record describes a failed attempt inside a `.guard` policy, and the attempt has been undone. */
   readonly isUndone?: true
 }
