@@ -161,10 +161,15 @@ export const runEntries = {
 
 const declarations = Object.values(runEntries)
 
-/** Returns `undefined` for one of the application's store keys. */
-export const findEntry = (key: string): EntryLifetime | undefined =>
-  declarations.find(({ name }) => (typeof name === "string" ? name === key : name.matches(key)))
+/**
+ * Returns `undefined` for one of the application's store keys. A definition may declare a key with the name of an
+ * entry, so the keys of `store` always count as the application's.
+ */
+export const findEntry = (key: string, store: object): EntryLifetime | undefined =>
+  Object.hasOwn(store, key)
+    ? undefined
+    : declarations.find(({ name }) => (typeof name === "string" ? name === key : name.matches(key)))
 
 /** Whether `name` denotes one of Sluice's own records, rather than a store value or an event. */
 export const isReservedEntry = (name: string): boolean =>
-  findEntry(name) !== undefined && !runEntries.event.name.matches(name)
+  findEntry(name, {}) !== undefined && !runEntries.event.name.matches(name)

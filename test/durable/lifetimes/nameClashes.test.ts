@@ -1,0 +1,51 @@
+/** The application's names share their namespace with the records that Sluice stores. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../support/loose.ts"
+import { minute, Office } from "../worker/office.ts"
+
+it.effect.each([
+  ["last join", 0],
+  ["event price", 0],
+  ["start request", 1],
+  ["signals set aside", 1],
+  ["action 1 retry", 1]
+] as const)("the store key '%s' is forked, rewound and migrated like any other", ([name, warnings]) =>
+  Effect.gen(function* () {
+    const key = untyped<"total">(name)
+    const define = (version: 1) =>
+      Workflow.define("Room", { version })
+        .signal("Set", Schema.Int)
+        .store({ [key]: Schema.Int })
+        .state("Wait", Schema.Void, ["Wait"])
+        .start("Wait")
+    const [Old, New] = [define(1), define(untyped(2))]
+    const implement = (Room: typeof Old) =>
+      Room.implement({
+        Wait: Room.wait("Wait", { Set: ({ signal, store, to }) => Effect.as(store.set(key, signal), to.Wait()) })
+      })
+    const read = (id: string) => Effect.map(Effect.andThen(minute, Durable.get(Old, id)), ({ store }) => store[key])
+    const office = new Office()
+    yield* office.process(
+      Durable.layer(implement(Old)),
+      Effect.gen(function* () {
+        yield* Durable.start(Old, undefined, { id: "r" })
+        for (const value of [1, 2]) yield* Old.signal("r", "Set", value)
+        expect(yield* read("r")).toBe(2)
+        expect(yield* read(yield* Durable.fork(Old, "r", { from: 1 }))).toBe(1)
+        yield* Durable.retry(Old, "r", { visit: 1 })
+        expect(yield* read("r")).toBe(1)
+      })
+    )
+    expect(office.warnings.filter((warning) => warning.includes("rename the key"))).toHaveLength(warnings)
+    const cells = { [key]: ({ value }: { value: number }) => 100 * value }
+    const migrations = [Durable.migrate(Old, untyped<never>(New), untyped<never>({ cells }))]
+    const { store } = yield* office.process(
+      Durable.layer(implement(New), untyped<never>({ migrations })),
+      Durable.get(New, "r")
+    )
+    expect(store[key]).toBe(100)
+  })
+)
