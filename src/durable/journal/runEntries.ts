@@ -154,7 +154,7 @@ export const runEntries = {
   /** Holds the summary of the latest `split` or `forEach`. The 0.3.0 CLI does not treat this name as reserved. */
   lastJoin: own<StoredJoin>("last join", { fork: "drop", retry: "current", migration: "keep" }),
   /** Holds the latest payload of an event that is declared with `keep`. */
-  event: family("event <text>", { fork: "copy", retry: "past", migration: "drop" }),
+  event: family("event <text>", { fork: "copy", retry: "past", migration: "keep" }),
   /** Records who performed an operator action, such as a cancellation. The value is the operator's name. */
   action: family("action <number> <word>", { fork: "drop", retry: "current", migration: "keep" })
 }
