@@ -4,7 +4,7 @@
  */
 
 /** Any other placeholder lists its alternatives, as in `<first|last>`. */
-const patterns: Readonly<Record<string, string>> = { number: "(\\d+)", word: "(\\w+)", text: "(.*)" }
+const patterns: Readonly<Record<string, string>> = { number: "(\\d+)", word: "(\\w+)", text: "(.*)", object: "(\\{.*)" }
 
 type Arguments<Template> = Template extends `${string}<${infer Kind}>${infer Rest}`
   ? [Kind extends "number" ? number : string, ...Arguments<Rest>]

@@ -70,7 +70,7 @@ export const metadataNames = {
    */
   requestUsedKey: declare("signal/<number>/used", { fork: "drop", retry: "latest", migration: "keep" }),
   /** A call that a shutdown interrupted, as a `LateWork` record in JSON. Holds the visit number. */
-  lateWork: declare("late/<text>", { fork: "drop", retry: "current", migration: "keep" }),
+  lateWork: declare("late/<object>", { fork: "drop", retry: "current", migration: "keep" }),
   /**
    * The visit in which a store key was changed:
    * - `first`, `last`: the earliest and latest change by a signal handler.

@@ -49,3 +49,28 @@ it.effect.each([
     expect(store[key]).toBe(100)
   })
 )
+
+it.effect.each(["late", "keys", "store", "signal"])(
+  "a fork keeps a `since: \"first\"` timer of a state named '%s'",
+  (name) =>
+    Effect.gen(function* () {
+      const state = untyped<"Wait">(name)
+      const Bill = Workflow.define("Bill")
+        .signal("Again")
+        .state(state, Schema.Void, [state, "Due"])
+        .exit("Due")
+        .start(state)
+      const handler = Bill.wait(state, { Again: ({ to }) => to[state]() })
+        .after("9 hours", ({ to }) => to.Due())
+        .after("1 hour", ({ to }) => to.Due(), { since: "first" })
+      const { wakeAt } = yield* new Office().process(
+        Durable.layer(Bill.implement({ [state]: handler })),
+        Effect.gen(function* () {
+          yield* Effect.andThen(Durable.start(Bill, undefined, { id: "b" }), minute)
+          yield* Effect.andThen(Bill.signal("b", "Again", undefined), minute)
+          return yield* Durable.get(Bill, yield* Effect.tap(Durable.fork(Bill, "b", { from: 1 }), minute))
+        })
+      )
+      expect(wakeAt?.epochMilliseconds).toBe(3_600_000)
+    })
+)
