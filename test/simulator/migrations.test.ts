@@ -29,6 +29,16 @@ it.each<[string, Life]>([
   ["a store value that gains a field", staying("stamp")],
   ["a signal with a renamed field", staying("iban")],
   [
+    "the deadline of a renamed state",
+    {
+      steps: [
+        { id: "S0", kind: "wait", deadline: true, sinceFirst: true },
+        { id: "S1", back: "S0", date: true }
+      ],
+      events: [{ ...deploy("rename"), of: "S0", on: "answer", after: 500 }]
+    }
+  ],
+  [
     "the result of `once` after a crash",
     {
       database: "SQLite",

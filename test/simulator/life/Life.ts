@@ -64,6 +64,8 @@ export interface Step {
 
   /** Whether a wait has a deadline. */
   readonly deadline?: true
+  /** Whether that deadline has `since: "first"`. */
+  readonly sinceFirst?: true
   /** If set, the wait's signal has a reply, and this value is the signal's `early` option. */
   readonly request?: "keep" | "drop"
 

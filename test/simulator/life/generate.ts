@@ -3,6 +3,7 @@ import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
 import { withDurable, withUndo } from "./durable.ts"
+import { withFirstDeadline } from "./firstDeadlines.ts"
 import { goingForward } from "./forward.ts"
 import { withJoinConditions } from "./joinConditions.ts"
 import type { Job, Life } from "./Life.ts"
@@ -30,7 +31,10 @@ const withoutJournal = ({ events = [], faults = [], ...life }: Life): Life => ({
     .map((event) => Struct.omit(event, ["again"]))
 })
 
-/** Limits the worker's `concurrency`. Lives with a single order may get two more, which then compete for the slots without a tag's queue. */
+/**
+ * Limits the worker's `concurrency`. Lives with a single order may get two more, which then compete for the slots
+ * without a tag's queue.
+ */
 const withSlots = ({ orders }: Life, dice: Dice): Partial<Life> => {
   const { slots } = dice.features<Life>({ slots: [orders ? 0.8 : 0.15, 1, 1, 2] })
   return slots ? { slots, orders: orders ?? 3 } : {}
@@ -60,12 +64,14 @@ const firstSeedWithUndo = 1_000_000
  */
 export const firstSeedWithBacklog = 2_000_000
 
-/** Only seeds from here on use `Join.allSettled({ until })`. */
+/** Only seeds from here on use `Join.allSettled({ until })` and `since: "first"`. */
 export const firstSeedWithUntil = 3_000_000
 
 export const generate = (seed: number, choices: Choices = {}): Life => {
   const life = generateWithBacklog(seed, choices)
-  return seed < firstSeedWithUntil ? life : withJoinConditions(life, new Dice(seed ^ 0x1f1f1f1f, choices.without ?? []))
+  if (seed < firstSeedWithUntil) return life
+  const dice = (salt: number) => new Dice(seed ^ salt, choices.without ?? [])
+  return withFirstDeadline(withJoinConditions(life, dice(0x1f1f1f1f)), dice(0x2e2e2e2e))
 }
 
 const generateWithBacklog = (seed: number, choices: Choices): Life => {

@@ -60,11 +60,21 @@ const wait = (state: State): Handler => {
   })
   const waiting = definition.wait(name, { [`Ok${step.id}`]: approved })
   if (!step.deadline) return waiting
-  return waiting.after(new Date(deadlineOf(step)), (context: Context) => {
+  const deadline = new Date(deadlineOf(step))
+  const expire = (context: Context) => {
     if (program.counts({}, context))
       diary.expired.push({ visit: visitIn(context, step), path: context.payload.path, at: world.now })
     return refuse(context)
-  })
+  }
+  if (!step.sinceFirst) return waiting.after(deadline, expire)
+  // The engine should ask for the deadline only in the first round of a loop. Later rounds have longer visit ids.
+  const computeDeadline = (context: Context) => {
+    const visit = visitIn(context, step)
+    if (diary.decisions.some((earlier) => earlier.visit !== visit && visit.startsWith(earlier.visit)))
+      world.violate("a deadline started again", visit)
+    return deadline
+  }
+  return waiting.after(computeDeadline, expire, { since: "first" })
 }
 
 /**
