@@ -7,6 +7,7 @@ import { firstGeneration, type Named, type WorkId } from "../../../core/engine/i
 import type { CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
 import { isFallback } from "../../encoding/storedBranches.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
+import { isLateResult } from "../../versions/completedParts.ts"
 
 export class RecoveredParts {
   /** Completed branches whose stored results have not been used yet, keyed by `workIdName`. */
@@ -23,9 +24,11 @@ export class RecoveredParts {
    * to undo the step, or the step called a child that failed.
    */
   readonly interruptedUndos = new Set<number>()
+  readonly lateBranches = new Set<string>()
 
   addCompleted(branch: Part, generation: WorkId): void {
     this.completed.set(workIdName(generation), branch)
+    if (isLateResult(branch)) this.lateBranches.add(branch.name)
   }
 
   addStarted(step: CompletedStep): void {
