@@ -7,7 +7,6 @@ import { firstGeneration, type Named, type WorkId } from "../../../core/engine/i
 import type { CompletedBranch, CompletedStep } from "../../../core/engine/model.ts"
 import { isFallback } from "../../encoding/storedBranches.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
-import { isLateResult } from "../../versions/completedParts.ts"
 
 export class RecoveredParts {
   /** Completed branches whose stored results have not been used yet, keyed by `workIdName`. */
@@ -28,7 +27,6 @@ export class RecoveredParts {
 
   addCompleted(branch: Part, generation: WorkId): void {
     this.completed.set(workIdName(generation), branch)
-    if (isLateResult(branch)) this.lateBranches.add(branch.name)
   }
 
   addStarted(step: CompletedStep): void {
