@@ -46,6 +46,8 @@ export interface StoredElement {
   readonly isCompensated: boolean
   /** Whether this data is the payload of a signal that a waiting branch has already consumed. */
   readonly isConsumedSignal?: boolean
+  /** Whether this is unfinished work of a removed state, whose completed work a migration undoes. */
+  readonly isRetired?: boolean
   /**
    * Tests whether the new code can load a fake run in which this data is the JSON `text`. Returns the error, or
    * `undefined` if the run could continue.
@@ -189,7 +191,7 @@ export class SyntheticRuns {
    * note that a branch or handler started but produced no result.
    */
   private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
-    const { before, tryLoad } = this.placeElement("state", state)
+    const { before, now, tryLoad } = this.placeElement("state", state)
     const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
     const visit = this.makeVisit(state, payload ?? "null")
     // The new code may reject every sample of the state's payload. To test the branches anyway, we make the state
@@ -207,6 +209,10 @@ export class SyntheticRuns {
       isConverted: this.converts("undoBranches", state),
       isCompensated,
       isConsumedSignal: signal !== undefined,
+      isRetired:
+        kind === "unfinished" &&
+        now === undefined &&
+        this.converts(name === undefined ? "undo" : "undoBranches", state),
       tryLoad: (text) => {
         const step: Step = { seq: 0, n: 0, undo: isCompensated, state, ...storedWork([kind, name], text) }
         if (isMasked) return undefined
