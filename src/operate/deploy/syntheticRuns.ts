@@ -10,6 +10,7 @@ import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
 import type { LoadedRun, Step, Visit } from "../../durable/journal/Journal.ts"
+import { targetsUndoneByKey } from "../../durable/versions/completedParts.ts"
 import { type DeployedWorkflow, DryRun, type Obstacle, supportsVersion } from "../../durable/versions/DryRun.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
@@ -174,8 +175,10 @@ export class SyntheticRuns {
   }
 
   private stepElement(state: string, target: string): StoredElement {
+    const ignoresPayload = targetsUndoneByKey(state, this.deployed.specs).length > 0 && !this.converts("undo", state)
     return {
       ...this.placeElement("state", target),
+      ...(ignoresPayload && { before: Schema.Void, now: Schema.Void }),
       at: { kind: "step", name: state, part: target },
       isConverted: this.converts("states", target) || this.converts("undo", state),
       isCompensated: true,
