@@ -30,6 +30,11 @@ export const handlers = {
   DurableOrder1: { Reserve: {}, Charge: {}, Approve: { timers: [259200000] }, Ship: {} }
 }
 
+// Handlers and branches that call a child workflow.
+export const children = {
+  DurableOrder1: {}
+}
+
 // Format in which each definition was published.
 export const formats = {
   DurableOrder1: 2

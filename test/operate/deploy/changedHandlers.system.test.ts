@@ -124,3 +124,46 @@ describe("checking changed timers and parallel branches", () => {
     expect(await check(shop.change(moduleOf(split("sepa") + timers(1, 3))))).toMatchObject({ code: 0, stderr: "" })
   })
 })
+
+describe("checking work that moves into or out of a child workflow", () => {
+  const child = `const Payment = Workflow.define("Payment").state("Charge", Schema.Void, ["Paid"]).exit("Paid").start("Charge")
+const child = Workflow.call(Payment, () => {})
+const call = Workflow.call(Payment, () => {}, { Paid: done })
+export const order`
+  const plain = (handler: string) => moduleOf(handler).replace("export const order", child)
+  const durable = (handler: string) =>
+    plain(handler).replace('define("Order", { version', 'durable("Order", { timeout: "1 day", version')
+  const calling = (handler: string) => handler.replace("pay", "child")
+
+  it.each([
+    ["its work moves into", durable(task), durable("call")],
+    ["its work moves out of", plain("call"), plain(task)],
+    ["its work moves into", durable(items), durable(calling(items))],
+    ["branch 'bank' moves into", durable(split("bank", "log")), durable(calling(split("bank", "log")))]
+  ])("the check fails (change %#: %s)", async (words, before, now) => {
+    const { code, stdout } = await change(before, now)
+    expect(stdout).toContain(`unsafe: at Pay: ${words} a child workflow`)
+    expect(code).toBe(1)
+  })
+
+  it.each([
+    ["an unchanged call", "call", "call"],
+    ["a call in a new branch", split("log"), calling(split("bank", "log"))]
+  ])("the check passes %s", async (_, before, now) => {
+    expect(await change(durable(before), durable(now))).toEqual({
+      code: 0,
+      stderr: "",
+      stdout: expect.not.stringContaining("warning")
+    })
+  })
+
+  it("the check only warns if the published file has no list of children", async () => {
+    const shop = await published(durable("call"))
+    const file = shop.file.replace(/ts$/, "published.ts")
+    writeFileSync(file, readFileSync(file, "utf8").replace(/export const children = .*?\n}/s, ""))
+    shop.commit()
+    const warned = { code: 0, stderr: "", stdout: expect.stringContaining("If this call is new, its work moves into") }
+    expect(await check(shop.change(durable("call")))).toEqual(warned)
+    expect(await change(plain(task), plain("call"))).toEqual(warned)
+  })
+})
