@@ -19,24 +19,16 @@ const call = async (action: string) => {
   await new Promise((resolve) => setTimeout(resolve, 250))
 }
 
-// These calls cannot fail halfway, so only finished steps need undoing.
-// For a real service, use `.undo`, which also covers an unfinished step.
 export const workflow = Order.implement({
   Reserve: Order.task("Reserve", async ({ payload, to }) => {
     await call(`Reserve the ${payload.item}`)
     return to.Charge(payload)
-  }).compensate(
-    { Charge: ({ input }) => call(`Release the ${input.item}`) },
-    { unfinished: undefined }
-  ),
+  }).undo(({ input }) => call(`Release the ${input.item}`)),
 
   Charge: Order.task("Charge", async ({ payload, to }) => {
     await call(`Charge ${payload.cents} cents`)
     return to.Ship(payload)
-  }).compensate(
-    { Ship: ({ input }) => call(`Refund ${input.cents} cents`) },
-    { unfinished: undefined }
-  ),
+  }).undo(({ input }) => call(`Refund ${input.cents} cents`)),
 
   Ship: ({ payload, to }) =>
     payload.item === "piano" ? to.Cancelled("too heavy") : to.Shipped()

@@ -2,6 +2,7 @@
 import { Array, DateTime, Option } from "effect"
 import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
+import { fitNotes, widthForTimestamp } from "./fitNotes.ts"
 import { flattenLanes, type Lane, markLegendLabels, type Row, type SpanKind, spanKinds, type Timeline } from "./Lane.ts"
 import { emsOf, measureText, truncateToWidth } from "./textWidth.ts"
 import { layOutBars, makeAxisLabels, makeScale, type Scale } from "./timeScale.ts"
@@ -77,7 +78,10 @@ const makeLayout = (timeline: Timeline, rows: ReadonlyArray<Row>, width: number)
     const label = width - 3 * margin - duration
     return { label, bars: 2 * margin, scale, duration: width - margin, notes: 2 * margin, width, isStacked: true }
   }
-  const notes = widest(({ lane }) => widthOf(notesOf(lane), measuringFontSize(lane)), 0, width * 0.26)
+  const notes = Math.max(
+    widest(({ lane }) => widthOf(notesOf(lane), measuringFontSize(lane)), 0, width * 0.26),
+    widest(({ lane }) => widthForTimestamp(notesOf(lane), emsOf) * fontSize, 0, width * 0.75 - label - duration)
+  )
   const bars = 2 * margin + label
   const columns = Math.floor((width - bars - duration - notes - 4 * margin) / columnWidth)
   const end = bars + columns * columnWidth
@@ -97,7 +101,7 @@ const heightOf = ({ lane }: Row, layout: Layout): number =>
 
 const fitAnnotationLines = (lane: Lane, { isStacked, notes, width }: Layout): ReadonlyArray<string> =>
   (isStacked ? lane.notes : [notesOf(lane)]).map((note) =>
-    fitText(note, width - margin - notes, measuringFontSize(lane))
+    fitNotes(note, (width - margin - notes) / measuringFontSize(lane), emsOf)
   )
 
 /** A run's row is bold and therefore wider, so it is measured with a larger font size. */
@@ -145,18 +149,12 @@ const drawBands = (rows: ReadonlyArray<Row>, tops: ReadonlyArray<number>, layout
       : []
   )
 
-const drawAxis = (
-  timeline: Timeline,
-  { bars, isStacked, label, scale }: Layout,
-  bottom: number
-): ReadonlyArray<string> => {
+const drawAxis = (timeline: Timeline, { bars, isStacked, scale }: Layout, bottom: number): ReadonlyArray<string> => {
   const start = Option.map(DateTime.make(timeline.start), DateTime.formatIso)
   const y = firstLaneY - 14
   return [
     `<g class="axis" fill="#57606a" font-size="11">`,
-    ...Option.toArray(start).map(
-      (time) => `<text x="${margin}" y="${isStacked ? y - 15 : y}">${escapeXml(fitText(time, label))}</text>`
-    ),
+    ...Option.toArray(start).map((time) => `<text x="${margin}" y="${isStacked ? y - 15 : y}">${time}</text>`),
     ...makeAxisLabels(timeline, scale, tickDistance / columnWidth).flatMap(({ column, label }) => {
       const x = bars + column * columnWidth
       return [

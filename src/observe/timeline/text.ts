@@ -2,6 +2,7 @@
 
 import { toPrintable } from "../../core/base/displayText.ts"
 import { formatMillis } from "../history/labels.ts"
+import { fitNotes, widthForTimestamp } from "./fitNotes.ts"
 import { flattenLanes, type Lane, markLegendLabels, type Row, type SpanKind, spanKinds, type Timeline } from "./Lane.ts"
 import { columnsOf, measureText, truncateToWidth } from "./textWidth.ts"
 import { layOutBars, makeAxisLabels, makeScale, type Scale } from "./timeScale.ts"
@@ -12,8 +13,13 @@ export const writeText = (timeline: Timeline, width: number): string => {
   if (rows.length === 0) return "no events"
   const label = widest(rows, "label", Math.floor(width * 0.3))
   const duration = widest(rows, "duration", width)
-  const notes = widest(rows, "notes", Math.floor(width * 0.28))
-  const scale = makeScale(timeline, width - label - duration - notes - 3 * gap.length)
+  const shared = width - label - duration - 3 * gap.length
+  const notes = rows.reduce(
+    (columns, row) =>
+      Math.max(columns, Math.min(widthForTimestamp(row.notes, columnsOf), shared - Math.ceil(width * 0.2))),
+    widest(rows, "notes", Math.floor(width * 0.28))
+  )
+  const scale = makeScale(timeline, shared - notes)
   return [
     " ".repeat(label) + gap + drawTicks(timeline, scale),
     ...rows.map((row) =>
@@ -21,7 +27,7 @@ export const writeText = (timeline: Timeline, width: number): string => {
         truncateOrPad(row.label, label),
         drawBar(row.lane, scale),
         row.duration.padStart(duration),
-        truncateToWidth(row.notes, notes, columnsOf)
+        fitNotes(row.notes, notes, columnsOf)
       ]
         .join(gap)
         .trimEnd()

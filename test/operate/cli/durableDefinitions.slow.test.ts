@@ -46,7 +46,8 @@ it("`check --against` accepts a switch from `Workflow.define` to `Workflow.durab
 
 it("`sluice diagram` marks the steps that have an `.undo`, and its JSON output includes the definition's timeout", async () => {
   const { stdout } = await sluice("diagram after.mjs")
-  expect(stdout).toContain("undo unfinished")
+  expect(stdout).toContain('"Charge ↺<br/>undo"')
+  expect((await sluice("diagram before.mjs")).stdout).toContain("undo unfinished")
   expect(JSON.parse((await sluice("diagram after.mjs --format json")).stdout).durable).toEqual({ timeout: 604_800_000 })
 })
 
