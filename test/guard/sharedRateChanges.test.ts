@@ -93,6 +93,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
 
   for (const [mistake, retryAfter] of Object.entries({
     throws: () => JSON.parse("{"),
+    "returns NaN": () => Number("Wed, 21 Oct 2026 07:28:00 GMT") * 1000,
     "returns no duration": () => "soon" as Duration.Input
   }))
     play(

@@ -60,6 +60,28 @@ const unawaited = { level: "Error", message: ["Forked run failed, and no fiber a
 const notUndone = { level: "Error", message: ["Compensations of an interrupted run failed"], run: "Booking b-1" }
 
 describe("logging the failure of a forked run", () => {
+  it.effect("a failure is logged only if the fiber that awaited it has given up, however it waited", () =>
+    Effect.gen(function* () {
+      const waits: ReadonlyArray<(fiber: Handle["fiber"]) => Effect.Effect<unknown, unknown>> = [
+        Fiber.join,
+        Fiber.await,
+        (fiber) => Fiber.joinAll([fiber]),
+        (fiber) => Fiber.awaitAll([fiber])
+      ]
+      for (const wait of waits)
+        for (const patienceMillis of [5, 50]) {
+          const lines = yield* logged(
+            Effect.gen(function* () {
+              const { fiber } = yield* booking(Effect.fail(boom)).fork(10, { id: "b-1" })
+              yield* Effect.forkChild(Effect.exit(Effect.timeout(wait(fiber), patienceMillis)))
+              yield* TestClock.adjust(100)
+            })
+          )
+          expect(lines.map(summarize)).toEqual(patienceMillis < 10 ? [unawaited] : [])
+        }
+    })
+  )
+
   it.effect("a failure or defect is logged with its cause if no fiber awaits the run", () =>
     Effect.gen(function* () {
       for (const input of [0, 10]) {
