@@ -44,6 +44,8 @@ export interface VisitFacts extends VisitRows {
   readonly isRolledBack: boolean
   /** Whether this is the current visit, and its work may have started without finishing. */
   readonly isCutOff: boolean
+  /** Like `isCutOff`, but a checkpoint or a crash must show it, and no migration may have moved the run since. */
+  readonly hasOpenAttempt: boolean
   /** Whether the code that completed the visit compensated other branches than the current code. */
   readonly isByOtherCode: boolean
   /** False for a journal that cannot list what earlier visits have undone. */
@@ -63,7 +65,7 @@ export const judgeAddedCompensation = (added: AddedCompensation, facts: VisitFac
     case "branch":
       return judgeUnstoredBranch(added, facts, deploys)
     case "unfinished":
-      return facts.isRolledBack ? askIfBefore(added.at, facts) : "nothing"
+      return judgeUnfinishedState(added, facts)
     case "unfinished branch":
       return mayBeUnfinishedBranch(added, facts) ? askIfBefore(added.at, facts) : "nothing"
   }
@@ -90,6 +92,16 @@ const judgeUnstoredBranch = (added: AddedCompensation, facts: VisitFacts, deploy
   const hasSucceeded = isAll && (until === at || visit.at <= until)
   if (hasSucceeded && wasChosenByWork(added, facts, deploys)) return "undo"
   return askIfBefore(isByOtherCode && until >= at ? at + maxDeployMillis : Math.min(at, until), facts)
+}
+
+const judgeUnfinishedState = ({ at }: AddedCompensation, facts: VisitFacts): Verdict => {
+  const { hasOpenAttempt, isRolledBack, steps, undoRecord } = facts
+  if (isRolledBack) return askIfBefore(at, facts)
+  // Code that has the compensation records each attempt before it starts, and later its completion or its undo.
+  const isRecorded =
+    steps.some((step) => step.kind !== "run" && workNameOfPart(step) === workGroups.state) ||
+    undoRecord?.lives[workGroups.state] !== undefined
+  return hasOpenAttempt && !isRecorded ? "undo" : "nothing"
 }
 
 const mayBeUnfinishedBranch = ({ isNewWork, name }: AddedCompensation, facts: VisitFacts): boolean => {
@@ -162,7 +174,7 @@ export const stepsForCompensation = (
   const work =
     kind === "target"
       ? { name: next!.place, value: next!.payload, life: writeGeneration(generation, next!.version) }
-      : { value: lostValue, life: writeGeneration(generation) }
+      : { value: kind === "branch" ? lostValue : "null", life: writeGeneration(generation) }
   return [{ added, step: { ...step, ...work } }]
 }
 

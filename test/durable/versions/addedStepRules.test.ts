@@ -12,7 +12,7 @@ const row = (kind: Part["kind"], name = "a"): Array<Part> => [
 const usual = {
   ...{ state: "Pay", name: "a", at: 100, isNewWork: false, markedSince: 0 },
   ...{ visit, next: { ...visit, seq: 2 }, steps: [], branches: [], undoRecord: undefined, departure: undefined },
-  ...{ isRolledBack: false, isCutOff: false, isByOtherCode: false, knowsUndos: true }
+  ...{ isRolledBack: false, isCutOff: false, hasOpenAttempt: false, isByOtherCode: false, knowsUndos: true }
 }
 const afterDeploy = { visit: { ...visit, at: 150 } }
 const cutOff = { next: undefined, isCutOff: true }
@@ -39,6 +39,13 @@ it.each<[AddedCompensation["kind"], string, Partial<AddedCompensation & VisitFac
   ["unfinished", "the step completed", {}, "nothing"],
   ["unfinished", "the old code rolled back from it", { isRolledBack: true }, "ask"],
   ["unfinished", "the new code rolled back from it", { isRolledBack: true, ...afterDeploy }, "nothing"],
+  ["unfinished", "an attempt has left no record", { ...cutOff, hasOpenAttempt: true }, "undo"],
+  [
+    "unfinished",
+    "the attempt is recorded",
+    { ...cutOff, hasOpenAttempt: true, steps: row("unfinished", "") },
+    "nothing"
+  ],
   ["unfinished branch", "the step completed", {}, "nothing"],
   ["unfinished branch", "it was cut off", cutOff, "ask"],
   ["unfinished branch", "the new code has resumed it", { ...cutOff, steps: row("unfinished") }, "nothing"],
