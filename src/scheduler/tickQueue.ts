@@ -46,58 +46,104 @@ interface TakeSettings {
  */
 export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, options: TakeSettings): JobState => {
   const { isFinal = false, now, ticks = job.timetable, triggered = 0 } = options
-  const { missed = "last", overlap = "skip" } = job.options
-  const { backoffUntil, paused, run, tripped } = state
-  if (paused || tripped) {
-    const dropped = dropTicks(job, state, skips, tripped ? "tripped" : "paused", now)
+  if (state.paused || state.tripped) {
+    const dropped = dropTicks(job, state, skips, state.tripped ? "tripped" : "paused", now)
     // Runs that become due while the job is paused, or stopped after too many failures, are not counted as skipped.
-    return (ticks.after(dropped.last) ?? Number.POSITIVE_INFINITY) <= now ? { ...dropped, last: now } : dropped
+    return isDue(ticks.after(dropped.last), now) ? { ...dropped, last: now } : dropped
   }
-  const isFree = run === undefined
-  // A run that can start immediately does not use up a place in the queue.
-  const immediatePlaces = isFree && (backoffUntil <= now || triggered > 0) ? 1 : 0
-  const hasTick = (after: number, until: number) => (job.timetable.after(after) ?? Number.POSITIVE_INFINITY) <= until
-  const overdue = overdueAt(job, state)
-  const mayStartNext = isFree || overdue <= now
-  const places =
-    (overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces) - triggered
-  // Detect a run that started late and has taken longer than the job's interval. At that pace the job would never catch
-  // up, so we stop catching up on missed runs and let newer runs replace older runs.
-  const isReplacing =
-    overdue <= now &&
-    now - overdue < missedAfterMillis &&
-    !hasTick(overdue, now) &&
-    hasTick(run!.scheduled, run!.started)
+  const { places, ...rules } = readQueueRules(job, state, now, triggered)
   // Older releases start a scheduled run without removing it from the queue, so filter out runs that have started.
   const isNew = (tick: number) => !hasStarted(state, tickRunId(job, tick))
   const queued = (state.queued ?? []).filter(isNew)
   let { last } = state
-  const catchesUp = missed === "all" && !isReplacing
-  let behind = state.behind === true && catchesUp
+  let isBehind = state.behind === true && catchesUp(rules)
   let tick = ticks.after(last)
-  for (let taken = 0; tick !== undefined && tick <= now && (isFinal || taken < maxTicksPerChange); taken++) {
+  for (let taken = 0; isDue(tick, now) && (isFinal || taken < maxTicksPerChange); taken++) {
     const following = ticks.after(tick)
-    const isOvertaken = following !== undefined && following <= now
-    const isMissed = isOvertaken || now - tick >= missedAfterMillis
     const hasRoom = queued.length < places
-    behind ||= isMissed && catchesUp
-    if (behind && !hasRoom && !isFinal) break
-    if (isNew(tick) && !queued.includes(tick)) {
-      if (behind) queued.push(tick)
-      else if (missed === "none" ? isMissed : isOvertaken && !isReplacing)
-        skips.add(tick, missed === "none" ? "none" : "last")
-      else if (overlap === "cancel") for (const old of queued.splice(0, queued.length, tick)) skips.add(old, "replaced")
-      else if (hasRoom) queued.push(tick)
-      else skips.add(tick, overlap === "skip" ? "busy" : "full")
-    }
+    const verdict = judgeTick(rules, { lateMillis: now - tick, isOvertaken: isDue(following, now), hasRoom, isBehind })
+    isBehind = verdict === "catchUp"
+    if (isBehind && !hasRoom && !isFinal) break
+    if (isNew(tick)) applyVerdict(verdict, tick, queued, skips)
     last = tick
     tick = following
   }
-  if (isFree && queued.length === 0 && (tick === undefined || tick > now)) behind = false
-  const isSame =
-    last === state.last && queued.length === (state.queued?.length ?? 0) && behind === (state.behind ?? false)
-  return isSame ? state : withQueue({ ...state, last, behind: behind || undefined }, queued)
+  const hasCaughtUp = state.run === undefined && queued.length === 0 && !isDue(tick, now)
+  return withProgress(state, last, isBehind && !hasCaughtUp, queued)
 }
+
+const isDue = (tick: number | undefined, now: number): tick is number => tick !== undefined && tick <= now
+
+export interface TickRules {
+  readonly missed: NonNullable<JobSetup["options"]["missed"]>
+  readonly overlap: NonNullable<JobSetup["options"]["overlap"]>
+  /**
+   * Set if a run started late and has taken longer than the job's interval. At that pace the job would never catch up,
+   * so we stop catching up on missed runs and let newer runs replace older runs.
+   */
+  readonly isReplacing: boolean
+}
+
+/** `places` is how many ticks the queue may hold. */
+const readQueueRules = (
+  job: JobSetup,
+  state: JobState,
+  now: number,
+  triggered: number
+): TickRules & { readonly places: number } => {
+  const { missed = "last", overlap = "skip" } = job.options
+  const { backoffUntil, run } = state
+  const isFree = run === undefined
+  // A run that can start immediately does not use up a place in the queue.
+  const immediatePlaces = isFree && (backoffUntil <= now || triggered > 0) ? 1 : 0
+  const overdue = overdueAt(job, state)
+  const mayStartNext = isFree || overdue <= now
+  const places = overlap === "cancel" || overlap === "skip" ? Number(mayStartNext) : queueOf(overlap) + immediatePlaces
+  const isReplacing =
+    overdue <= now &&
+    now - overdue < missedAfterMillis &&
+    !isDue(job.timetable.after(overdue), now) &&
+    isDue(job.timetable.after(run!.scheduled), run!.started)
+  return { missed, overlap, isReplacing, places: places - triggered }
+}
+
+const catchesUp = ({ isReplacing, missed }: TickRules): boolean => missed === "all" && !isReplacing
+
+export interface DueTick {
+  readonly lateMillis: number
+  /** Whether the following tick is due too. */
+  readonly isOvertaken: boolean
+  readonly hasRoom: boolean
+  /** Whether the job is already catching up on earlier ticks. */
+  readonly isBehind: boolean
+}
+
+/** With `catchUp`, the tick is queued as soon as there is room. With `replace`, it displaces all queued ticks. */
+type TickVerdict = "queue" | "catchUp" | "replace" | SkipReason
+
+export const judgeTick = (rules: TickRules, { hasRoom, isBehind, isOvertaken, lateMillis }: DueTick): TickVerdict => {
+  const { isReplacing, missed, overlap } = rules
+  const isMissed = isOvertaken || lateMillis >= missedAfterMillis
+  if (catchesUp(rules) && (isBehind || isMissed)) return "catchUp"
+  if (missed === "none" && isMissed) return "none"
+  if (isOvertaken && !isReplacing) return "last"
+  if (overlap === "cancel") return "replace"
+  if (hasRoom) return "queue"
+  return overlap === "skip" ? "busy" : "full"
+}
+
+const applyVerdict = (verdict: TickVerdict, tick: number, queued: Array<number>, skips: SkippedTicks): void => {
+  if (queued.includes(tick)) return
+  if (verdict === "queue" || verdict === "catchUp") queued.push(tick)
+  else if (verdict === "replace") for (const old of queued.splice(0, queued.length, tick)) skips.add(old, "replaced")
+  else skips.add(tick, verdict)
+}
+
+/** Returns the same object if nothing has changed. */
+const withProgress = (state: JobState, last: number, behind: boolean, queued: ReadonlyArray<number>): JobState =>
+  last === state.last && queued.length === (state.queued?.length ?? 0) && behind === (state.behind ?? false)
+    ? state
+    : withQueue({ ...state, last, behind: behind || undefined }, queued)
 
 /** While a job is catching up, yields the due times of the missed runs that it has not queued yet. */
 export function* ticksBehind({ timetable }: JobSetup, { behind, last }: JobState, now: number): Generator<number> {
