@@ -1,0 +1,445 @@
+/**
+ * One call of a `Durable.once` handler. It looks for an earlier result in the journal and in `sluice_once`, and then
+ * either replays that result, or calls the function and stores its result in the same transaction.
+ */
+import { Clock, Effect, Random, Struct } from "effect"
+import { SqlClient, type SqlError } from "effect/sql"
+import { StayResult } from "../../../core/engine/contexts.ts"
+import { tagOf } from "../../../core/engine/handlerResult.ts"
+import type { Targets } from "../../../core/engine/model.ts"
+import { findRepeatingAncestor } from "../../../core/engine/run/durableParent.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { recordCommitted } from "../../../core/engine/undo/committedResults.ts"
+import { Unreadable } from "../../../core/engine/undo/unreadableValues.ts"
+import { unwrapStore } from "../../../core/engine/userCode/callStore.ts"
+import { valuesOf } from "../../../core/graph/Store.ts"
+import type { AnyStore } from "../../../core/types/Store.ts"
+import { codecsOf, type EncodeMode } from "../../encoding/codecs.ts"
+import { type OnceResult, readOnceResult, writeOnceResult } from "../../encoding/onceResult.ts"
+import type { RecordedResult, StoreChanges, StoredResult } from "../../journal/entryValues.ts"
+import type { Journal } from "../../journal/Journal.ts"
+import { backoff, retryWhileUnavailable } from "../../journal/retryWhileUnavailable.ts"
+import { onceRowName, retainedRowName } from "../../journal/storedNames.ts"
+import { withTransaction } from "../../journal/transaction.ts"
+import { type OnceRow, type RecordedEvents, undecodedPayload, writeEvents } from "../../records/once.ts"
+import type { ExecutionCore } from "../execution/ExecutionCore.ts"
+import { earlierResult, workWithKey } from "./earlierResults.ts"
+import { OnceResults } from "./OnceResults.ts"
+import {
+  deleteLater,
+  deleteUnneededRows,
+  ensureOnceTable,
+  readRows,
+  replaceRow,
+  rowNameOf,
+  rowNamesOf,
+  slotRowNames
+} from "./onceRows.ts"
+import { judgeCommittedRow, judgeOnceCall, type KnownResults } from "./onceRules.ts"
+import { isChanged, restoreStore, restoreStoreOnFailure, snapshotStore } from "./onceStore.ts"
+import { resolveResultVersion } from "./onceVersions.ts"
+import {
+  executionOf,
+  isFinishedTimerCall,
+  mayRepeat,
+  type RunProgress,
+  signalNumberOf,
+  trackRowNeed
+} from "./rowRetention.ts"
+
+interface TransactionResult {
+  /** The names that this result's row may have in `sluice_once`. A later step may rename the row. */
+  readonly names: ReadonlyArray<string>
+  /** Set if another step's row was in the way but still needed. The transaction renamed that row to keep it. */
+  readonly moved?: { readonly key: string; readonly names: ReadonlyArray<string> } | undefined
+  readonly chosen: OnceResult
+  readonly stored: StoredResult
+  readonly before: StoreChanges | undefined
+}
+
+/** Failing with this rolls the transaction back, and runs it again after `wait`. */
+class RetryTransaction {
+  readonly wait: Effect.Effect<unknown>
+
+  constructor(wait: Effect.Effect<unknown> = Effect.void) {
+    this.wait = wait
+  }
+}
+
+/** How long an open transaction may wait for the journal to confirm that the step is still current. */
+const journalCheckTimeoutMillis = 3000
+
+/** How many times to retry a transaction if another transaction has written its result row in the meantime. */
+const maxConflicts = 3
+
+/**
+ * How many times an interrupted step retries asking the database whether its transaction committed. The retries take
+ * about ten seconds in total.
+ */
+const maxCommitChecks = 15
+
+/**
+ * For each in-memory run, the idempotency key of the last `once` call whose store changes were applied. Those changes
+ * survive a failed attempt, so a retry must not apply them again.
+ */
+const appliedKeys = new WeakMap<Run, string>()
+
+const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
+
+/**
+ * Interrupts the step if the journal shows that it has already ended.
+ *
+ * Suppose this process freezes and loses its lease. Another process finishes the step, and later deletes the result
+ * row. Without this check, this process would commit the SQL again.
+ *
+ * Call this after inserting the result row, which locks out other processes until the commit. For a signal handler,
+ * `signal` is the message number.
+ */
+const interruptIfStepEnded = (
+  { host: { journal }, key: run, run: { id, workflow } }: ExecutionCore,
+  seq: number,
+  key: string,
+  signal: number | undefined,
+  readsInbox: boolean
+): Effect.Effect<RunProgress, RetryTransaction> => {
+  const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
+    const inbox = readsInbox ? reader.inbox([run]) : Effect.succeed([])
+    return Effect.zip(reader.find(workflow, id), inbox)
+  }
+  const finding = Effect.flatMap(journal.inTransaction ?? Effect.undefined, findBy)
+  // If the journal does not answer, roll back before retrying, because the journal may be waiting for this
+  // transaction's connection.
+  const pause = Effect.flatMap(Random.nextIntBetween(0, 1000), (millis) => realTime(Effect.sleep(millis)))
+  return Effect.matchEffect(realTime(Effect.timeout(finding, journalCheckTimeoutMillis)), {
+    onFailure: () =>
+      Effect.fail(new RetryTransaction(Effect.andThen(pause, retryWhileUnavailable(journal, workflow, finding)))),
+    onSuccess: ([found, inbox]) => {
+      if (found?.key !== run || found.visit.seq !== seq) return Effect.interrupt
+      const { notes } = found
+      const untaken = inbox.map(({ n }) => n)
+      // A handler that returns `stay` makes no transition. It has ended if the journal shows its signal as consumed, or
+      // its timer call as finished.
+      const hasStayed = signal === undefined ? isFinishedTimerCall(key, notes) : !untaken.includes(signal)
+      return hasStayed ? Effect.interrupt : Effect.succeed({ notes, untaken })
+    }
+  })
+}
+
+interface CallSite {
+  readonly key: string
+  /** Names the state and the run in messages. */
+  readonly step: string
+  readonly store: AnyStore
+  readonly to: Targets
+}
+
+type Sql = SqlClient.SqlClient
+
+/** The errors and services come from the user's function, and the signature of `once` restores their types. */
+type Steps<A> = Effect.gen.Return<A, unknown, unknown>
+
+type Recorded = KnownResults["recorded"]
+
+/** Finds out which handler of the run is calling, and which earlier steps it may be repeating. */
+const locateCall = (run: Run, { key, store }: CallSite) => {
+  const execution = executionOf(run)
+  const turn = run.turns.find((turn) => turn.isCalling && turn.store === unwrapStore(store))
+  const signal = turn?.signal
+  const visitResults = execution && OnceResults.of(execution)
+  const repeated = execution?.earlier?.workOf(run.seq)
+  const repeater = findRepeatingAncestor(run)
+  return {
+    run,
+    execution,
+    seq: run.seq,
+    codecs: codecsOf(run.machine.graph),
+    // Row names use the run's id plus a random suffix, because a deleted run or another workflow's run may have the
+    // same id.
+    origin: run.keys.workOrigin,
+    signal,
+    requestName: signal !== undefined && run.machine.signalsWithReply.has(signal.name) ? signal.name : undefined,
+    isWork: turn === undefined,
+    isConcurrent: turn !== undefined && run.signals.queue.isConcurrentTurn(turn),
+    visitResults,
+    // A signal handler's result is not copied to the journal, because a retry never handles a consumed signal again.
+    results: signal === undefined ? visitResults : undefined,
+    workResults: turn === undefined ? visitResults : undefined,
+    earlier: workWithKey(repeated, key),
+    isRepeating: repeated !== undefined || (execution?.earlier?.unrepeated.length ?? 0) > 0,
+    repeater,
+    repeaterSeq: repeater.seq
+  }
+}
+
+export class OnceCall {
+  private readonly site: CallSite & Readonly<ReturnType<typeof locateCall>>
+  private readonly callFunction: Effect.Effect<{ chosen: unknown; emitted: RecordedEvents }, unknown, unknown>
+  private hasRead = false
+  private conflicts = 0
+  /**
+   * Set once the function's row has been inserted. From then on, only the database knows whether the commit succeeded.
+   */
+  private pending: { readonly row: string; readonly chosen: OnceResult } | undefined
+  /** The migrated result, if the row was written by another version of the workflow. */
+  private converted: StoredResult | undefined
+
+  constructor(run: Run, site: CallSite, callFunction: OnceCall["callFunction"]) {
+    this.site = { ...site, ...locateCall(run, site) }
+    this.callFunction = callFunction
+  }
+
+  run(
+    afterCommit: (stored: StoredResult) => Effect.Effect<unknown, unknown, unknown>
+  ): Effect.Effect<OnceResult, unknown, unknown> {
+    return SqlClient.SqlClient.use((sql) => {
+      const executing = Effect.gen({ self: this }, function* () {
+        yield* deleteUnneededRows(sql)
+        const result = (yield* this.transact(sql, yield* this.readRecorded())) ?? (yield* this.askOperator())
+        yield* afterCommit(this.recordCommit(sql, result))
+        return result.chosen
+      })
+      return this.site.run.node.hasCompensation(undefined)
+        ? Effect.onInterrupt(executing, () => this.afterInterruption(sql))
+        : executing
+    })
+  }
+
+  private *readRecorded(): Steps<Recorded> {
+    const { earlier, execution, isWork, key, results, run } = this.site
+    if (execution === undefined || results === undefined) return undefined
+    let recorded: Recorded = results.get(key)
+    if (recorded === undefined && earlier.length > 0) {
+      const reading = earlierResult(execution.host, earlier, key, !isWork)
+      recorded = yield* retryWhileUnavailable(execution.host.journal, run.workflow, reading)
+    }
+    return recorded === "unknown" || recorded?.stored === undefined
+      ? recorded
+      : yield* this.migrateOrBlock(recorded.stored, recorded.before)
+  }
+
+  /** Repeats the transaction until its outcome is certain. Returns `undefined` if an operator has to decide. */
+  private *transact(sql: Sql, recorded: Recorded): Steps<TransactionResult | undefined> {
+    const { codecs, key, results, run, step, store, workResults } = this.site
+    const before = yield* snapshotStore(store, run)
+    if (workResults !== undefined) workResults.rollbackValues = before
+    const attempt: Effect.Effect<TransactionResult | undefined, unknown, unknown> = Effect.catch(
+      withTransaction(
+        sql,
+        Effect.gen(() => this.runInTransaction(sql, before, recorded))
+      ),
+      (error) =>
+        error instanceof RetryTransaction
+          ? error.wait.pipe(Effect.andThen(restoreStore(store, before, codecs)), Effect.andThen(attempt))
+          : // The connection may have broken after the commit succeeded. If so, run again and replay the row.
+            Effect.flatMap(
+              Effect.orElseSucceed(this.hasCommitted(sql), () => false),
+              (isWritten) => (isWritten && ++this.conflicts <= maxConflicts ? attempt : Effect.fail(error))
+            )
+    )
+    // If the very first query fails, the table may be missing. Create it and try again, as the function has not been
+    // called yet.
+    const transaction = attempt.pipe(
+      Effect.catch((error) => (this.hasRead ? Effect.fail(error) : Effect.andThen(ensureOnceTable, attempt))),
+      Effect.tapError(() => Effect.sync(() => this.hasRead && recorded === undefined && results?.record(key, {})))
+    )
+    const restoring = { run, step, before, codecs, mayHaveCommitted: () => this.pending !== undefined }
+    // Only restore the run's own store. A signal or timer handler works on a draft, which is discarded if it fails.
+    return yield* unwrapStore(store) === run.store ? restoreStoreOnFailure(transaction, restoring) : transaction
+  }
+
+  private *runInTransaction(
+    sql: Sql,
+    before: ReadonlyMap<string, unknown>,
+    recorded: Recorded
+  ): Steps<TransactionResult | undefined> {
+    const { codecs, earlier, execution, key, origin, run, seq, workResults } = this.site
+    const retainedRow = yield* rowNameOf(sql, retainedRowName(key))
+    const slots = [
+      ...slotRowNames(origin, seq),
+      ...earlier.flatMap(({ id, origin = id, seq }) => slotRowNames(origin, seq))
+    ]
+    const rowNames = new Set([retainedRow, ...slots, ...(yield* rowNamesOf(sql, slots))])
+    const rows = (yield* readRows(sql, [...rowNames])).filter(({ visit }) => visit === key)
+    this.hasRead = true
+    const names = [retainedRow, ...rows.map(({ run }) => run)]
+    const verdict = judgeOnceCall({
+      recorded,
+      row: rows[0] && (this.converted ?? Struct.omit(rows[0], ["run", "visit"])),
+      version: execution === undefined || this.converted !== undefined ? undefined : run.machine.graph.version
+    })
+    switch (verdict._tag) {
+      case "replayRecord":
+        return yield* this.replay(names, verdict.stored, verdict.before)
+      case "replayRow":
+        return yield* this.replay(names, workResults?.upToDate(key, verdict.stored, codecs) ?? verdict.stored)
+      case "migrateRow": {
+        // Migrate outside the transaction, because the journal may need this transaction's connection.
+        const migrate = Effect.map(this.migrateOrBlock(verdict.stored), ({ stored }) => {
+          this.converted = stored
+        })
+        return yield* Effect.fail(new RetryTransaction(migrate))
+      }
+      case "askOperator":
+        return undefined
+      case "call":
+        return yield* this.callAndStore(sql, before, retainedRow)
+    }
+  }
+
+  private *replay(names: ReadonlyArray<string>, stored: StoredResult, before?: StoreChanges): Steps<TransactionResult> {
+    const { codecs, execution, key, run, store } = this.site
+    const { changes, result } = this.decode(stored)
+    if (appliedKeys.get(run) === key) return { names, chosen: result, stored, before }
+    const currentValues = this.encodeValues(yield* valuesOf(store), Object.keys(changes))
+    for (const [name, json] of Object.entries(changes)) {
+      if (before !== undefined && currentValues[name] !== before[name] && currentValues[name] !== json)
+        yield* Effect.logWarning(
+          `${this.site.step} sets store key '${name}' to the value that \`Durable.once\` recorded, overwriting a later change by other work. Give \`once\` a key of its own in the store`
+        )
+      if (json !== null) execution?.accepted.addResult(codecs.storeEntry(name), json)
+      yield* json === null ? store.remove(name) : store.set(name, codecs.storeEntry(name).decode(json))
+    }
+    return { names, chosen: result, stored, before: currentValues }
+  }
+
+  private *callAndStore(sql: Sql, before: ReadonlyMap<string, unknown>, retainedRow: string): Steps<TransactionResult> {
+    const { codecs, isConcurrent, isRepeating, key, origin, requestName, results, seq, store, workResults } = this.site
+    const { graph, nodes } = this.site.run.machine
+    const row = yield* rowNameOf(sql, onceRowName(origin, isConcurrent, isRepeating ? seq : undefined))
+    const called = yield* this.callFunction
+    // The next statement checks the cast.
+    const chosen = called.chosen as OnceResult
+    if (!(chosen instanceof StayResult) && !nodes.has(tagOf(chosen)))
+      throw new Error(
+        `${this.site.step} has written nothing: the function of \`Durable.once\` has returned no transition and no \`stay()\`. A branch can return neither, so let the branch call a workflow whose task uses \`once\``
+      )
+    const values = yield* valuesOf(store)
+    const written = Object.keys(graph.cells).filter((name) => isChanged(codecs, name, before, values))
+    const changes = { ...this.encodeValues(values, written), ...writeEvents(called.emitted) }
+    const result = writeOnceResult(chosen, changes, codecs, requestName, yield* Clock.currentTimeMillis, this.encode)
+    const stored: StoredResult = { ...result, version: graph.version }
+    workResults?.expect(key, stored)
+    const rowsOfResult = yield* this.writeRow(sql, { ...stored, run: row, visit: key }, retainedRow)
+    this.pending = { row, chosen }
+    return { ...rowsOfResult, chosen, stored, before: results && this.encodeValues(before, written) }
+  }
+
+  private *writeRow(sql: Sql, result: OnceRow, retainedRow: string): Steps<Pick<TransactionResult, "names" | "moved">> {
+    const { earlier, execution, isRepeating, key, origin, repeater, repeaterSeq, signal } = this.site
+    const row = result.run
+    const names = [row, retainedRow]
+    const rows = yield* readRows(sql, names)
+    // Another process has committed this step in the meantime. Start over, and the next transaction will replay its
+    // result.
+    if (rows.some(({ visit }) => visit === key)) return yield* Effect.fail(new RetryTransaction())
+    const previousRow = rows.find(({ run }) => run === row)
+    yield* Effect.mapError(replaceRow(sql, result, previousRow), (error) =>
+      error.reason._tag === "UniqueViolation" && ++this.conflicts <= maxConflicts ? new RetryTransaction() : error
+    )
+    const number = execution && signal?.number
+    const readsInbox =
+      number !== undefined ||
+      (execution !== undefined && rows.some(({ visit }) => signalNumberOf(visit, origin) !== undefined))
+    const owningExecution = executionOf(repeater)
+    const progress =
+      owningExecution && (yield* interruptIfStepEnded(owningExecution, repeaterSeq, key, number, readsInbox))
+    const isNeeded = ({ visit }: OnceRow) =>
+      this.isOnlyRecord(visit) || mayRepeat(this.site.run, visit, isRepeating, progress)
+    // After a `Durable.retry`, this step is repeating an earlier step. A second retry might not look in this step's
+    // row. So also store the result under the idempotency key, which every repeat shares.
+    if (earlier.length > 0) yield* replaceRow(sql, { ...result, run: retainedRow }, undefined)
+    if (previousRow === undefined || !isNeeded(previousRow)) return { names }
+    const run = yield* rowNameOf(sql, retainedRowName(previousRow.visit))
+    // Keep the previous result under a new row name. That row may already exist, so replace rather than insert.
+    yield* replaceRow(sql, { ...previousRow, run }, previousRow)
+    return { names, moved: { key: previousRow.visit, names: [run] } }
+  }
+
+  /** Tells the run about a committed result. Returns the result as the journal will store it. */
+  private recordCommit(sql: Sql, { before, chosen, moved, names, stored: committed }: TransactionResult): StoredResult {
+    const { execution, isConcurrent, isWork, key, origin, repeater, results, run, signal, workResults } = this.site
+    const stored = workResults?.committed(key, committed) ?? committed
+    results?.record(key, { stored, before, isWork })
+    const { isReplaceable, needsDeletion } = judgeCommittedRow({
+      owner: repeater !== run ? "child" : execution ? "durable" : "inMemory",
+      hasSignalKey: signalNumberOf(key, origin) !== undefined,
+      isSignalHandler: signal !== undefined,
+      isOnlyRecord: this.isOnlyRecord(key)
+    })
+    if (isReplaceable) this.site.visitResults?.release(key, isConcurrent)
+    if (execution === undefined && isWork) appliedKeys.set(run, key)
+    if (needsDeletion) deleteLater(sql, { names, key, need: trackRowNeed(run, key, this.isOnlyRecord(key)) })
+    if (moved !== undefined && repeater === run)
+      deleteLater(sql, { ...moved, need: trackRowNeed(run, moved.key, this.isOnlyRecord(moved.key)) })
+    this.registerForUndo(chosen)
+    return stored
+  }
+
+  private askOperator(): Effect.Effect<never> {
+    const { execution, isConcurrent, key, run } = this.site
+    const reason = `state '${run.state}' repeats \`Durable.once\` under the key '${key}', but an earlier release did not record whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, call \`Durable.retry\` without options to execute it`
+    // `execution` is set, because only a durable run can be repeating earlier work.
+    execution!.stop.block(reason, { key, isBeside: isConcurrent })
+    return Effect.interrupt
+  }
+
+  /** Only for a durable run. */
+  private migrateOrBlock(stored: StoredResult, before?: StoreChanges): Effect.Effect<RecordedResult> {
+    const { earlier, execution, isConcurrent, visitResults } = this.site
+    return Effect.gen({ self: this }, function* () {
+      const found = yield* resolveResultVersion(execution!, stored, earlier)
+      if (found._tag === "Success") return visitResults!.migrateResult({ stored: found.success, before })
+      if (stored.target !== "")
+        this.registerForUndo({ _tag: stored.target, payload: new Unreadable(new Error(found.failure)) })
+      execution!.stop.block(found.failure, { isBeside: isConcurrent })
+      return yield* Effect.interrupt
+    })
+  }
+
+  /** If the step was interrupted but its transaction committed, registers the step so that a rollback undoes it. */
+  private afterInterruption(sql: Sql): Effect.Effect<unknown> {
+    const { key } = this.site
+    const checking = Effect.retry(this.hasCommitted(sql), { schedule: backoff, times: maxCommitChecks })
+    return Effect.matchEffect(realTime(checking), {
+      onSuccess: (hasCommitted) => Effect.sync(() => hasCommitted && this.registerForUndo(this.pending!.chosen)),
+      onFailure: (error) =>
+        Effect.logError(
+          `${this.site.step} was interrupted, and could not find out from its database whether \`Durable.once\` has committed. If the table sluice_once has the key '${key}', undo the step by hand`,
+          error
+        )
+    })
+  }
+
+  private hasCommitted(sql: Sql): Effect.Effect<boolean, SqlError.SqlError> {
+    if (this.pending === undefined) return Effect.succeed(false)
+    return Effect.map(readRows(sql, [this.pending.row]), ([row]) => row?.visit === this.site.key)
+  }
+
+  private registerForUndo(chosen: OnceResult): void {
+    const { key, run } = this.site
+    if (run.node.hasCompensation(undefined) && !(chosen instanceof StayResult)) recordCommitted(run, key, chosen)
+  }
+
+  private isOnlyRecord(key: string): boolean {
+    return signalNumberOf(key, this.site.origin) === undefined && this.site.visitResults?.needsRow(key) === true
+  }
+
+  /** Decodes a stored result. If a deploy has made it undecodable, the run fails and the committed step is undone. */
+  private decode(stored: StoredResult): ReturnType<typeof readOnceResult> {
+    const { codecs, execution, requestName, to } = this.site
+    try {
+      return readOnceResult(stored, to, codecs, requestName, execution?.accepted)
+    } catch (error) {
+      if (stored.target !== "") this.registerForUndo({ _tag: stored.target, payload: undecodedPayload(stored) })
+      throw error
+    }
+  }
+
+  private readonly encode: EncodeMode = (codec, value) =>
+    this.site.execution?.accepted.encode(codec, value) ?? codec.encode(value)
+
+  private encodeValues(values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): StoreChanges {
+    const encodeValue = (name: string) => this.encode(this.site.codecs.storeEntry(name), values.get(name))
+    return Object.fromEntries(names.map((name) => [name, values.has(name) ? encodeValue(name) : null]))
+  }
+}

@@ -1,0 +1,37 @@
+import { expect, it } from "vitest"
+import {
+  type CommittedRow,
+  judgeCommittedRow,
+  judgeOnceCall,
+  type KnownResults
+} from "../../../../src/durable/worker/once/onceRules.ts"
+
+const row = { target: "Booked", payload: "1", later: null, cells: "{}", version: 2 }
+
+it.each<[string, Partial<KnownResults>, string]>([
+  ["nothing is stored", {}, "call"],
+  ["the journal says that nothing was committed", { recorded: {} }, "call"],
+  ["a later attempt has committed after all", { recorded: {}, row }, "replayRow"],
+  ["the journal has the result", { recorded: { stored: row } }, "replayRecord"],
+  ["the journal and an old row have it", { recorded: { stored: row }, row: { ...row, version: 1 } }, "replayRecord"],
+  ["only a row has it", { row }, "replayRow"],
+  ["the row has another version", { row, version: 3 }, "migrateRow"],
+  ["the row has no version", { row: { ...row, version: undefined } }, "migrateRow"],
+  ["the run cannot be migrated", { row, version: undefined }, "replayRow"],
+  ["an earlier release left only a row", { recorded: "unknown", row }, "replayRow"],
+  ["an earlier release left nothing", { recorded: "unknown" }, "askOperator"]
+])("a call of `Durable.once`, if %s", (_, known, verdict) => {
+  expect(judgeOnceCall({ recorded: undefined, row: undefined, version: 2, ...known })._tag).toBe(verdict)
+})
+
+it.each<[Partial<CommittedRow>, boolean, boolean]>([
+  [{}, true, true],
+  [{ isOnlyRecord: true }, false, true],
+  [{ isOnlyRecord: true, isSignalHandler: true }, true, true],
+  [{ hasSignalKey: true, isSignalHandler: true }, false, false],
+  [{ owner: "inMemory" }, true, false],
+  [{ owner: "child", hasSignalKey: true, isSignalHandler: true }, false, true]
+])("a committed row with %o is replaceable: %s, and needs deletion: %s", (changes, isReplaceable, needsDeletion) => {
+  const task = { owner: "durable", hasSignalKey: false, isSignalHandler: false, isOnlyRecord: false } as const
+  expect(judgeCommittedRow({ ...task, ...changes })).toEqual({ isReplaceable, needsDeletion })
+})
