@@ -4,7 +4,6 @@
  */
 
 import { Result } from "effect"
-import type { Run } from "../../core/engine/model.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { codecsOf, textCodec, type ValueCodec } from "./codecs.ts"
@@ -34,10 +33,9 @@ export class ValidatedValues {
   private results: { readonly seq: number; readonly all: Array<StoredValue> } | undefined
   private errorCache = new Map<ValueCodec, Map<string, ReadonlySet<string>>>()
 
-  constructor(run: Run, loaded: () => Iterable<StoredValue>, seq: () => number) {
+  constructor(loaded: () => Iterable<StoredValue>, seq: () => number) {
     this.loaded = loaded
     this.seq = seq
-    byRun.set(run, this)
   }
 
   /** Encodes a value. Refinement errors are ignored if they concern data that the run has validated before. */
@@ -126,8 +124,3 @@ export const storedValues = (graph: Graph, { cells, input, parts, visit }: Loade
     })
   ]
 }
-
-const byRun = new WeakMap<Run, ValidatedValues>()
-
-/** Returns `undefined` unless the run is durable and this process is executing it. */
-export const validatedValuesOf = (run: Run): ValidatedValues | undefined => byRun.get(run)

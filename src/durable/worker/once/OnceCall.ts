@@ -78,12 +78,6 @@ const maxConflicts = 3
  */
 const maxCommitChecks = 15
 
-/**
- * For each in-memory run, the idempotency key of the last `once` call whose store changes were applied. Those changes
- * survive a failed attempt, so a retry must not apply them again.
- */
-const appliedKeys = new WeakMap<Run, string>()
-
 const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
 
 /**
@@ -289,7 +283,7 @@ export class OnceCall {
   private *replay(names: ReadonlyArray<string>, stored: StoredResult, before?: StoreChanges): Steps<TransactionResult> {
     const { codecs, execution, key, run, store } = this.site
     const { changes, result } = this.decode(stored)
-    if (appliedKeys.get(run) === key) return { names, chosen: result, stored, before }
+    if (run.once.appliedKey === key) return { names, chosen: result, stored, before }
     const currentValues = this.encodeValues(yield* valuesOf(store), Object.keys(changes))
     for (const [name, json] of Object.entries(changes)) {
       if (before !== undefined && currentValues[name] !== before[name] && currentValues[name] !== json)
@@ -367,7 +361,7 @@ export class OnceCall {
       isOnlyRecord: this.isOnlyRecord(key)
     })
     if (isReplaceable) this.site.visitResults?.release(key, isConcurrent)
-    if (execution === undefined && isWork) appliedKeys.set(run, key)
+    if (execution === undefined && isWork) run.once.appliedKey = key
     if (needsDeletion) deleteLater(sql, { names, key, need: trackRowNeed(run, key, this.isOnlyRecord(key)) })
     if (moved !== undefined && repeater === run)
       deleteLater(sql, { ...moved, need: trackRowNeed(run, moved.key, this.isOnlyRecord(moved.key)) })
