@@ -1,8 +1,11 @@
 /** Helpers for any workflow. The compiler cannot resolve a condition on `D` here, so a new one may break them. */
-import { Effect } from "effect"
+import { Effect, type Schema } from "effect"
 import type { RunTimeout, Workflow } from "sluice"
+import * as Diagram from "sluice/diagram"
+import type * as Durable from "sluice/durable"
+import { type Runs, toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
-import type { StateName, TargetName, Task } from "sluice/types"
+import type { CrashReport, Exit, SoundnessProblem, State, StateName, TargetName, Task } from "sluice/types"
 
 export const checkReport = <D extends Workflow.AnyDefinition, E, R>(
   workflow: Workflow.Workflow<D, E, R>,
@@ -28,3 +31,61 @@ export const runInferred = <D extends Workflow.AnyDefinition, E, R>(
   workflow: Workflow.Workflow<D, E, R>,
   input: Workflow.Input<D>
 ) => Testing.run(workflow, input)
+
+export const withRetries = <
+  D extends Workflow.AnyDefinition,
+  N extends StateName<D>,
+  Taken extends TargetName<D, N>,
+  E,
+  R
+>(
+  task: Task<D, N, Taken, E, R>
+) =>
+  task
+    .catch(({ error }) => Effect.fail(error))
+    .timeout("1 second")
+    .retry({ times: 3 })
+
+export const withoutFailures = <
+  D extends Workflow.AnyDefinition,
+  N extends StateName<D>,
+  Taken extends TargetName<D, N>,
+  E,
+  R
+>(
+  task: Task<D, N, Taken, E, R>
+): Task<D, N, Taken, never, R> => task.orDie()
+
+export const runAll = <D extends Workflow.AnyDefinition, E, R>(
+  workflow: Workflow.Workflow<D, E, R>,
+  inputs: ReadonlyArray<Workflow.Input<D>>
+): Effect.Effect<ReadonlyArray<Workflow.Outcome<D>>, E, R> => Effect.forEach(inputs, (input) => workflow.run(input))
+
+export const runToPromise = <D extends Workflow.AnyDefinition, E>(
+  workflow: Workflow.Workflow<D, E, never>,
+  input: Workflow.Input<D>
+): Promise<Workflow.Outcome<D>> => toPromise(workflow.run(input))
+
+export const draw = <D extends Workflow.AnyDefinition, E, R>(workflow: Workflow.Workflow<D, E, R>): string =>
+  Diagram.mermaid(workflow)
+
+export const statusOf = <D extends Workflow.AnyDefinition>(run: Durable.Run<D>) => run.status
+
+export const waitForAll = <D extends Workflow.AnyDefinition>(
+  runs: Runs<D>,
+  ids: ReadonlyArray<string>
+): Promise<ReadonlyArray<Workflow.Outcome<D>>> => Promise.all(ids.map((id) => runs.wait(id)))
+
+export const withoutCrashes = <D extends Workflow.AnyDefinition, Effects>({
+  effects,
+  replies,
+  run
+}: CrashReport<D, Effects>): CrashReport<D, Effects> => ({ run, effects, replies, crashes: [] })
+
+export type ProblemOf<Name extends string> = SoundnessProblem<
+  Name,
+  "Done",
+  State<Name, Schema.Int, "Done"> | Exit<"Done", Schema.Void>,
+  never,
+  Name
+>

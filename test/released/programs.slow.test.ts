@@ -2,7 +2,7 @@
  * Programs keep working: what was written against a release compiles with the present package, and runs as it did. So do the
  * declaration files that a compiler wrote with it. Each archive here is the snapshot of a release, which `take.ts` makes.
  */
-import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, globSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, it } from "@effect/vitest"
 import { execute, executeSync } from "../support/children.ts"
@@ -10,11 +10,14 @@ import { isLong, long } from "../support/long.ts"
 import { compile, makeProject, newest } from "../types/project.ts"
 import { differences } from "./differences.ts"
 import { linkPackages, run } from "./run.ts"
+import { compareTypeParameters, readTypeParameters } from "./typeParameters.ts"
 
 const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
 
+const lastRelease = "9217c41f"
+
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
-const releases = isLong ? all : ["447b08d", "9217c41f"]
+const releases = isLong ? all : ["447b08d", lastRelease]
 
 describe.each(releases)("what was written against %s", (release) => {
   let project: string
@@ -38,6 +41,17 @@ describe.each(releases)("what was written against %s", (release) => {
     assert.deepStrictEqual(await compile(compiler, project, folders, { noEmit: true, types: ["node"] }), [])
   })
 
+  // Each release is compared with the one before it, so the last one stands for all.
+  if (release === lastRelease)
+    it("finds the same type parameters on every exported type", () => {
+      const released = JSON.parse(readFileSync(join(project, "type-parameters.json"), "utf8"))
+      assert.property(released, "sluice/types Task")
+      assert.deepStrictEqual(
+        compareTypeParameters(released, readTypeParameters(join(project, "node_modules/sluice"))),
+        []
+      )
+    })
+
   it("prints what it printed", async () => {
     assert.strictEqual(await run(project), readFileSync(join(project, "output.txt"), "utf8"))
   })
@@ -48,3 +62,19 @@ describe.each(releases)("what was written against %s", (release) => {
     assert.lengthOf(auctions.match(/'6\.3\.\d\w+\.json' *│ '(Filled|NoFill)'/g) ?? [], 6, auctions)
   })
 })
+
+it.for(newest)(
+  "generic helpers compile with TypeScript %s, and so do their declarations",
+  async (compiler, { onTestFinished }) => {
+    const project = makeProject()
+    onTestFinished(() => rmSync(project, { recursive: true }))
+    cpSync(join(import.meta.dirname, "helpers.ts"), join(project, "helpers.ts"))
+    assert.deepStrictEqual(
+      await compile(compiler, project, ["helpers.ts"], { declaration: true, emitDeclarationOnly: true }),
+      []
+    )
+    // `skipLibCheck` would hide the errors in a declaration file.
+    renameSync(join(project, "helpers.d.ts"), join(project, "helpers.ts"))
+    assert.deepStrictEqual(await compile(compiler, project, ["helpers.ts"]), [])
+  }
+)

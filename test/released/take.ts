@@ -19,6 +19,7 @@ import ts from "typescript59"
 import { blocksIn, fileOf } from "../support/blocks.ts"
 import { executeSync } from "../support/children.ts"
 import { linkPackages, run } from "./run.ts"
+import { readTypeParameters } from "./typeParameters.ts"
 
 const root = join(import.meta.dirname, "../..")
 
@@ -54,7 +55,9 @@ const blocks = blocksIn(root)
 for (const block of blocks.filter(({ info }) => info === "ts")) {
   put(`docs/${block.source.replaceAll("/", "-").replace(/\.\w+$/, "")}-${block.line}.ts`, fileOf(block, blocks))
 }
-const contents = ["declarations", "docs", "examples", "program", "right", "test-d"]
+cpSync(join(import.meta.dirname, "helpers.ts"), join(directory, "right/genericHelpers.ts"))
+put("type-parameters.json", JSON.stringify(readTypeParameters(root)))
+const contents = ["declarations", "docs", "examples", "program", "right", "test-d", "type-parameters.json"]
 
 // The examples run against the build.
 mkdirSync(join(directory, "node_modules"))
