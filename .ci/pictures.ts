@@ -1,12 +1,12 @@
 /** `npm run pictures` regenerates the diagrams, timelines and screenshots in the README and the guide. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { draw, paste, pictureIn, programs, root } from "../test/support/guide.ts"
+import { diagramIn, draw, paste, programs, root } from "../test/support/guide.ts"
 import { takePlaygroundScreenshot } from "./playgroundScreenshot.ts"
 import { takeScreenshots } from "./screenshots.ts"
 
 for (const program of programs) {
-  const diagram = pictureIn(program)
+  const diagram = diagramIn(program)
   if (diagram === undefined) continue
   const folder = paste(program)
   const drawn = await draw(program, folder).finally(() => rmSync(folder, { recursive: true }))
