@@ -67,7 +67,7 @@ it.effect.each(["late", "keys", "store", "signal"])(
         Durable.layer(Bill.implement({ [state]: handler })),
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Bill, undefined, { id: "b" }), minute)
-          yield* Effect.andThen(Bill.signal("b", "Again", undefined), minute)
+          yield* Effect.andThen(Bill.signal("b", "Again"), minute)
           return yield* Durable.get(Bill, yield* Effect.tap(Durable.fork(Bill, "b", { from: 1 }), minute))
         })
       )

@@ -63,7 +63,7 @@ describe.each(["the wait's deadline", "a second timer"])("renaming a state (time
             const { Offer } = releases[Number(version) - 1]!
             if (action === "fork") id = yield* Durable.fork(Offer, id, { from: 1 })
             else if (action === "rewind") yield* Durable.retry(Offer, id, { visit: 1 })
-            else yield* Offer.signal(id, untyped<"Next">(action), undefined)
+            else yield* Offer.signal(id, untyped<"Next">(action))
           })
         )
       const { wakeAt } = yield* office.process(Durable.client(Offer), Effect.andThen(minute, Durable.get(Offer, id)))

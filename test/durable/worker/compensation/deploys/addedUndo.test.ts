@@ -29,7 +29,9 @@ describe.each(["no compensation", ".compensate"])("if the old code had %s", (bef
       const trouble = situation === "stopped" || situation === "crashed" ? office.hanging : office.failing
       trouble.add("charge")
       const id = yield* office.process(
-        layer(before === ".compensate" ? charge.compensate({ Paid: office.bank.refund }) : charge),
+        layer(
+          before === ".compensate" ? charge.compensate({ Paid: office.bank.refund }, { unfinished: undefined }) : charge
+        ),
         Durable.start(Order, undefined, situation === "not started" ? { at: new Date(1e6) } : {}),
         situation === "crashed" ? "crash" : "stop"
       )

@@ -1,0 +1,429 @@
+/**
+ * Programs whose behaviour depends on the rows that Sluice stores. Take the expected results from the manual, and not
+ * from the rows' lifetimes. Their order is: restart, pause, migration, retry, rollback, visit, fork.
+ */
+import { Clock, Effect, Schema } from "effect"
+import { Guard, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { untyped } from "../../support/loose.ts"
+import type { Context } from "../Bank.ts"
+import { type Definition, define, type Program, type Trial } from "./Trial.ts"
+
+const refused = "RunNotReady"
+
+const waiting = (W: Definition) => W.wait("Work", { Go: ({ to }) => to.Hold() })
+const paying = (W: Definition, t: Trial) => W.task("Work", (c) => Effect.as(t.call("pay", c), c.to.Hold()))
+const failing = (W: Definition, t: Trial) =>
+  W.task("Work", (c) => Effect.as(Effect.andThen(t.call("pay", c), Effect.fail("down")), c.to.Hold()))
+const refund = (t: Trial) => (c: Context) => t.call("refund", c)
+
+const beforeOperation = <E>(trouble: Effect.Effect<never, E>) =>
+  Effect.flatMap(Clock.currentTimeMillis, (now) => (now < 600_000 ? trouble : Effect.void))
+const payAndHang = (t: Trial, c: Context) => Effect.andThen(t.call("pay", c), beforeOperation(Effect.never))
+
+const go = (t: Trial) => t.act(Durable.signal(t.Case, t.id, { signal: "Go", id: "go" }))
+const note = (t: Trial) => t.act(t.Case.signal(t.id, "Note", 1))
+const cancel = (t: Trial) => t.act(Durable.cancel(t.Case, t.id))
+
+const later = (read: (t: Trial) => unknown) => (t: Trial) => Effect.map(t.until(400), () => read(t))
+const keys = later((t) => t.countKeys("pay"))
+const minutes = later((t) => t.minutesOf("pay"))
+const status = (t: Trial) => Effect.map(Effect.andThen(t.until(400), t.run), (run) => run.status)
+const refunds = (t: Trial) => Effect.map(cancel(t), () => t.countKeys("refund"))
+const wakeMinute = (t: Trial) =>
+  Effect.map(t.run, ({ wakeAt }) => wakeAt && Math.floor(wakeAt.epochMilliseconds / 60_000))
+
+const firstDeadline = {
+  step: 2,
+  prepare: go,
+  observe: (t: Trial) => Effect.andThen(t.act(t.Case.signal(t.id, "Back")), wakeMinute(t)),
+  expected: [180, 180, 180, 180, 250, 180, 180]
+} as const
+
+const Child = Workflow.define("Child")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Pay")
+const calling = (W: Definition) =>
+  W.task(
+    "Work",
+    Workflow.call(Child, () => {}, { Paid: ({ to }) => to.Hold() })
+  )
+const child = (t: Trial, delayMillis: number, undo: (c: Context) => Effect.Effect<void, string> = refund(t)) =>
+  Durable.layer(
+    Child.implement({
+      Pay: Child.task("Pay", (c) => Effect.as(t.call("pay", c), c.to.Paid.after(delayMillis))).compensate({
+        Paid: undo
+      })
+    }),
+    { shutdownTimeout: 0 }
+  )
+
+export const programs = {
+  "a kept event": {
+    rows: ["event"],
+    work: (W) => waiting(W).on({ Note: ({ emit, stay }) => Effect.as(emit.Progress(2), stay()) }),
+    prepare: note,
+    observe: (t) => Effect.map(t.run, ({ events }) => events.Progress),
+    expected: [2, 2, 2, 2, 1, 1, 1]
+  },
+  "the actions of operators": {
+    rows: ["action"],
+    prepare: (t) =>
+      Effect.provideService(
+        Effect.andThen(t.act(Durable.pause(t.Case, t.id)), Durable.resume(t.Case, t.id)),
+        Durable.Operator,
+        "Bob"
+      ),
+    observe: (t) => Effect.map(Durable.actions(t.Case, t.id), ({ length }) => length),
+    expected: [3, 3, 3, 3, 3, 3, 0]
+  },
+  "a repeated start whose input has a default": {
+    rows: ["startRequest"],
+    observe: (t) =>
+      Effect.isSuccess(Effect.flatMap(t.Case.decodeInput({}), (input) => Durable.start(t.Case, input, { id: t.id }))),
+    expected: [true, true, true, true, true, true, false]
+  },
+  "the summary of a join": {
+    rows: ["lastJoin"],
+    work: (W) => W.split("Work", { a: () => Effect.void }).join(Join.all, ({ to }) => to.Hold()),
+    step: 2,
+    observe: (t) => Effect.map(t.run, ({ lastJoin }) => lastJoin?.seq),
+    expected: [1, 1, 1, 1, 4, 1, undefined]
+  },
+  "a signal that was set aside": {
+    rows: ["deadLetter"],
+    work: (W) => waiting(W).on({ Note: ({ stay }) => stay() }),
+    prepare: (t) => {
+      const Other = define(1, { amount: Schema.String })
+      return t.asClient(Other.signal(t.id, "Note", untyped("one")), Other)
+    },
+    observe: (t) => Effect.map(t.run, ({ setAside = [] }) => setAside.length),
+    expected: [1, 1, 1, 1, 1, 1, 0]
+  },
+  "a resent signal whose handler only chose a transition": {
+    rows: ["transitionSignals", "rewoundSignals"],
+    prepare: go,
+    observe: (t) => Effect.map(Effect.andThen(go(t), t.run), ({ seq, state }) => `${state} ${seq}`),
+    expected: ["Hold 2", "Hold 2", "Hold 2", "Hold 2", "Hold 5", "Hold 4", "Hold 1"]
+  },
+  "a resent signal whose handler has paid": {
+    rows: ["transitionSignals", "rewoundSignals"],
+    work: (W, t) => W.wait("Work", { Go: (c) => Effect.as(t.call("pay", c), c.to.Hold()) }),
+    prepare: go,
+    observe: (t) => Effect.andThen(go(t), keys(t)),
+    expected: [1, 1, 1, 1, 1, 2, 2]
+  },
+  "a store value that signals change": {
+    rows: ["metadata", "storeChange", "separateStore"],
+    work: (W) =>
+      waiting(W).on({
+        Note: ({ stay, store }) =>
+          Effect.as(
+            store.update("total", (n) => n + 1),
+            stay()
+          )
+      }),
+    prepare: note,
+    observe: (t) => Effect.map(Effect.all([note(t), t.restart, t.run]), ([, , { store }]) => store.total),
+    expected: [2, 2, 101, 2, 2, 1, 1]
+  },
+  "the key of an interrupted signal handler that can be undone": {
+    rows: ["signalCall"],
+    work: (W, t) =>
+      waiting(W)
+        .on({ Note: (c) => Effect.as(payAndHang(t, c), c.stay()) })
+        .compensate({ Hold: refund(t) }, { unfinished: refund(t) }),
+    prepare: note,
+    observe: keys,
+    expected: [1, 1, 1, 2, 2, refused, 1]
+  },
+  "a resent request whose handler was interrupted": {
+    rows: ["requestUsedKey"],
+    work: (W, t) => waiting(W).on({ Ask: (c) => Effect.as(payAndHang(t, c), c.stay(1)) }),
+    prepare: (t) =>
+      Effect.forkDetach(Effect.timeout(Durable.signal(t.Case, t.id, { signal: "Ask", id: "ask" }), "1 minute")),
+    observe: (t) =>
+      Effect.andThen(Effect.forkChild(Durable.signal(t.Case, t.id, { signal: "Ask", id: "ask" })), keys(t)),
+    expected: [1, 1, 1, 1, 1, refused, 2]
+  },
+  "the key of a payout": {
+    rows: ["earlierVisits", "repeatRange"],
+    work: paying,
+    observe: keys,
+    expected: [1, 1, 1, 1, 1, 2, 2]
+  },
+  "the key of a payout that an operator then repeats on purpose": {
+    rows: ["noMoreRepeats"],
+    work: paying,
+    observe: (t) => Effect.andThen(Durable.retry(t.Case, t.id, { visit: 0 }), keys(t)),
+    expected: [2, 2, 2, 2, 2, 3, 3]
+  },
+  "a step that failed before it read its key": {
+    rows: ["keyUnusedVisit"],
+    work: (W, t) =>
+      W.task("Work", (c) =>
+        Effect.as(Effect.andThen(beforeOperation(Effect.fail("down")), t.call("pay", c)), c.to.Hold())
+      ),
+    observe: keys,
+    expected: [0, "RunNotFound", 0, 1, 1, 1, 1]
+  },
+  "the keys of items": {
+    rows: ["usage"],
+    work: (W, t) =>
+      W.forEach(
+        "Work",
+        () => ["a", "a"],
+        (c) => t.call("pay", c)
+      ).join(Join.all, ({ to }) => to.Hold()),
+    observe: keys,
+    expected: [2, 2, 2, 2, 2, 4, 4]
+  },
+  "the key of a deadline's handler": {
+    rows: ["unclaimedWait"],
+    work: (W, t) => waiting(W).after("1 minute", (c) => Effect.as(t.call("pay", c), c.to.Hold())),
+    observe: keys,
+    expected: [1, 1, 1, 1, 1, 2, 2]
+  },
+  "a task with `Durable.once`": {
+    rows: ["onceResults", "recordedVisit"],
+    work: (W, t) =>
+      W.task(
+        "Work",
+        Durable.once((c) => Effect.as(t.call("pay", c), c.to.Hold()))
+      ),
+    observe: minutes,
+    expected: ["0", "0", "0", "0", "0", "0 70", "0 70"]
+  },
+  "a timer with `Durable.once`": {
+    rows: ["onceResults", "recordedTimersVisit"],
+    work: (W, t) =>
+      waiting(W).after(
+        "1 minute",
+        Durable.once((c) => Effect.as(t.call("pay", c), c.stay()))
+      ),
+    observe: minutes,
+    expected: ["1", "1", "1", "1", "1", "1 71", "1 71"]
+  },
+  "the refund of a branch": {
+    rows: ["compensatedVisit"],
+    work: (W, t) =>
+      W.split("Work", { a: (c) => t.call("pay", c) })
+        .journal({ a: Schema.Void })
+        .compensate({ a: refund(t) })
+        .join(Join.all, ({ to }) => to.Hold()),
+    step: 2,
+    observe: refunds,
+    expected: [1, 1, 1, 2, 2, 1, 0]
+  },
+  "a charge before a final state": {
+    rows: ["finalVisit"],
+    work: (W, t) => paying(W, t).compensate({ Hold: refund(t) }),
+    isFinal: true,
+    step: 2,
+    observe: refunds,
+    expected: [0, 0, 0, 0, 0, 0, 0]
+  },
+  "a caught charge that later gets a compensation": {
+    rows: ["departure"],
+    work: (W, t) => {
+      const charge = failing(W, t)
+      return (t.isRedeployed ? untyped<typeof charge>(charge.compensate({ Hold: refund(t) })) : charge).catch(
+        ({ to }) => to.Hold()
+      )
+    },
+    observe: (t) => {
+      t.isRedeployed = true
+      return Effect.andThen(t.restart, refunds(t))
+    },
+    expected: [0, 0, 0, 0, 0, 0, 0]
+  },
+  "a child with final steps": {
+    rows: ["finalChild"],
+    work: calling,
+    needs: (t) => child(t, 0),
+    observe: keys,
+    expected: [1, 1, 1, 1, refused, 2, 2]
+  },
+  "a child whose parent was terminated and retried": {
+    rows: ["endedWithCaller"],
+    work: calling,
+    needs: (t) => child(t, 86_400_000),
+    prepare: (t) =>
+      Effect.andThen(t.act(Durable.cancel(t.Case, t.id, { compensate: false })), Durable.retry(t.Case, t.id)),
+    observe: keys,
+    expected: [1, 1, 1, 2, 2, 2, 2]
+  },
+  "a cancelled child whose refund has failed": {
+    rows: ["wasCancelled", "isOrdered"],
+    work: calling,
+    needs: (t) =>
+      child(t, 86_400_000, (c) => Effect.andThen(beforeOperation(Effect.fail("down")), t.call("refund", c))),
+    prepare: cancel,
+    observe: (t) => Effect.map(t.act(Effect.ignore(Durable.undoAgain(t.Case, t.id))), () => t.countKeys("refund")),
+    expected: [1, "RunNotFound", 1, 1, refused, refused, 0]
+  },
+  'a wait\'s deadline with `since: "first"`': {
+    rows: ["firstVisitDeadline"],
+    work: (W) => waiting(W).after("3 hours", ({ to }) => to.Hold(), { since: "first" }),
+    ...firstDeadline
+  },
+  'a further timer with `since: "first"`': {
+    rows: ["firstVisitTimer"],
+    work: (W) =>
+      waiting(W)
+        .after("9 hours", ({ to }) => to.Hold())
+        .after("3 hours", ({ to }) => to.Hold(), { since: "first" }),
+    ...firstDeadline
+  },
+  "the timeout of a run that was retried after timing out": {
+    rows: ["runTimeout"],
+    start: { timeout: "6 minutes" },
+    prepare: (t) => Effect.andThen(t.until(7), Durable.retry(t.Case, t.id)),
+    observe: (t) => Effect.andThen(t.act(Effect.ignore(Durable.retry(t.Case, t.id))), wakeMinute(t)),
+    expected: [76, 76, 76, 76, 76, 76, undefined]
+  },
+  "the attempts of a task": {
+    rows: ["attempt", "begun", "parts", "over", "tries", "layers"],
+    work: (W, t) => failing(W, t).retry({ times: 1, delay: "2 hours" }),
+    observe: minutes,
+    expected: ["0 120", "0 120", "0 120", "0 70 190", "0 70 190", "0 70 190", "0 70 190"]
+  },
+  "the attempts of branches": {
+    rows: ["positions", "failures"],
+    work: (W, t) => {
+      const fail = (c: Context) => Effect.andThen(t.call("pay", c), Effect.fail("down"))
+      return W.split("Work", { a: fail, b: fail })
+        .policy({ a: (branch) => branch.retry({ times: 1, delay: "2 hours" }) })
+        .join(Join.allSettled, ({ to }) => to.Hold())
+    },
+    observe: later((t) => t.calls.length),
+    expected: [3, 3, 3, 5, 5, 5, 5]
+  },
+  "a step's timeout": {
+    rows: ["limits"],
+    work: (W) => waiting(W).timeout("3 hours"),
+    observe: wakeMinute,
+    expected: [180, 180, 180, 250, 250, 250, 250]
+  },
+  "a wait's deadline": {
+    rows: ["limits", "timers", "durations"],
+    work: (W) => waiting(W).after("3 hours", ({ to }) => to.Hold()),
+    observe: wakeMinute,
+    expected: [180, 240, 180, 250, 250, 250, 250]
+  },
+  "a further timer": {
+    rows: ["heard", "endedAt", "began"],
+    work: (W) =>
+      waiting(W)
+        .after("9 hours", ({ to }) => to.Hold())
+        .after("3 hours", ({ to }) => to.Hold()),
+    observe: wakeMinute,
+    expected: [180, 240, 180, 240, 250, 250, 250]
+  },
+  "a deadline that its handler has set again": {
+    rows: ["alarm", "keyHolder", "firstCall"],
+    work: (W, t) => waiting(W).after("5 minutes", (c) => Effect.as(t.call("pay", c), c.stay.after("4 hours"))),
+    observe: later((t) => `${t.minutesOf("pay")}: ${t.countKeys("pay")} keys`),
+    expected: [
+      "5 245: 2 keys",
+      "5 305: 2 keys",
+      "5 245: 2 keys",
+      "5 305: 2 keys",
+      "5 75 315: 2 keys",
+      "5 75 315: 3 keys",
+      "5 75 315: 3 keys"
+    ]
+  },
+  "an interrupted handler of a deadline": {
+    rows: ["isExpiring"],
+    work: (W, t) => waiting(W).after("1 minute", (c) => Effect.as(payAndHang(t, c), c.to.Hold())),
+    observe: keys,
+    expected: [1, 1, 1, 1, 1, refused, 2]
+  },
+  "an interrupted handler of a further timer": {
+    rows: ["calling"],
+    work: (W, t) =>
+      waiting(W)
+        .after("9 hours", ({ to }) => to.Hold())
+        .after("1 minute", (c) => Effect.as(payAndHang(t, c), c.to.Hold())),
+    observe: keys,
+    expected: [1, 1, 1, 1, 1, refused, 2]
+  },
+  "a run that a failure has blocked": {
+    rows: ["undecided", "isClosed"],
+    work: failing,
+    blocks: true,
+    observe: minutes,
+    expected: ["0", refused, "0", refused, refused, "0 70", "0 70"]
+  },
+  "a cancelled run whose refund waits for its next attempt": {
+    rows: ["isCancelled"],
+    work: (W, t) =>
+      paying(W, t).compensate(
+        { Hold: () => beforeOperation(Effect.fail("down")) },
+        { retry: { times: 1, delay: "2 hours" } }
+      ),
+    prepare: cancel,
+    observe: status,
+    expected: ["cancelled", refused, "cancelled", refused, refused, refused, "waiting"]
+  },
+  "a rollback that was blocked because the code could not read the run": {
+    rows: ["undoing"],
+    work: (W, t) =>
+      paying(W, t).compensate(
+        { Hold: () => beforeOperation(Effect.fail("down")) },
+        { retry: { times: 1, delay: "5 minutes" } }
+      ),
+    prepare: Effect.fnUntraced(function* (t: Trial) {
+      const { Case } = t
+      yield* cancel(t)
+      t.Case = define(1, { amount: Schema.String })
+      yield* Effect.andThen(t.restart, t.until(9))
+      t.Case = Case
+    }),
+    observe: later((t) => t.countKeys("pay")),
+    expected: [1, refused, 1, 2, 2, refused, 2]
+  },
+  "a failed child that its in-memory parent has replaced": {
+    rows: ["successor"],
+    work: failing,
+    prepare: Effect.fnUntraced(function* (t: Trial) {
+      const Parent = Workflow.define("Parent").state("Call", Schema.Void, ["Call"]).start("Call")
+      const Call = Parent.task(
+        "Call",
+        untyped<never>(Workflow.call(t.Case, () => ({ token: "" }), untyped<never>({})))
+      ).retry({ times: 1 })
+      yield* Effect.forkChild(Parent.implement({ Call: untyped<never>(Call) }).run())
+      yield* t.until(5)
+      t.id = (yield* Durable.list(t.Case))[1]!.id
+    }),
+    observe: (t) => Effect.isSuccess(Durable.retry(t.Case, t.id)),
+    expected: [false, "RunNotFound", false, refused, refused, refused, true]
+  },
+  "a step that waits for a shared rate": {
+    rows: ["delayedBy"],
+    work: (W, t) =>
+      paying(W, t).guard(Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 1, window: "3 hours" } } }))),
+    prepare: (t) => t.Case.signal(t.id, "Back"),
+    observe: (t) => Effect.map(Effect.andThen(t.until(71), t.run), ({ queuedFor }) => queuedFor?.includes("bank")),
+    expected: [true, true, true, true, true, true, true]
+  },
+  "a Promise that outlives its timeout and its process": {
+    rows: ["overdueFunction", "lateWork"],
+    work: (W, t) =>
+      W.task("Work", async (c) => {
+        if (t.calls.push({ name: "pay", key: c.run.idempotencyKey, minute: 0 }) === 1) await new Promise(() => {})
+        return c.to.Hold()
+      })
+        .timeout("1 minute")
+        .compensate({ Hold: refund(t) }, { unfinished: refund(t) }),
+    observe: (t) =>
+      Effect.map(
+        Effect.all([t.run, Durable.toUndo(t.Case, t.id)]),
+        ([{ stalled }, steps]) => stalled ?? steps.filter(({ kind }) => kind === "unfinished").length
+      ),
+    expected: [0, 0, 0, 1, 1, refused, 0]
+  }
+} satisfies Record<string, Program>
