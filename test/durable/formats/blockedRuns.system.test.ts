@@ -7,7 +7,10 @@ import { resume } from "./blocks/runs.ts"
 import { continuedBy } from "./continued.ts"
 import { inFile, inServer, type Stored } from "./copies.ts"
 
-const stored: Stored = { name: "format-7-0.3.0-blocks", written: "2026-12-29T10:39:04Z" }
+const fixtures: ReadonlyArray<Stored> = [
+  { name: "format-7-0.3.0-blocks", written: "2026-12-29T10:39:04Z" },
+  { name: "format-7-0.4.0-blocks", written: "2026-12-30T01:02:25Z" }
+]
 const age = "25 days"
 
 /** What 0.3.0 itself does when it continues these runs. */
@@ -16,7 +19,7 @@ const expected = readFileSync(join(import.meta.dirname, "blocks/continued.txt"),
   .split("\n")
 
 // The fixture also has runs that are waiting for a shared rate limit.
-describe("blocked runs from release 0.3.0", () => {
+describe.each(fixtures)("blocked runs from an earlier release (fixture: $name)", (stored) => {
   const server = serverOfTests()
   it.live.each([
     ["SQLite", inFile(stored, age)],
