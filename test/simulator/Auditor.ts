@@ -4,6 +4,7 @@
  */
 import { Effect, Fiber, Layer, Stream } from "effect"
 import { Journal as Service } from "sluice/durable"
+import type { LoadedRun } from "../../src/durable/journal/Journal.ts"
 import type { Entry } from "../support/streams.ts"
 import type { Cluster } from "./Cluster.ts"
 import { allSteps } from "./life/Life.ts"
@@ -83,6 +84,11 @@ export class Auditor {
       return { entries, states: visits.map(({ state, stored }) => state ?? stored.state) }
     })
     return this.ask(this.root, reading)
+  }
+
+  storedRuns(workflow: string): Effect.Effect<ReadonlyArray<LoadedRun>> {
+    const listing = Service.use((journal) => journal.list({ workflow }, undefined, 10_000, true))
+    return Effect.orDie(Effect.provide(listing, this.journal))
   }
 
   /** Returns how many operator actions are recorded for a run, or -1 if the run does not exist. */

@@ -82,6 +82,7 @@ export class Operator {
     if (business.world.isOver.isOpen()) return Effect.void
     business.world.log(`-- ${act.act} ${act.change ?? ""} ${act.of ?? ""}`)
     business.world.isDisturbed ||= ["kill", "stop", "deploy", "cutOff", "outage"].includes(act.act)
+    business.world.mayStartOver ||= !/^(stop|start|tip|move|halt|cancel|cancelChild|pause)$/.test(act.act)
     switch (act.act) {
       case "kill":
       case "stop":

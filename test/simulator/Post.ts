@@ -31,7 +31,7 @@ export class Post {
   constructor(world: World, network: Network) {
     this.world = world
     this.network = network
-    this.Desk = defineDesk(world.suffix)
+    this.Desk = defineDesk(world)
   }
 
   /**

@@ -6,6 +6,7 @@ import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
 import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { judgeCalls } from "./oracle/calls.ts"
+import { judgeDeadline } from "./oracle/deadlines.ts"
 import { judgeLimits } from "./oracle/limits.ts"
 import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
@@ -13,11 +14,14 @@ import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
 import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
+import { Stops } from "./oracle/Stops.ts"
 import { judgeStream } from "./oracle/stream.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
+import { Unloading } from "./oracle/Unloading.ts"
 import { Post } from "./Post.ts"
 import { ticks } from "./program/billing.ts"
 import { Diary } from "./program/Diary.ts"
+import { timeoutsOf } from "./program/definitions.ts"
 import { Table } from "./program/Table.ts"
 import { Durable } from "./program/untyped.ts"
 import { withoutJournal } from "./program/withoutJournal.ts"
@@ -85,15 +89,17 @@ const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<
 export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
   const world = new World(life)
   const bank = new Bank(world)
+  const network = new Network(world, await Effect.runPromise(storages(life)))
   const business = {
     world,
     bank,
     books: new Books(bank),
     table: new Table(life),
     diary: new Diary(),
+    stops: new Stops(world, network),
+    unloading: new Unloading(world, network),
     api: life.noJournal ? withoutJournal() : Durable
   }
-  const network = new Network(world, await Effect.runPromise(storages(life)))
   const cluster = new Cluster(business, network)
   const auditor = new Auditor(business, cluster, network)
   const orders = Array.from({ length: life.orders ?? 1 }, (_, index) => new Order(`o-${index + 1}`))
@@ -145,12 +151,15 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run)
       judgeList(business, cluster.release, order, report.run)
-      judgeCalls(world, order, report)
+      judgeCalls(world, report)
       judgeProgress(world, order, report, all)
       if (life.forward) judgeFailure(world, order, report)
     }
     judgeLimits(business, orders)
     judgeRates(business)
+    if (life.durable === true)
+      for (const [workflow, timeoutMillis] of timeoutsOf(world))
+        for (const run of yield* auditor.storedRuns(workflow)) judgeDeadline(world, run, timeoutMillis)
     if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
     idleReports.push(all)
   })

@@ -240,6 +240,8 @@ export interface Life {
   readonly work?: number
   /** `shutdownTimeout`, in milliseconds. */
   readonly grace?: number
+  /** Whether a single crash blocks an order as a poison run. */
+  readonly poison?: true
   readonly keepVisits?: true
   /** If set, the order's handlers add lines to a long list in the store, using this store operation. */
   readonly appends?: "append" | "update"

@@ -9,6 +9,7 @@ import { withJoinConditions } from "./joinConditions.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
+import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
 
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
 type Journal = (typeof journals)[number]
@@ -67,7 +68,17 @@ export const firstSeedWithBacklog = 2_000_000
 /** Only seeds from here on use `Join.allSettled({ until })` and `since: "first"`. */
 export const firstSeedWithUntil = 3_000_000
 
+/** Only seeds from here on use shipments and poison runs, or replace their crashes with clean shutdowns. */
+export const firstSeedWithStops = 1_100_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithUntil(seed, choices)
+  if (seed < firstSeedWithStops) return life
+  const dice = new Dice(seed ^ 0x0f0f0f0f, choices.without ?? [])
+  return withPoisonRuns(withCleanShutdowns(withShipping(life, dice), dice), dice)
+}
+
+const generateWithUntil = (seed: number, choices: Choices): Life => {
   const life = generateWithBacklog(seed, choices)
   if (seed < firstSeedWithUntil) return life
   const dice = (salt: number) => new Dice(seed ^ salt, choices.without ?? [])

@@ -8,7 +8,9 @@ import { backOffMillis, windowMillis } from "../program/sharedRate.ts"
 
 export const judgeRates = ({ diary: { closings, turns }, world }: Business): void => {
   // A call starts late if the journal is slow to confirm its reservation, which brings it closer to the next one.
-  const toleranceMillis = world.life.slowReads ? Number.POSITIVE_INFINITY : 200
+  // So does a branch whose undo record, which is written after its turn, has to wait for an outage to end.
+  const hasOutage = world.life.events?.some(({ act }) => act === "outage" || act === "cutOff")
+  const toleranceMillis = world.life.slowReads || hasOutage ? Number.POSITIVE_INFINITY : 200
   for (const [before, { at }] of Array.zip(turns, turns.slice(1)))
     if (at - before.at < windowMillis - toleranceMillis)
       world.violate("calls exceed a shared rate", `at ${before.at} and ${at}`)

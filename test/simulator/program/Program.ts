@@ -3,6 +3,8 @@ import { Effect, Exit, Fiber } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
 import { Slots } from "../oracle/Slots.ts"
+import type { Stops } from "../oracle/Stops.ts"
+import type { Unloading } from "../oracle/Unloading.ts"
 import type { Bank, Request } from "../world/Bank.ts"
 import type { Books } from "../world/Books.ts"
 import type { Process, World } from "../world/World.ts"
@@ -20,6 +22,8 @@ export interface Business {
   readonly books: Books
   readonly table: Table
   readonly diary: Diary
+  readonly stops: Stops
+  readonly unloading: Unloading
   /** The functions that start, signal and read runs. */
   readonly api: typeof Durable
 }
@@ -104,6 +108,7 @@ export class Program {
     const visit = visitIn(context, step)
     if (!this.counts(step, context)) return visit
     judgePrices(world, this.release, context)
+    this.business.stops.judgeStart(context.run.id, visit, this.process)
     diary.begin({ visit, path: context.payload.path, at: world.now })
     if (step.sharedRate) diary.turns.push({ at: world.now, by: this.process })
     world.step = step.id

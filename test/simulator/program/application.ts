@@ -74,7 +74,13 @@ export const application = (program: Program): Application => {
   const migrations = migrationsTo(program, release, Order)
   const layer = life.noJournal
     ? Workflow.layer(order)
-    : Durable.layer(order, { ...options, ...tagsOf(life), concurrency: life.slots, migrations })
+    : Durable.layer(order, {
+        ...options,
+        ...tagsOf(life),
+        ...(life.poison && { maxRecoveries: 0 }),
+        concurrency: life.slots,
+        migrations
+      })
   return {
     Order,
     layer: Layer.provide(provide(layer), business.books.layer(process)),

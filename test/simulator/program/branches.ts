@@ -63,6 +63,7 @@ const branch = (state: State, partOf: PartOf): unknown => {
       diary.caughtKeys.has(run.idempotencyKey)
     )
       world.violate("work beside its fallback", id)
+    program.business.unloading.judgeAttempt(step, context, id)
     if (step.mutates && item) item.note = "sent"
     const line = yield* state.addLine(context)
     if (line !== undefined) diary.ofBranches.set(id, [...(diary.ofBranches.get(id) ?? []), line])
@@ -117,6 +118,7 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
     const payment = "receipt" in value ? bank.find(value.receipt) : undefined
     const id = "receipt" in value ? payment!.id : typeof value.payload === "string" ? value.payload : value.payload.path
     const { part, visit } = framesOf(id).at(-1)!
+    if (payment && step.join === "any") program.business.unloading.judgeWinner(step, context, payment.receipt)
     if (payment?.refundedBy !== undefined) violate("join is told of a refunded payment", id)
     if (visit !== visitIn(context, step) || (branch?.slice(1) ?? item?.id ?? part) !== part)
       violate("join is told of another payment", id)

@@ -2,9 +2,10 @@
 import { Schema } from "effect"
 import * as Sluice from "sluice"
 import { z } from "zod"
-import { type Life, needsApproval, type Step } from "../life/Life.ts"
+import { allSteps, type Life, needsApproval, type Step } from "../life/Life.ts"
 import { Down } from "../world/Bank.ts"
 import type { World } from "../world/World.ts"
+import { deskTimeoutMillis } from "./desk.ts"
 import { isDurable, type Release } from "./releases.ts"
 import { nameOf, targetsOf } from "./route.ts"
 import { type Builder, type Definition, Workflow } from "./untyped.ts"
@@ -109,8 +110,19 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
   return finish(builder, life, release.steps, release)
 }
 
+const childTimeoutMillis = 60_000
+
+/** Returns the name and timeout of each workflow that has one under `Workflow.durable`. */
+export const timeoutsOf = ({ life, suffix }: World): ReadonlyArray<readonly [string, number]> => [
+  ...(life.runTimeout ? [[`Order${suffix}`, life.runTimeout] as const] : []),
+  ...(life.letters ? [[`Desk${suffix}`, deskTimeoutMillis] as const] : []),
+  ...allSteps(life.steps).flatMap(({ child, id }) =>
+    child?.expires ? [[`Child${id}_${suffix}`, childTimeoutMillis] as const] : []
+  )
+]
+
 export const defineChild = ({ life, suffix }: World, release: Release, { child, id }: Step): Definition => {
-  const start = begin(`Child${id}_${suffix}`, life, release, { timeout: child!.expires && 60_000 })
+  const start = begin(`Child${id}_${suffix}`, life, release, { timeout: child!.expires && childTimeoutMillis })
   return finish(start, life, child!.steps, {}, child!.finalExit)
 }
 

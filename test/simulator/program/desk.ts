@@ -9,8 +9,19 @@ import type { World } from "../world/World.ts"
 
 const Letters = Schema.Array(Schema.Int)
 
-export const defineDesk = (suffix: number) =>
-  class extends Workflow.define(`Desk${suffix}` as "Desk")
+export const deskTimeoutMillis = 86_400_000
+
+const begin = ({ life, suffix }: World) => {
+  const name = `Desk${suffix}` as "Desk"
+  const plain = Workflow.define(name)
+  // The two builders differ only in what they reject at compile time.
+  return life.durable === true
+    ? (Workflow.durable(name, { timeout: deskTimeoutMillis }) as unknown as typeof plain)
+    : plain
+}
+
+export const defineDesk = (world: World) =>
+  class extends begin(world)
     .signal("Letter", Schema.Int)
     .state("Open", Schema.Void, ["Collect"])
     .state("Collect", Schema.Int, ["File"])
@@ -18,8 +29,8 @@ export const defineDesk = (suffix: number) =>
     .exit("Filed", Letters)
     .start("Open") {}
 
-export const deskLayer = ({ life, suffix }: World) => {
-  const Desk = defineDesk(suffix)
+export const deskLayer = (world: World) => {
+  const Desk = defineDesk(world)
   const desk = Desk.implement({
     Open: Desk.wait("Open", { Letter: ({ signal, to }) => to.Collect(signal) }),
     Collect: Desk.wait("Collect", { Letter: ({ payload, signal, to }) => to.File([payload, signal]) }).after(
@@ -28,5 +39,5 @@ export const deskLayer = ({ life, suffix }: World) => {
     ),
     File: ({ payload, to }) => Effect.as(Effect.sleep(300), to.Filed(payload))
   })
-  return Durable.layer(desk, { shutdownTimeout: life.grace })
+  return Durable.layer(desk, { shutdownTimeout: world.life.grace })
 }

@@ -75,6 +75,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   if (step.catch)
     handler = handler.catch(
       program.function(step, function* (context) {
+        program.business.unloading.recordCatch(context, visitIn(context, step))
         if (step.voucher && !step.undo) yield send(context, "voucher")
         return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
       })

@@ -68,6 +68,7 @@ export interface Context {
     update(key: "tips" | "lines", change: (list: ReadonlyArray<string>) => ReadonlyArray<string>): Effect.Effect<void>
   }
   readonly emit?: { readonly Said?: (text: string) => Effect.Effect<void> }
+  readonly attempt: number
   readonly abortSignal: AbortSignal
   readonly item?: Row
   readonly value?: unknown

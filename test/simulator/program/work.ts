@@ -21,6 +21,7 @@ const paying = (
   return program.function(step, function* (context) {
     const part = partOf(context)
     const id = `${program.begin(step, context)}/${part}`
+    program.business.unloading.judgeAttempt(step, context, id)
     yield* state.addLine(context)
     const account = yield* state.account(context)
     return then(context, part, yield program.charge(step, { id, key: context.run.idempotencyKey, account }))

@@ -2,8 +2,10 @@
  * The simulated network between each process and the journal. Queries are real, but latency, outages and notifications
  * are simulated in virtual time.
  */
+
 import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
+import type { Created, Delivery, LoadedRun, NewRun } from "../../../src/durable/journal/Journal.ts"
 import { clientSlot, type Journal, type Storage } from "./storages.ts"
 import type { Process, World } from "./World.ts"
 
@@ -16,6 +18,13 @@ type Change = Parameters<Journal["commit"]>[0]
 interface Membership {
   readonly owners: Set<{ readonly changed: (blocked?: number) => void; readonly lost: (() => void) | undefined }>
   scope: Scope.Closeable
+}
+
+/** Learns what the journal has stored, at the moment of storing. */
+interface JournalObserver {
+  loaded?(key: number, run: LoadedRun | NewRun): void
+  changed?(change: Change): void
+  cancelled?(runId: string): void
 }
 
 const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
@@ -32,7 +41,10 @@ export class Network {
   private readonly turn = Semaphore.makeUnsafe(1)
   private readonly oneTransaction = Semaphore.makeUnsafe(1)
   private readonly ending = Latch.makeUnsafe()
+  readonly observers: Array<JournalObserver> = []
   private reads = 0
+  /** Until when a slow read, or a transaction that locks the database, may keep a process from reading the journal. */
+  private slowUntil = Number.NEGATIVE_INFINITY
   private outage = { from: 0, to: Number.NEGATIVE_INFINITY }
 
   constructor(world: World, storage: Storage) {
@@ -55,7 +67,10 @@ export class Network {
       const wrapped = (...args: ReadonlyArray<unknown>) => {
         // Every journal member is an Effect that needs no services, a function that returns one, or a record of such
         // members.
-        const call = (member as Method)(...args)
+        const call = Effect.map((member as Method)(...args), (result) => {
+          this.report(name, args[0], result)
+          return result
+        })
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
         return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
@@ -70,6 +85,24 @@ export class Network {
       awaitEnd: (run) => this.awaitEnd(real, run),
       own: (changed, lost) => this.own(process!, { changed, lost })
     })
+  }
+
+  /** Whether a process may be unaware of a recent write, because it could not read the journal in time. */
+  mayDelayNews({ isCutOff }: Process): boolean {
+    return isCutOff || this.isRecovering || this.world.now < this.slowUntil + 1000
+  }
+
+  /** The casts follow the signature of the journal's method `name`. */
+  private report(name: string, argument: unknown, result: unknown): void {
+    const isWritten = name === "revise" ? result : name === "commit" && (result === "Written" || result === "Due")
+    const sent = name === "send" ? (result as Delivery) : undefined
+    for (const observer of this.observers) {
+      if (name === "create" && (result as Created).isNew) observer.loaded?.((result as Created).key, argument as NewRun)
+      if (name === "take") for (const run of result as ReadonlyArray<LoadedRun>) observer.loaded?.(run.key, run)
+      if (isWritten) observer.changed?.(argument as Change)
+      if (sent?._tag === "Sent" && /cancel|terminate/.test(sent.message.kind))
+        observer.cancelled?.((argument as NewRun).id)
+    }
   }
 
   /** Releases a process's runs, as a database server does when the connection closes. */
@@ -144,6 +177,7 @@ export class Network {
       database.isExclusive ? time.query(effect) : this.query(effect)
     const held = Effect.gen({ self: this }, function* () {
       const fiber = yield* query(Effect.tap(Effect.forkDetach(whole), () => Deferred.await(called)))
+      if (database.isExclusive) this.slowUntil = Math.max(this.slowUntil, this.world.now + 700)
       yield* Effect.sleep(700)
       const ending = Effect.andThen(Deferred.succeed(mayEnd, undefined), Fiber.join(fiber))
       return yield* query(Effect.tap(ending, () => database.settle))
@@ -197,6 +231,7 @@ export class Network {
     if (process === undefined || process.isBooking) return Effect.void
     if (slowReads && process.slot !== clientSlot && this.reads < 20 * slowReads && ++this.reads % slowReads === 0) {
       this.world.log("the answer to a read is slow")
+      this.slowUntil = this.world.now + 8000
       return Effect.sleep(8000)
     }
     return lag ? Effect.sleep(lag / 5) : Effect.void

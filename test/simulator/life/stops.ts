@@ -1,0 +1,43 @@
+/**
+ * Adds the situations in which a run is most likely to start work too late, to forget a decision, or to miss its
+ * deadline. These use a separate random generator, so the rest of each seed's scenario stays the same.
+ */
+import type { Dice } from "./Dice.ts"
+import { mapSteps } from "./durable.ts"
+import { type Act, allSteps, type Event, type Life, type Step } from "./Life.ts"
+
+/** Ends each child with a shipment, which cannot be undone, and cancels the order while the carrier is failing. */
+export const withShipping = (life: Life, dice: Dice): Life => {
+  if (!dice.has("shipping", 0.7)) return life
+  const shipment = ({ id }: Step): Step => ({
+    id: `${id}z`,
+    retry: dice.pick(["short", "long"]),
+    ...dice.features<Step>({ kind: [0.4, "split", "poll"], concurrency: [0.8, 1], async: [0.4] })
+  })
+  const steps = mapSteps(life.steps, (step) =>
+    step.child ? { ...step, child: { ...step.child, steps: [...step.child.steps, shipment(step)] } } : step
+  )
+  const step = dice.pick(allSteps(steps).filter(({ id }) => id.endsWith("z")))?.id
+  if (step === undefined) return life
+  const downtime: Event = { act: dice.pick(["stop", "kill"]), step, down: 10_000 }
+  const cancel: Event = { act: "cancel", step, after: dice.pick([50, 500, 3000]) }
+  const events = life.noJournal || dice.next() < 0.5 ? [cancel] : [downtime, cancel]
+  return {
+    ...life,
+    steps,
+    faults: [{ step, times: dice.pick([2, 6]) }, ...(life.faults ?? [])],
+    events: [...(life.events ?? []), ...events.filter(({ act }) => dice.allows(`act=${act}`))]
+  }
+}
+
+/** Replaces every crash and deploy with a clean shutdown, after which a run must remember all its decisions. */
+export const withCleanShutdowns = (life: Life, dice: Dice): Life => {
+  if (life.durable === "later" || !dice.allows("act=stop") || !dice.has("cleanShutdowns", 0.4)) return life
+  const clean = <A extends Act>({ hard: _, ...action }: A) =>
+    // Only the optional property `hard` is left out.
+    (["kill", "deploy", "cutOff", "outage"].includes(action.act) ? { ...action, act: "stop" } : action) as A
+  return { ...life, events: (life.events ?? []).map(clean), acts: (life.acts ?? []).map(clean) }
+}
+
+export const withPoisonRuns = (life: Life, dice: Dice): Life =>
+  life.durable === true && dice.has("poison", 0.15) ? { ...life, poison: true, runTimeout: 30_000 } : life

@@ -1,0 +1,15 @@
+/** Checks that every run of `Workflow.durable` gets its whole timeout, and does not stay open beyond it. */
+import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { endedStatuses } from "../world/Network.ts"
+import type { World } from "../world/World.ts"
+
+/** A run may need this long to notice its deadline, because a request that is under way has a grace period. */
+const maxDelayMillis = 30_000
+
+export const judgeDeadline = (world: World, run: LoadedRun, timeoutMillis: number): void => {
+  const { deadline, id, startedAt, status } = run
+  if (deadline === undefined || Math.round(deadline - startedAt) < timeoutMillis)
+    world.violate("a run lacks its whole timeout", `${id} has from ${startedAt} to ${deadline}`)
+  else if (world.now > deadline + maxDelayMillis && !endedStatuses.has(status) && !/paused|undoing/.test(status))
+    world.violate("open after its deadline", `${id} is ${status}`)
+}
