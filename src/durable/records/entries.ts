@@ -54,3 +54,7 @@ export const readOverdue = (run: LoadedRun): string | undefined => {
  */
 export const readLastFinalVisit = (run: LoadedRun): number =>
   runEntries.finalVisit.name in run.cells ? tryOr(() => runEntries.finalVisit.read(run)[0] ?? 0, 0) : 0
+
+/** Whether an operator or a migration moved the run out of step `seq`. */
+export const wasMovedFrom = ({ cells, key }: LoadedRun, seq: number): boolean =>
+  readDeparture(key, seq, cells).how === "moved"

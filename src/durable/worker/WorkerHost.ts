@@ -15,6 +15,7 @@ import type { SlotReservations } from "./claiming/SlotReservations.ts"
 import type { EventWriter } from "./EventWriter.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { Invocation } from "./serverless/Invocation.ts"
+import type { Ancestors } from "./stopping/Ancestors.ts"
 
 /**
  * A run that this process is executing. `seq` numbers its stay in the current state, and increases with each
@@ -31,6 +32,7 @@ export interface WorkerHost {
   readonly journal: Journal
   readonly code: CompiledWorkflow
   readonly options: WorkerOptions
+  readonly ancestors: Ancestors
   readonly eventWriter: EventWriter
   /** `undefined` if none of the workflow's tags has a concurrency limit. */
   readonly abandonedFunctions: AbandonedFunctions | undefined

@@ -2,6 +2,7 @@
  * The view of an `Execution` that its helper classes get. They cannot import the class itself, because it imports them.
  */
 import type { Effect } from "effect"
+import type { RunStatus } from "../../../core/base/status.ts"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { RunJournal } from "../../../core/engine/model.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
@@ -10,6 +11,7 @@ import type { RunEncoder } from "../../encoding/RunEncoder.ts"
 import type { StoreBuffer } from "../../encoding/runStore.ts"
 import type { ValidatedValues } from "../../encoding/ValidatedValues.ts"
 import type { Change, LoadedRun, StatusRecord, Step } from "../../journal/Journal.ts"
+import type { RunGate } from "../stopping/RunGate.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 import type { CurrentVisit } from "./CurrentVisit.ts"
 import type { PendingChange } from "./PendingChange.ts"
@@ -31,6 +33,8 @@ export interface ExecutionCore extends RunJournal {
   /** Every journal write replaces this object, so helpers must not hold on to it. */
   readonly pending: PendingChange
   readonly stop: StopController
+  readonly gate: RunGate
+  readonly status: RunStatus
   readonly isReleased: boolean
   readonly continuingStatus: StatusRecord
   readonly writeMetadata: Effect.Effect<void>

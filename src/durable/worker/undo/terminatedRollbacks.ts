@@ -6,12 +6,10 @@ import { Cause, Effect } from "effect"
 import { CompensationFailed } from "../../../core/base/Errors.ts"
 import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
 import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
+import { rollbackOf } from "../../journal/runStatus.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
 import { statusRecord } from "../execution/nextStatus.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
-
-export const rollbackOf = ({ notes, reason, status }: LoadedRun): CheckpointData["undoing"] =>
-  status === "undoing" ? { reason } : parseCheckpoint(notes).undoing
 
 export type OperatorCommand = "cancel" | "terminate" | undefined
 
