@@ -1,7 +1,16 @@
 /** Serializes the `Cause` of a failure for the journal, and reads it back. */
 import { Cause, Record, Schema } from "effect"
 import { AnyError } from "../../core/base/causeJson.ts"
-import { CompensationFailed, RunCancelled, RunTimeout } from "../../core/base/Errors.ts"
+import {
+  BranchTimeout,
+  CompensationFailed,
+  JoinTimeout,
+  PollExhausted,
+  Rejected,
+  RunCancelled,
+  RunTimeout,
+  StateTimeout
+} from "../../core/base/Errors.ts"
 import { aggregateErrorTags, errorJsonLimits, errorToJson, isJsonObject } from "../../core/base/errorJson.ts"
 import { formatCauseLine, formatErrorLine, isInstance } from "../../core/base/formatErrorLine.ts"
 import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
@@ -15,8 +24,10 @@ export interface CauseCodec {
    */
   readonly encode: (cause: Cause.Cause<unknown>) => string
   readonly decode: (text: string) => Cause.Cause<unknown>
-  /** Serializes a cause without truncating it. */
+  /** Serializes a cause that a restart replays to a retry or a catch, without truncating it. */
   readonly encodeWhole: (cause: Cause.Cause<unknown>) => string
+  /** Like `decode`, but also restores the class of the errors that Sluice raises for a step, even if undeclared. */
+  readonly decodeWhole: (text: string) => Cause.Cause<unknown>
 }
 
 /** Small enough to fit into a Durable Object row together with a payload and a checkpoint. */
@@ -31,7 +42,23 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
   const declared = (failure && withOptionalRefinements(failure as Schema.Top)) as
     | Schema.Codec<unknown, unknown>
     | undefined
-  const causeSchema = causeJsonSchema(declared === undefined ? [] : [declared])
+  const final = makeCodec(declared, [])
+  let replayed: ReturnType<typeof makeCodec> | undefined
+  const getReplayed = () => (replayed ??= makeCodec(declared, stepErrors))
+  return {
+    encode: (cause) => final.encode(cause, stringifyWithinLimit),
+    decode: final.decode,
+    encodeWhole: (cause) => getReplayed().encode(cause, JSON.stringify),
+    decodeWhole: (text) => getReplayed().decode(text)
+  }
+}
+
+type ErrorSchema = Schema.Codec<unknown, unknown>
+
+const stepErrors = [Rejected, StateTimeout, JoinTimeout, BranchTimeout, PollExhausted] as const
+
+const makeCodec = (declared: ErrorSchema | undefined, undeclared: ReadonlyArray<ErrorSchema>) => {
+  const causeSchema = causeJsonSchema(declared === undefined ? undeclared : [declared, ...undeclared])
   const encodeKnown = Schema.encodeUnknownSync(causeSchema)
   const decode = Schema.decodeUnknownSync(causeSchema)
   // A failure may contain a value that its schema cannot encode. Each fallback encoder accepts more values, but keeps
@@ -58,11 +85,7 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
       encodeKnown(Cause.die(formatCauseLine(cause, (error) => formatErrorLine(errorToJson(error)))))
     )
   }
-  return {
-    encode: (cause) => encode(cause, stringifyWithinLimit),
-    encodeWhole: (cause) => encode(cause, JSON.stringify),
-    decode: (text) => decode(JSON.parse(text))
-  }
+  return { encode, decode: (text: string): Cause.Cause<unknown> => decode(JSON.parse(text)) }
 }
 
 /**

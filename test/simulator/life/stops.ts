@@ -30,13 +30,22 @@ export const withShipping = (life: Life, dice: Dice): Life => {
   }
 }
 
-/** Replaces every crash and deploy with a clean shutdown, after which a run must remember all its decisions. */
+/** Replaces every crash and deploy with a clean shutdown, and adds one while a step is failing. */
 export const withCleanShutdowns = (life: Life, dice: Dice): Life => {
-  if (life.durable === "later" || !dice.allows("act=stop") || !dice.has("cleanShutdowns", 0.4)) return life
+  if (life.noJournal || life.durable === "later" || !dice.allows("act=stop") || !dice.has("cleanShutdowns", 0.4))
+    return life
   const clean = <A extends Act>({ hard: _, ...action }: A) =>
     // Only the optional property `hard` is left out.
     (["kill", "deploy", "cutOff", "outage"].includes(action.act) ? { ...action, act: "stop" } : action) as A
-  return { ...life, events: (life.events ?? []).map(clean), acts: (life.acts ?? []).map(clean) }
+  const step = dice.pick(allSteps(life.steps)).id
+  const shutdown: Event = { act: "stop", step, ...dice.pick([{ nth: 2 }, { nth: 3, after: 50 }, { on: "refund" }]) }
+  return {
+    ...life,
+    grace: dice.pick([0, 100]),
+    faults: [{ step, how: "after", times: 99 }, { step, refund: true, how: "after" }, ...(life.faults ?? [])],
+    events: [shutdown, ...(life.events ?? []).map(clean)],
+    acts: (life.acts ?? []).map(clean)
+  }
 }
 
 export const withPoisonRuns = (life: Life, dice: Dice): Life =>

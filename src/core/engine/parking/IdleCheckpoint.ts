@@ -55,14 +55,17 @@ export class IdleCheckpoint {
   nextStallCheck: number | undefined
   /** Whether all of the run's work was waiting when its progress was saved. */
   readonly wasIdle: boolean
+  /** How many of the state's catch functions are executing. A restart makes their store changes again. */
+  runningCatches = 0
 
   constructor(
     positions: Readonly<Record<string, Position>> | undefined,
-    failures: Iterable<readonly [string, Cause.Cause<unknown>]>
+    failures: Iterable<readonly [string, Cause.Cause<unknown>]>,
+    wasInterrupted: boolean
   ) {
     this.positions = new ResumableRecords(Object.entries(positions ?? {}))
     this.failures = new ResumableRecords(failures)
-    this.wasIdle = positions !== undefined
+    this.wasIdle = positions !== undefined && !wasInterrupted
   }
 
   /**

@@ -34,19 +34,19 @@ export const runOrReplayFailure = (
   )
 }
 
-/** Runs an undo, and keeps `cause` in the checkpoint under `name` until the undo ends. */
-export const withRecordedFailure = (
+/** Runs an undo or a catch, and keeps `cause` in the checkpoint under `name` until it ends. */
+export const withRecordedFailure = <A, E, R>(
   journal: RunJournal | undefined,
   name: string,
   cause: Cause.Cause<unknown>,
-  undo: Effect.Effect<void>
-): Effect.Effect<void> =>
+  handling: Effect.Effect<A, E, R>
+): Effect.Effect<A, E, R> =>
   journal === undefined
-    ? undo
+    ? handling
     : Effect.suspend(() => {
         const { all } = journal.waits.notes.failures
         all.set(name, cause)
-        return Effect.onExitPrimitive(undo, () => void all.delete(name))
+        return Effect.onExitPrimitive(handling, () => void all.delete(name))
       })
 
 /** Returns the cause that was recorded under `name` before the run was unloaded. Later calls return `undefined`. */
