@@ -1,0 +1,26 @@
+/** Decides whether a failure would look the same to a `.catch` after it has been read back from the journal. */
+import { Cause, Equal } from "effect"
+import { localPrototypeOf } from "../../../core/base/realms.ts"
+import type { CauseCodec } from "../../encoding/causeCodec.ts"
+
+/**
+ * `json` is the encoded `cause`. A declared error only has to survive its schema. An undeclared `Rejected` must also
+ * keep the class of what was thrown, because a catch may test for it.
+ */
+export const isStoredFaithfully = (codec: CauseCodec, cause: Cause.Cause<unknown>, json: string): boolean => {
+  if (isSameCause(cause, codec.decode(json))) return true
+  const replayed = codec.decodeWhole(json)
+  return isSameCause(cause, replayed) && thrownClassOf(cause) === thrownClassOf(replayed)
+}
+
+const thrownClassOf = (cause: Cause.Cause<unknown>): unknown => classOf(Object(Cause.squash(cause)).cause)
+
+const isSameCause = (a: Cause.Cause<unknown>, b: Cause.Cause<unknown>): boolean =>
+  a.reasons.every((reason, index) => {
+    const read = b.reasons[index]
+    if (!Cause.isFailReason(reason)) return Cause.isInterruptReason(reason)
+    if (read === undefined || !Cause.isFailReason(read)) return false
+    return classOf(reason.error) === classOf(read.error) && Equal.equals(reason.error, read.error)
+  })
+
+const classOf = (error: unknown): unknown => Object(localPrototypeOf(Object(error))).constructor
