@@ -48,5 +48,13 @@ export const withCleanShutdowns = (life: Life, dice: Dice): Life => {
   }
 }
 
-export const withPoisonRuns = (life: Life, dice: Dice): Life =>
-  life.durable === true && dice.has("poison", 0.15) ? { ...life, poison: true, runTimeout: 30_000 } : life
+/** Leaves out terminations, because an operator may retry a terminated poison run, unlike other runs that have ended. */
+export const withPoisonRuns = (life: Life, dice: Dice): Life => {
+  if (life.durable !== true || !dice.has("poison", 0.15)) return life
+  return {
+    ...life,
+    poison: true,
+    runTimeout: 30_000,
+    events: (life.events ?? []).filter(({ act }) => act !== "suspend")
+  }
+}

@@ -39,7 +39,9 @@ export class Unloading {
     if (before === undefined || (hasBranches(step) && step.retry && step.each)) return
     if (attempt < before.attempt && !this.caught.has(name.slice(0, name.lastIndexOf("/"))))
       world.violate("attempts start over", `${id}: ${attempt} after ${before.attempt}`)
-    if (attempt === before.attempt && isNewKey) world.violate("an undone attempt is repeated", id)
+    // `Halt` interrupts and undoes the work, which has to be repeated if a shutdown then interrupts the signal.
+    const mayBeHalted = world.life.events?.some(({ act }) => act === "halt")
+    if (attempt === before.attempt && isNewKey && !mayBeHalted) world.violate("an undone attempt is repeated", id)
   }
 
   recordCatch({ run }: Context, visit: string): void {

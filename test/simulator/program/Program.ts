@@ -108,7 +108,8 @@ export class Program {
     const visit = visitIn(context, step)
     if (!this.counts(step, context)) return visit
     judgePrices(world, this.release, context)
-    this.business.stops.judgeStart(context.run.id, visit, this.process)
+    // A `Durable.once` step is already under way while it waits for a database connection.
+    if (step.kind !== "once") this.business.stops.judgeStart(context.run.id, visit, this.process)
     diary.begin({ visit, path: context.payload.path, at: world.now })
     if (step.sharedRate) diary.turns.push({ at: world.now, by: this.process })
     world.step = step.id

@@ -22,7 +22,7 @@ class Trip extends Workflow.define("Trip")
   .start("Stay") {}
 
 /** Runs a trip and its child, a hotel booking that takes an hour to undo. */
-const live = (deeds: Deeds) =>
+const live = (deeds: Deeds, payMillis = 0) =>
   Layer.provideMerge(
     Durable.layer(
       Trip.implement({
@@ -38,7 +38,7 @@ const live = (deeds: Deeds) =>
               "1 hour"
             )
         }),
-        Pay: Hotel.wait("Pay", { Paid: ({ to }) => to.Booked() })
+        Pay: Hotel.wait("Pay", { Paid: ({ to }) => Effect.as(Effect.sleep(payMillis), to.Booked()) })
       })
     )
   )
@@ -76,15 +76,15 @@ it.effect(
     return Effect.gen(function* () {
       yield* Durable.start(Trip, undefined, { id: "t" })
       yield* Effect.sleep("1 minute")
-      yield* Durable.cancel(Trip, "t")
-      yield* Effect.sleep("30 seconds")
       yield* Durable.signal(Hotel, (yield* hotel).id, { signal: "Paid", payload: undefined })
+      yield* Effect.sleep("1 second")
+      yield* Durable.cancel(Trip, "t")
       yield* Effect.sleep("2 hours")
       assert.strictEqual((yield* Durable.get(Trip, "t")).status, "cancelled")
       assert.strictEqual((yield* hotel).status, "undone")
       assert.deepStrictEqual(deeds.takeAll(), ["unbook"])
     }).pipe(
-      Effect.provide(Layer.provideMerge(live(deeds), clients)),
+      Effect.provide(Layer.provideMerge(live(deeds, 30_000), clients)),
       Effect.provideService(Durable.Journal, {
         ...journal,
         // The cancellation takes a minute to reach the child.

@@ -186,7 +186,7 @@ class Search extends Workflow.define("Search")
   .start("Ask") {}
 
 it.effect(
-  "after a process restart, `forEach` items that were still running start again from attempt 1, and completed items do not run again",
+  "after a process restart, `forEach` items that were still running repeat only their interrupted attempt, and completed items do not run again",
   () =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -229,7 +229,7 @@ it.effect(
         yield* TestClock.adjust("2 hours")
         return yield* Fiber.join(run)
       }).pipe(Effect.provide(live(["bb"])))
-      assert.deepStrictEqual(log.toSorted(), ["bb 1", "bb 2", "ccc 1", "ccc 2"])
+      assert.deepStrictEqual(log.toSorted(), ["bb 2", "ccc 2"])
       assert.deepStrictEqual(outcome.payload, [1, 2, 0])
     })
 )
