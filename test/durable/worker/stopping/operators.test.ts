@@ -1,0 +1,109 @@
+/** An operator who knows what happened at the bank can continue a blocked order in any way. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { fork } from "../../../../src/durable/client/operations.ts"
+import { makeClientForRun } from "../../../../src/operate/cli/journal.ts"
+import { type Bank, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
+
+const blockInCharge = function* (bank: Bank) {
+  bank.losing.add("ada")
+  yield* boot(Durable.layer(orderOf(bank)))
+  yield* Durable.start(Order, "ada", { id: "o" })
+  expect((yield* orderAfter("1 minute")).status).toBe("blocked")
+}
+
+it.live.each([{ Declined: undefined }, { Shipped: undefined }])(
+  "moving a blocked charge keeps the money, and warns that nothing was undone (to: %o)",
+  (from) =>
+    play(function* ({ bank, warnings }) {
+      yield* blockInCharge(bank)
+      yield* Durable.retry(Order, "o", { from: from as { Declined: undefined } })
+      expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual(["done", ["+ada"]])
+      expect(warnings).toEqual([expect.stringContaining("without undoing its failed work")])
+    })
+)
+
+it.live("an order that was refunded by hand can be placed again after `resolve`", () =>
+  play(function* ({ bank }) {
+    yield* blockInCharge(bank)
+    bank.down.add("refund")
+    yield* Effect.andThen(Durable.cancel(Order, "o"), Effect.sleep("1 minute"))
+    bank.down.clear()
+    bank.losing.clear()
+    yield* bank.refund({ run: { workKey: bank.calls[0]!.key, idempotencyKey: "by hand" } })
+    yield* Durable.resolve(Order, "o", "refunded by hand")
+    yield* Durable.retry(Order, "o", { visit: 0 })
+    expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual([
+      "done",
+      ["+ada", "-ada", "+ada", "+parcel"]
+    ])
+  })
+)
+
+it.live.each([
+  { act: "cancel", status: "cancelled", statement: [] },
+  { act: "retry", status: "done", statement: ["+ada", "+parcel"] }
+])(
+  "a charge that never reached the bank ends cleanly after a deploy adds `.undo` (action: $act)",
+  ({ act, statement, status }) =>
+    play(function* ({ bank }) {
+      bank.down.add("ada")
+      yield* Durable.start(Order, "ada", { id: "o" })
+      yield* Effect.delay(
+        yield* boot(Durable.layer(Order.implement({ Charge: chargeOf(bank), Ship: shipOf(bank) }))),
+        1000
+      )
+      bank.down.clear()
+      yield* Effect.andThen(boot(Durable.layer(orderOf(bank))), Effect.sleep(1000))
+      yield* act === "cancel" ? Durable.cancel(Order, "o") : Durable.retry(Order, "o")
+      expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual([status, statement])
+    })
+)
+
+describe("a till that counts signals", () => {
+  class Till extends Workflow.define("Till")
+    .signal("Pay")
+    .signal("Note")
+    .state("Open", Schema.Int, ["Open", "Closed"])
+    .exit("Closed")
+    .start("Open") {}
+  const tills = Durable.layer(
+    Till.implement({
+      Open: Till.wait("Open", {
+        Pay: ({ payload, to }) => (payload < 9 ? to.Open(payload + 1) : to.Closed()),
+        Note: ({ stay }) => stay()
+      })
+    })
+  )
+
+  it.live("an id that two signals share, or that begins with the signal's name, is handled once", () =>
+    play(function* () {
+      const counting = Effect.gen(function* () {
+        yield* Durable.start(Till, 0, { id: "t" })
+        yield* Durable.signal(Till, "t", { signal: "Note", id: "a" })
+        for (const id of ["a", "a", "Pay/b", "Pay/b"]) yield* Durable.signal(Till, "t", { signal: "Pay", id })
+        return (yield* Effect.delay(Durable.get(Till, "t"), 1000)).payload
+      })
+      expect(yield* Effect.provide(counting, tills)).toBe(2)
+    })
+  )
+
+  it.live("a fork by the CLI's client inherits the timeout of `Workflow.durable`, but not of `Workflow.define`", () =>
+    play(function* ({ bank }) {
+      const journal = yield* Durable.Journal
+      yield* blockInCharge(bank)
+      yield* Effect.provide(
+        Effect.andThen(Durable.start(Till, 0, { id: "o", timeout: 5000 }), Effect.sleep(1000)),
+        tills
+      )
+      const timeoutOfFork = Effect.fnUntraced(function* (workflow: string) {
+        yield* fork(yield* makeClientForRun(journal, (yield* journal.find(workflow, "o"))!), "o", 0, "fork")
+        const { deadline, startedAt } = (yield* journal.find(workflow, "fork"))!
+        return deadline && deadline - startedAt
+      })
+      expect(yield* Effect.forEach(["Order", "Till"], timeoutOfFork)).toEqual([7 * 86_400_000, undefined])
+    })
+  )
+})
