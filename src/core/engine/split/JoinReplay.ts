@@ -7,7 +7,7 @@
  */
 import { Cause, Exit } from "effect"
 import type { AnyExit } from "../effectInternals.ts"
-import type { RunJournal } from "../model.ts"
+import type { JournalWaits, RunJournal } from "../model.ts"
 import { branchRecord, losingBranchRecord } from "../storedNames.ts"
 import { type Branch, type BranchSource, ListSource, type StreamSource } from "./branchSources.ts"
 import { ResumedStreamSource } from "./resumedItems.ts"
@@ -59,7 +59,7 @@ export class JoinReplay {
     const { maxConcurrency, tally } = this.fanOut
     for (const branch of branches) {
       this.setStatus(branch, "expected")
-      if (this.hasRecordedFailure(branch)) this.failedBefore.add(branch)
+      if (hasRecordedFailure(this.journal.waits, branch)) this.failedBefore.add(branch)
     }
     // The restart may have interrupted a branch after a side effect. Without an `unfinished` compensation, the branch
     // must run again before it can be undone. If completed branches went first, the join could decide before that rerun
@@ -70,12 +70,6 @@ export class JoinReplay {
       branches.some(({ kind }) => kind.undo) &&
       branches.some(({ kind, named }) => !kind.unfinished && !this.storedByName.has(named.name))
     if (!mustRerunLosers) branches.sort(this.byRank)
-  }
-
-  private hasRecordedFailure({ kind, named: { name } }: Branch): boolean {
-    const { failures } = this.journal.waits.notes
-    if (kind.policies.length === 0 && failures.peek(branchRecord(name, "work", 0)) !== undefined) return true
-    return failures.peek(losingBranchRecord(name))?.reasons.some(Cause.isFailReason) === true
   }
 
   private readonly byRank = (a: Branch, b: Branch): number => this.rankOf(a) - this.rankOf(b)
@@ -146,4 +140,13 @@ export class JoinReplay {
     // A percentage is only reached once all items are read. Until then, it would count late results too.
     return mayReadMore && isLate && tally.rule.needsTotal?.(tally) === true
   }
+}
+
+/** Whether a branch will fail as it did before the restart, without executing again. */
+export const hasRecordedFailure = (
+  { notes: { failures } }: JournalWaits,
+  { kind, named: { name } }: Branch
+): boolean => {
+  if (kind.policies.length === 0 && failures.peek(branchRecord(name, "work", 0)) !== undefined) return true
+  return failures.peek(losingBranchRecord(name))?.reasons.some(Cause.isFailReason) === true
 }

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { untyped } from "../../../support/loose.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { abruptly, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
 
@@ -79,13 +80,10 @@ it.live("an order that waits for an operator's decision is refunded at its deadl
     let version = 0
     const Ship = Order.forEach(
       "Ship",
-      () => [{ version: version++ }],
+      () => untyped<Array<string>>([{ version: version++ }]),
       ({ run }) => bank.pay("parcel", run)
     ).join(Join.all, ({ to }) => to.Shipped())
-    const workers = Durable.layer(
-      Order.implement({ Charge: chargeOf(bank).undo(bank.refund), Ship: Ship as never }),
-      abruptly
-    )
+    const workers = Durable.layer(Order.implement({ Charge: chargeOf(bank).undo(bank.refund), Ship }), abruptly)
     bank.slow.set("parcel", 60_000)
     yield* Durable.start(Order, "ada", { id: "o", timeout: "10 minutes" })
     yield* Effect.delay(yield* boot(workers), 1000)

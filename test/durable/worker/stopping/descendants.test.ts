@@ -76,7 +76,8 @@ describe.each(Struct.keys(shipments(new Bank())))("children that are about to sh
   const begin = function* (bank: Bank, timeout?: number) {
     bank.down.add("parcel")
     bank.slow.set("refund", 15_000)
-    const workers = Durable.layer(shipments(bank)[way], abruptly)
+    const order: Workflow.Workflow<typeof Order, unknown, never> = shipments(bank)[way]
+    const workers = Durable.layer(order, abruptly)
     yield* Durable.start(Batch, rows, { id: "b", timeout })
     return { workers, stopOrders: yield* boot(workers) }
   }

@@ -84,9 +84,9 @@ describe("a till that counts signals", () => {
         yield* Durable.start(Till, 0, { id: "t" })
         yield* Durable.signal(Till, "t", { signal: "Note", id: "a" })
         for (const id of ["a", "a", "Pay/b", "Pay/b"]) yield* Durable.signal(Till, "t", { signal: "Pay", id })
-        return (yield* Effect.delay(Durable.get(Till, "t"), 1000)).payload
+        return yield* Effect.delay(Durable.get(Till, "t"), 1000)
       })
-      expect(yield* Effect.provide(counting, tills)).toBe(2)
+      expect(yield* Effect.provide(counting, tills)).toMatchObject({ payload: 2 })
     })
   )
 

@@ -169,7 +169,8 @@ it.live.each(["order", "batch"])(
       yield* run === "order"
         ? Durable.start(Order, "a", { id: "o", compensationTimeout: 1000 })
         : Durable.start(Batch, ["a", "b"], { id: "b" })
-      yield* Effect.delay(run === "order" ? Durable.cancel(Order, "o") : Durable.cancel(Batch, "b"), 1000)
+      yield* Effect.sleep(1000)
+      yield* run === "order" ? Durable.cancel(Order, "o") : Durable.cancel(Batch, "b")
       yield* Effect.delay(Effect.sync(die), 1000)
       const statuses = (yield* Effect.delay(Durable.list(Order), "5 minutes")).map(({ status }) => status)
       expect(bank.timesOf("refund").map((at) => at >= 32_000 && "cancelled")).toEqual(statuses)
