@@ -15,5 +15,7 @@ export const takePlaygroundScreenshot = (path: string): Promise<void> =>
     await waitForRun(page, "Ended at Shipped")
     await replaceProgram(page, brokenSource("Race"))
     await waitForCompiler(page, "1 error")
+    // The page fades a run that is out of date, which would make it hard to read in the README.
+    await page.locator("#panels").evaluate((panels) => panels.style.setProperty("opacity", "1"))
     await page.screenshot({ path })
   })
