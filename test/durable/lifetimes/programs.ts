@@ -301,6 +301,35 @@ export const programs = {
     observe: later((t) => t.calls.length),
     expected: [3, 3, 3, 5, 5, 5, 5]
   },
+  "an attempt that a shutdown interrupts": {
+    rows: ["wasInterrupted"],
+    work: (W, t) =>
+      W.task("Work", (c) =>
+        Effect.as(
+          c.attempt === 1 ? Effect.andThen(t.call("pay", c), Effect.fail("down")) : beforeOperation(Effect.never),
+          c.to.Hold()
+        )
+      ).retry({ times: 1 }),
+    observe: minutes,
+    expected: ["0", "0", "0", "0 70", "0 70", refused, "0 70"]
+  },
+  "the list of a paused `forEach`": {
+    rows: ["items"],
+    work: (W, t) =>
+      W.forEach(
+        "Work",
+        () => (t.calls.length === 0 ? ["a", "b"] : ["a", "c"]),
+        (c) => t.call(c.item, c)
+      )
+        .policy((item) =>
+          item.guard(Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 1, window: "1 hour" } } })))
+        )
+        .journal(Schema.Void)
+        .join(Join.all, ({ to }) => to.Hold()),
+    prepare: (t) => Effect.andThen(t.act(Durable.pause(t.Case, t.id)), t.act(Durable.resume(t.Case, t.id))),
+    observe: later((t) => t.calls.at(-1)?.name),
+    expected: ["b", "b", "b", "c", "c", "c", "c"]
+  },
   "a step's timeout": {
     rows: ["limits"],
     work: (W) => waiting(W).timeout("3 hours"),
