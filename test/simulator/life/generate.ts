@@ -66,7 +66,7 @@ const firstSeedWithUndo = 1_000_000
 export const firstSeedWithBacklog = 2_000_000
 
 /** Only seeds from here on use `Join.allSettled({ until })` and `since: "first"`. */
-export const firstSeedWithUntil = 3_000_000
+export const firstSeedWithUntil = 1_000_000_000
 
 /** Only seeds from here on use shipments and poison runs, or replace their crashes with clean shutdowns. */
 export const firstSeedWithStops = 1_100_000_000

@@ -1,15 +1,19 @@
 /** Checks that every run of `Workflow.durable` gets its whole timeout, and does not stay open beyond it. */
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { rollbackOf } from "../../../src/durable/journal/runStatus.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 
 /** A run may need this long to notice its deadline, because a request that is under way has a grace period. */
 const maxDelayMillis = 30_000
 
+/** A rollback outlasts the deadline, even if it is blocked: ending the run would lose its refunds. */
+const mayStayOpen = (run: LoadedRun): boolean => /paused|undoing/.test(run.status) || rollbackOf(run) !== undefined
+
 export const judgeDeadline = (world: World, run: LoadedRun, timeoutMillis: number): void => {
   const { deadline, id, startedAt, status } = run
   if (deadline === undefined || Math.round(deadline - startedAt) < timeoutMillis)
     world.violate("a run lacks its whole timeout", `${id} has from ${startedAt} to ${deadline}`)
-  else if (world.now > deadline + maxDelayMillis && !endedStatuses.has(status) && !/paused|undoing/.test(status))
+  else if (world.now > deadline + maxDelayMillis && !endedStatuses.has(status) && !mayStayOpen(run))
     world.violate("open after its deadline", `${id} is ${status}`)
 }
