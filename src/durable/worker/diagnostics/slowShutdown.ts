@@ -34,7 +34,7 @@ export const awaitStragglers = Effect.fnUntraced(function* (
 })
 
 const abandon = (execution: Execution): Effect.Effect<void> => {
-  const { id, state, workflow } = execution.run
+  const { id, state, workflow } = execution.owned.run
   const open = [...execution.promises.open]
   const pending = open.some(({ kind }) => kind === "Promise")
     ? `a Promise of state '${state}' has not settled`
@@ -47,9 +47,9 @@ const abandon = (execution: Execution): Effect.Effect<void> => {
   return Effect.andThen(Effect.andThen(warning, execution.abandon()), cutOff)
 }
 
-const warnOfDelay = ({ run: { id, state, workflow } }: Execution): Effect.Effect<void> =>
+const warnOfDelay = ({ owned: { run } }: Execution): Effect.Effect<void> =>
   Effect.logWarning(
-    `Workflow '${workflow}' cannot stop yet: run '${id}' is in a finalizer, a write or an uninterruptible Effect of state '${state}'. Shutdown will continue when that finishes`
+    `Workflow '${run.workflow}' cannot stop yet: run '${run.id}' is in a finalizer, a write or an uninterruptible Effect of state '${run.state}'. Shutdown will continue when that finishes`
   )
 
 /**
@@ -61,7 +61,9 @@ export const warnOfLongSteps = (
   active: ActiveRuns,
   { began, timeout }: Invocation
 ): Effect.Effect<void> => {
-  const long = [...active.all.values()].filter(({ visit }) => visit.begins <= began + timeout / 10)
+  const long = Array.from(active.all.values(), ({ owned }) => owned).filter(
+    ({ visit }) => visit.begins <= began + timeout / 10
+  )
   const examples = new Map(long.map(({ loaded, run }) => [run.node.name, loaded.id]))
   return Effect.forEach(
     examples,

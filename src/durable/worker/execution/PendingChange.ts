@@ -3,7 +3,34 @@
  * handler answers a request just as a branch ends, the branch's write also consumes the signal and stores the reply. If
  * the journal rejects the write, all the updates become pending again.
  */
-import type { Part, PartKey } from "../../journal/Journal.ts"
+import type { Change, Part, PartKey, Step } from "../../journal/Journal.ts"
+
+/** The fields of a journal change that callers of `write` provide. The `RunWriter` fills in the rest. */
+export type PartialChange = Pick<Change, "next" | "standing" | "taken" | "parts" | "settled" | "cells" | "isFinal"> & {
+  /** Whether something other than the state's main handler chose the transition. */
+  readonly isChosenAside?: boolean
+  readonly finalized?: FinalizedSteps | undefined
+  /**
+   * If true, a store value that cannot be serialized fails the run, as it would at a transition, instead of being
+   * dropped.
+   */
+  readonly needsStore?: boolean
+}
+
+/**
+ * Completed steps that can no longer be undone because the run enters a final state or exit. The journal deletes their
+ * undo records.
+ */
+export interface FinalizedSteps {
+  /** The sequence number of the run's entry into the final state or exit. */
+  readonly seq: number
+  readonly steps: ReadonlyArray<Step>
+  /**
+   * True if this write is the one that enters the final state. The journal must then reject the write if the run has
+   * already been cancelled.
+   */
+  readonly isEntering: boolean
+}
 
 type EncodedEntries = Record<string, string | null>
 

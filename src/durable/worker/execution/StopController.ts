@@ -22,6 +22,7 @@ export class StopController {
   blockedFor: { readonly reason: string; readonly undecided: Undecided } | undefined
   /** The failure that is about to block the run, if its workflow has `onFailure: "block"`. */
   failure: Cause.Cause<unknown> | undefined
+  cancelledAtMillis: number | undefined
   private releasedLatch: Latch.Latch | undefined
   private terminatedLatch: Latch.Latch | undefined
   /** True if a termination has interrupted a compensation, or prevented one from starting. */

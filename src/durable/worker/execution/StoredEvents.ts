@@ -7,23 +7,30 @@ import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import { writeEvents } from "../../encoding/runStore.ts"
 import { eventEntryName } from "../../journal/storedNames.ts"
-import { ExecutionHelper } from "./ExecutionCore.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
 
-export class StoredEvents extends ExecutionHelper {
+export class StoredEvents {
+  private readonly owned: OwnedRun
+
+  constructor(owned: OwnedRun) {
+    this.owned = owned
+  }
+
   emitted(state: string, event: string, payload: unknown): void {
-    const { cells, isReleased, run } = this.execution
+    const { cells, isReleased, run } = this.owned
     // Ignore events that are emitted after the run has left the state, or after this process has given up the run.
     if (isReleased || state !== run.state) return
     cells.keepEvent(eventEntryName(event), () => this.encode(event, payload))
-    this.host.eventWriter.add(this)
+    this.owned.host.eventWriter.add(this)
   }
 
   private encode(event: string, payload: unknown): string | undefined {
-    const { execution, host } = this
+    const { owned } = this
+    const { host } = owned
     try {
-      return execution.encoder.encodeStoreValue(eventEntryName(event), payload)
+      return owned.encoder.encodeStoreValue(eventEntryName(event), payload)
     } catch (error) {
-      const { id, workflow } = execution.run
+      const { id, workflow } = owned.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
       const warning = warnOnce(host.eventWriter, event, `${problem}: ${formatErrorLine(error)}`)
       if (warning !== undefined) host.fork(warning)
@@ -33,11 +40,11 @@ export class StoredEvents extends ExecutionHelper {
 
   get writeEvents(): Effect.Effect<void> {
     return Effect.suspend(() => {
-      const { cells, isReleased, key, seq } = this.execution
+      const { cells, isReleased, key, seq } = this.owned
       const events = cells.unwrittenEvents
       const entries = isReleased ? {} : writeEvents(events)
       if (Record.isEmptyRecord(entries)) return Effect.void
-      return Effect.map(this.host.commit({ run: key, seq, cells: entries }), (committed) => {
+      return Effect.map(this.owned.host.commit({ run: key, seq, cells: entries }), (committed) => {
         // A result of `Lost` needs no handling. It means that a transition was written first, and that write included
         // these events.
         if (committed === "Written") cells.markEventsWritten(events)

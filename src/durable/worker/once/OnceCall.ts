@@ -22,9 +22,8 @@ import { backoff, retryWhileUnavailable } from "../../journal/retryWhileUnavaila
 import { onceRowName, retainedRowName } from "../../journal/storedNames.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import { type OnceRow, type RecordedEvents, undecodedPayload, writeEvents } from "../../records/once.ts"
-import type { ExecutionCore } from "../execution/ExecutionCore.ts"
+import type { OwnedRun } from "../execution/OwnedRun.ts"
 import { earlierResult, workWithKey } from "./earlierResults.ts"
-import { OnceResults } from "./OnceResults.ts"
 import {
   deleteLater,
   deleteUnneededRows,
@@ -39,9 +38,9 @@ import { judgeCommittedRow, judgeOnceCall, type KnownResults } from "./onceRules
 import { isChanged, restoreStore, restoreStoreOnFailure, snapshotStore } from "./onceStore.ts"
 import { resolveResultVersion } from "./onceVersions.ts"
 import {
-  executionOf,
   isFinishedTimerCall,
   mayRepeat,
+  onceHostOf,
   type RunProgress,
   signalNumberOf,
   trackRowNeed
@@ -90,7 +89,7 @@ const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
  * `signal` is the message number.
  */
 const interruptIfStepEnded = (
-  { host: { journal }, key: run, run: { id, workflow } }: ExecutionCore,
+  { host: { journal }, key: run, run: { id, workflow } }: OwnedRun,
   seq: number,
   key: string,
   signal: number | undefined,
@@ -136,15 +135,15 @@ type Recorded = KnownResults["recorded"]
 
 /** Finds out which handler of the run is calling, and which earlier steps it may be repeating. */
 const locateCall = (run: Run, { key, store }: CallSite) => {
-  const execution = executionOf(run)
+  const owned = onceHostOf(run)?.owned
   const turn = run.turns.find((turn) => turn.isCalling && turn.store === unwrapStore(store))
   const signal = turn?.signal
-  const visitResults = execution && OnceResults.of(execution)
-  const repeated = execution?.earlier?.workOf(run.seq)
+  const visitResults = onceHostOf(run)?.onceResults()
+  const repeated = owned?.earlier?.workOf(run.seq)
   const repeater = findRepeatingAncestor(run)
   return {
     run,
-    execution,
+    owned,
     seq: run.seq,
     codecs: codecsOf(run.machine.graph),
     // Row names use the run's id plus a random suffix, because a deleted run or another workflow's run may have the
@@ -159,7 +158,7 @@ const locateCall = (run: Run, { key, store }: CallSite) => {
     results: signal === undefined ? visitResults : undefined,
     workResults: turn === undefined ? visitResults : undefined,
     earlier: workWithKey(repeated, key),
-    isRepeating: repeated !== undefined || (execution?.earlier?.unrepeated.length ?? 0) > 0,
+    isRepeating: repeated !== undefined || (owned?.earlier?.unrepeated.length ?? 0) > 0,
     repeater,
     repeaterSeq: repeater.seq
   }
@@ -199,12 +198,12 @@ export class OnceCall {
   }
 
   private *readRecorded(): Steps<Recorded> {
-    const { earlier, execution, isWork, key, results, run } = this.site
-    if (execution === undefined || results === undefined) return undefined
+    const { earlier, owned, isWork, key, results, run } = this.site
+    if (owned === undefined || results === undefined) return undefined
     let recorded: Recorded = results.get(key)
     if (recorded === undefined && earlier.length > 0) {
-      const reading = earlierResult(execution.host, earlier, key, !isWork)
-      recorded = yield* retryWhileUnavailable(execution.host.journal, run.workflow, reading)
+      const reading = earlierResult(owned.host, earlier, key, !isWork)
+      recorded = yield* retryWhileUnavailable(owned.host.journal, run.workflow, reading)
     }
     return recorded === "unknown" || recorded?.stored === undefined
       ? recorded
@@ -246,7 +245,7 @@ export class OnceCall {
     before: ReadonlyMap<string, unknown>,
     recorded: Recorded
   ): Steps<TransactionResult | undefined> {
-    const { codecs, earlier, execution, key, origin, run, seq, workResults } = this.site
+    const { codecs, earlier, owned, key, origin, run, seq, workResults } = this.site
     const retainedRow = yield* rowNameOf(sql, retainedRowName(key))
     const slots = [
       ...slotRowNames(origin, seq),
@@ -259,7 +258,7 @@ export class OnceCall {
     const verdict = judgeOnceCall({
       recorded,
       row: rows[0] && (this.converted ?? Struct.omit(rows[0], ["run", "visit"])),
-      version: execution === undefined || this.converted !== undefined ? undefined : run.machine.graph.version
+      version: owned === undefined || this.converted !== undefined ? undefined : run.machine.graph.version
     })
     switch (verdict._tag) {
       case "replayRecord":
@@ -281,7 +280,7 @@ export class OnceCall {
   }
 
   private *replay(names: ReadonlyArray<string>, stored: StoredResult, before?: StoreChanges): Steps<TransactionResult> {
-    const { codecs, execution, key, run, store } = this.site
+    const { codecs, owned, key, run, store } = this.site
     const { changes, result } = this.decode(stored)
     if (run.once.appliedKey === key) return { names, chosen: result, stored, before }
     const currentValues = this.encodeValues(yield* valuesOf(store), Object.keys(changes))
@@ -290,7 +289,7 @@ export class OnceCall {
         yield* Effect.logWarning(
           `${this.site.step} sets store key '${name}' to the value that \`Durable.once\` recorded, overwriting a later change by other work. Give \`once\` a key of its own in the store`
         )
-      if (json !== null) execution?.accepted.addResult(codecs.storeEntry(name), json)
+      if (json !== null) owned?.accepted.addResult(codecs.storeEntry(name), json)
       yield* json === null ? store.remove(name) : store.set(name, codecs.storeEntry(name).decode(json))
     }
     return { names, chosen: result, stored, before: currentValues }
@@ -319,7 +318,7 @@ export class OnceCall {
   }
 
   private *writeRow(sql: Sql, result: OnceRow, retainedRow: string): Steps<Pick<TransactionResult, "names" | "moved">> {
-    const { earlier, execution, isRepeating, key, origin, repeater, repeaterSeq, signal } = this.site
+    const { earlier, owned, isRepeating, key, origin, repeater, repeaterSeq, signal } = this.site
     const row = result.run
     const names = [row, retainedRow]
     const rows = yield* readRows(sql, names)
@@ -330,13 +329,13 @@ export class OnceCall {
     yield* Effect.mapError(replaceRow(sql, result, previousRow), (error) =>
       error.reason._tag === "UniqueViolation" && ++this.conflicts <= maxConflicts ? new RetryTransaction() : error
     )
-    const number = execution && signal?.number
+    const number = owned && signal?.number
     const readsInbox =
       number !== undefined ||
-      (execution !== undefined && rows.some(({ visit }) => signalNumberOf(visit, origin) !== undefined))
-    const owningExecution = executionOf(repeater)
+      (owned !== undefined && rows.some(({ visit }) => signalNumberOf(visit, origin) !== undefined))
+    const repeatingOwner = onceHostOf(repeater)?.owned
     const progress =
-      owningExecution && (yield* interruptIfStepEnded(owningExecution, repeaterSeq, key, number, readsInbox))
+      repeatingOwner && (yield* interruptIfStepEnded(repeatingOwner, repeaterSeq, key, number, readsInbox))
     const isNeeded = ({ visit }: OnceRow) =>
       this.isOnlyRecord(visit) || mayRepeat(this.site.run, visit, isRepeating, progress)
     // After a `Durable.retry`, this step is repeating an earlier step. A second retry might not look in this step's
@@ -351,17 +350,17 @@ export class OnceCall {
 
   /** Tells the run about a committed result. Returns the result as the journal will store it. */
   private recordCommit(sql: Sql, { before, chosen, moved, names, stored: committed }: TransactionResult): StoredResult {
-    const { execution, isConcurrent, isWork, key, origin, repeater, results, run, signal, workResults } = this.site
+    const { owned, isConcurrent, isWork, key, origin, repeater, results, run, signal, workResults } = this.site
     const stored = workResults?.committed(key, committed) ?? committed
     results?.record(key, { stored, before, isWork })
     const { isReplaceable, needsDeletion } = judgeCommittedRow({
-      owner: repeater !== run ? "child" : execution ? "durable" : "inMemory",
+      owner: repeater !== run ? "child" : owned ? "durable" : "inMemory",
       hasSignalKey: signalNumberOf(key, origin) !== undefined,
       isSignalHandler: signal !== undefined,
       isOnlyRecord: this.isOnlyRecord(key)
     })
     if (isReplaceable) this.site.visitResults?.release(key, isConcurrent)
-    if (execution === undefined && isWork) run.once.appliedKey = key
+    if (owned === undefined && isWork) run.once.appliedKey = key
     if (needsDeletion) deleteLater(sql, { names, key, need: trackRowNeed(run, key, this.isOnlyRecord(key)) })
     if (moved !== undefined && repeater === run)
       deleteLater(sql, { ...moved, need: trackRowNeed(run, moved.key, this.isOnlyRecord(moved.key)) })
@@ -370,22 +369,22 @@ export class OnceCall {
   }
 
   private askOperator(): Effect.Effect<never> {
-    const { execution, isConcurrent, key, run } = this.site
+    const { owned, isConcurrent, key, run } = this.site
     const reason = `state '${run.state}' repeats \`Durable.once\` under the key '${key}', but an earlier release did not record whether its SQL was written. Check your data. If the SQL was written, use \`Durable.retry\` with \`from\` to continue in the next state. If not, call \`Durable.retry\` without options to execute it`
-    // `execution` is set, because only a durable run can be repeating earlier work.
-    execution!.stop.block(reason, { key, isBeside: isConcurrent })
+    // `owned` is set, because only a durable run can be repeating earlier work.
+    owned!.stop.block(reason, { key, isBeside: isConcurrent })
     return Effect.interrupt
   }
 
   /** Only for a durable run. */
   private migrateOrBlock(stored: StoredResult, before?: StoreChanges): Effect.Effect<RecordedResult> {
-    const { earlier, execution, isConcurrent, visitResults } = this.site
+    const { earlier, owned, isConcurrent, visitResults } = this.site
     return Effect.gen({ self: this }, function* () {
-      const found = yield* resolveResultVersion(execution!, stored, earlier)
+      const found = yield* resolveResultVersion(owned!, stored, earlier)
       if (found._tag === "Success") return visitResults!.migrateResult({ stored: found.success, before })
       if (stored.target !== "")
         this.registerForUndo({ _tag: stored.target, payload: new Unreadable(new Error(found.failure)) })
-      execution!.stop.block(found.failure, { isBeside: isConcurrent })
+      owned!.stop.block(found.failure, { isBeside: isConcurrent })
       return yield* Effect.interrupt
     })
   }
@@ -420,9 +419,9 @@ export class OnceCall {
 
   /** Decodes a stored result. If a deploy has made it undecodable, the run fails and the committed step is undone. */
   private decode(stored: StoredResult): ReturnType<typeof readOnceResult> {
-    const { codecs, execution, requestName, to } = this.site
+    const { codecs, owned, requestName, to } = this.site
     try {
-      return readOnceResult(stored, to, codecs, requestName, execution?.accepted)
+      return readOnceResult(stored, to, codecs, requestName, owned?.accepted)
     } catch (error) {
       if (stored.target !== "") this.registerForUndo({ _tag: stored.target, payload: undecodedPayload(stored) })
       throw error
@@ -430,7 +429,7 @@ export class OnceCall {
   }
 
   private readonly encode: EncodeMode = (codec, value) =>
-    this.site.execution?.accepted.encode(codec, value) ?? codec.encode(value)
+    this.site.owned?.accepted.encode(codec, value) ?? codec.encode(value)
 
   private encodeValues(values: ReadonlyMap<string, unknown>, names: ReadonlyArray<string>): StoreChanges {
     const encodeValue = (name: string) => this.encode(this.site.codecs.storeEntry(name), values.get(name))

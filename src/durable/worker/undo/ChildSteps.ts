@@ -15,7 +15,8 @@ import {
   inMemoryChildMarker,
   usedPartCountName
 } from "../../journal/storedNames.ts"
-import { ExecutionHelper } from "../execution/ExecutionCore.ts"
+import type { OwnedRun } from "../execution/OwnedRun.ts"
+import type { RunWriter } from "../execution/RunWriter.ts"
 import { stepName } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
 
@@ -39,7 +40,10 @@ interface TrackedStep extends Pick<ChildStep, "path" | "workKey" | "work"> {
 
 const completedKinds = ["target", "branch"] as const
 
-export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
+export class ChildSteps {
+  private readonly owned: OwnedRun
+  private readonly writer: RunWriter
+  private readonly parts: Parts
   /** The steps that this process holds in memory, and can undo without reading the journal. */
   private readonly tracked = new Map<CompletedStep, TrackedStep>()
   private readonly unwritten = new Set<CompletedStep>()
@@ -50,6 +54,12 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   private readonly recoveredDescriptions = new Map<string, string>()
   /** Steps whose values could not be stored in full, so only this process can undo them. */
   private readonly incomplete = new Set<CompletedStep>()
+
+  constructor(owned: OwnedRun, writer: RunWriter, parts: Parts) {
+    this.owned = owned
+    this.writer = writer
+    this.parts = parts
+  }
 
   /**
    * The journal row keys of the steps that this process holds in memory or has discarded. A rollback must not load
@@ -81,7 +91,7 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
    * that a step was already done, and skipped it. The undo is then a mistake.
    */
   warnOfUnrepeated(steps: ReadonlyArray<CompletedStep>): Effect.Effect<void> {
-    const { id, state, workflow } = this.execution.run
+    const { id, state, workflow } = this.owned.run
     const descriptions = new Set(steps.flatMap((step) => this.recoveredDescriptions.get(stepName(step)) ?? []))
     const warn = (description: string) =>
       Effect.logWarning(
@@ -91,7 +101,7 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   }
 
   get shouldSkipUndo(): boolean {
-    const { stop } = this.execution
+    const { stop } = this.owned
     if (!stop.isSuspended) return stop.reason === "terminated"
     // Another process can only undo the steps if all their values can be stored. Serializing each step finds that out,
     // and adds any that fail to `incomplete`.
@@ -105,25 +115,24 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
    */
   keyOfUndo(step: CompletedStep): string {
     const { n, seq } = this.ensurePartKey(step)
-    return compensationKey(this.execution.run.keys.origin, seq, n)
+    return compensationKey(this.owned.run.keys.origin, seq, n)
   }
 
   add(step: CompletedStep, run: Run, seq: number, path: TrackedStep["path"], branch: Named | undefined): boolean {
-    const { execution } = this
+    const { owned } = this
     const { generation, undo } = step
     const workKey = run.keys.keyAt(seq, generation)
-    if (execution.cells.metadata.has(finalStepMarker(execution.seq, workKey))) return false
+    if (owned.cells.metadata.has(finalStepMarker(owned.seq, workKey))) return false
     const workId = undo.kind === "run" ? run.keys.childId(generation) : workKey
     const name = this.partName(undo.kind, workId, branch)
-    const key = this.execution.parts.takeOver(name)
+    const key = this.parts.takeOver(name)
     // A step that was completed before a restart already has a journal row for its undo. While the step is repeated, do
     // not add a second row that lists it as unfinished.
     if (undo.kind === "unfinished" && key === undefined && this.wasCompletedEarlier(workId, branch)) return false
     this.tracked.set(step, { run, path, workKey, work: run.keys.toChildWorkId(seq, generation), name, key })
     // Write nothing if this step already finished before a restart. Every write resets the run's crash count. If each
     // restart wrote the step again, we would never detect a crash loop.
-    if (key === undefined && !execution.cells.metadata.has(finishedStepMarker(execution.seq, name)))
-      this.ensurePartKey(step)
+    if (key === undefined && !owned.cells.metadata.has(finishedStepMarker(owned.seq, name))) this.ensurePartKey(step)
     return true
   }
 
@@ -132,7 +141,8 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
    * step.
    */
   abandon(call: CompensatedCall, path: TrackedStep["path"], branch: Named | undefined): void {
-    const { cells, parts, seq } = this.execution
+    const { parts } = this
+    const { cells, seq } = this.owned
     const { frame, named, run } = call
     parts.unsettled.add(call, (unsettled) => {
       const { workKey } = unsettled
@@ -149,20 +159,20 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
    * the branch.
    */
   private partName(kind: Undo["kind"], work: string, branch: Named | undefined): string {
-    return formatChildId(`${kind} ${work}`, this.execution.seq, { state: 1, number: 1, branch })
+    return formatChildId(`${kind} ${work}`, this.owned.seq, { state: 1, number: 1, branch })
   }
 
   private wasCompletedEarlier(work: string, branch: Named | undefined): boolean {
-    return completedKinds.some((kind) => this.execution.parts.isRecovered(this.partName(kind, work, branch)))
+    return completedKinds.some((kind) => this.parts.isRecovered(this.partName(kind, work, branch)))
   }
 
   private ensurePartKey(step: CompletedStep): PartKey {
     // The entry exists, because a child only keeps steps that `add` has accepted.
     const tracked = this.tracked.get(step)!
     if (tracked.key !== undefined) return tracked.key
-    tracked.key = this.execution.parts.newKey()
+    tracked.key = this.parts.newKey()
     this.unwritten.add(step)
-    this.execution.cells.metadata.set(usedPartCountName(this.execution.seq), tracked.key.n + 1)
+    this.owned.cells.metadata.set(usedPartCountName(this.owned.seq), tracked.key.n + 1)
     return tracked.key
   }
 
@@ -171,7 +181,7 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
     if (tracked === undefined) return
     this.tracked.delete(step)
     this.incomplete.delete(step)
-    const { cells, seq } = this.execution
+    const { cells, seq } = this.owned
     if (why === "final") cells.metadata.set(finalStepMarker(seq, tracked.workKey), 1)
     if (why === "over") cells.metadata.set(finishedStepMarker(seq, tracked.name), 1)
     if (!this.unwritten.delete(step) && tracked.key !== undefined) this.dropped.push(tracked.key)
@@ -180,13 +190,13 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   write(): Effect.Effect<void> | undefined {
     if (this.unwritten.size + this.dropped.length + this.writesInFlight === 0) return undefined
     const writing = Effect.suspend(() => {
-      const { execution, dropped: settled } = this
+      const { dropped: settled, owned } = this
       const parts = [...this.unwritten].map((step) => this.toPart(step))
       if (parts.length + settled.length === 0) return Effect.void
       this.unwritten.clear()
       this.dropped = []
       this.writesInFlight++
-      const written = execution.write({ parts, settled, cells: execution.cells.takeMetadata() })
+      const written = this.writer.write({ parts, settled, cells: owned.cells.takeMetadata() })
       return Effect.onExitPrimitive(written, () => void this.writesInFlight--)
     })
     return Effect.uninterruptible(this.oneAtATime(writing))
@@ -195,13 +205,13 @@ export class ChildSteps extends ExecutionHelper<{ parts: Parts }> {
   private toPart(step: CompletedStep): Part {
     // Every unwritten step is tracked, and already has a key.
     const { key, name, run, ...place } = this.tracked.get(step)!
-    const { isWhole, value } = writeChildStep(step, run, place, this.host.options.payloadLimit)
+    const { isWhole, value } = writeChildStep(step, run, place, this.owned.host.options.payloadLimit)
     if (!isWhole) this.incomplete.add(step)
     return this.buildPart(key!, name, value)
   }
 
   private buildPart(key: PartKey, name: string, value: string): Part {
-    return { ...key, state: this.execution.run.state, kind: "run", name, value, life: inMemoryChildMarker, undo: true }
+    return { ...key, state: this.owned.run.state, kind: "run", name, value, life: inMemoryChildMarker, undo: true }
   }
 }
 

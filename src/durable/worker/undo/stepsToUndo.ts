@@ -6,13 +6,13 @@ import { durableChildCallOf } from "../../encoding/childSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
 import { loadMissingMigrationCheck } from "../../versions/deletedMigrations.ts"
-import type { ExecutionCore } from "../execution/ExecutionCore.ts"
+import type { OwnedRun } from "../execution/OwnedRun.ts"
 import type { WorkerHost } from "../WorkerHost.ts"
 
 const pageSize = 256
 
 /** Reads the steps that a rollback has to undo, in the order in which they were completed. */
-export const stepsToUndo = ({ host, key, run }: ExecutionCore): Effect.Effect<ReadonlyArray<CompletedStep>> => {
+export const stepsToUndo = ({ host, key, run }: OwnedRun): Effect.Effect<ReadonlyArray<CompletedStep>> => {
   const { journal } = host
   const { graph, parts } = host.code
   return Effect.gen(function* () {

@@ -7,18 +7,21 @@ import { Effect, Option, Result, Semaphore } from "effect"
 import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import { ExecutionHelper, type PartialChange } from "../execution/ExecutionCore.ts"
-import type { Inbox } from "../execution/Inbox.ts"
+import type { OwnedRun } from "../execution/OwnedRun.ts"
+import type { PartialChange } from "../execution/PendingChange.ts"
 
-export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
+export class StoreWrites {
+  private readonly owned: OwnedRun
   private readonly write: (change: PartialChange) => Effect.Effect<void>
   readonly oneAtATime: (write: Effect.Effect<void>) => Effect.Effect<void> = Semaphore.makeUnsafe(1).withPermits(1)
   /** Branch results that are waiting for an earlier write to finish. They are all included in the next write. */
   private readonly waiting: Array<{ readonly branch: Named; readonly result: PartialChange }> = []
+  /** Store keys that the state's own handler and a signal or timer handler both changed, in conflicting ways. */
+  readonly conflicts: Array<string> = []
   private hasWarned = false
 
-  constructor(execution: StoreWrites["execution"], write: StoreWrites["write"]) {
-    super(execution)
+  constructor(owned: OwnedRun, write: StoreWrites["write"]) {
+    this.owned = owned
     this.write = write
   }
 
@@ -27,11 +30,22 @@ export class StoreWrites extends ExecutionHelper<{ inbox: Inbox }> {
     return this.oneAtATime(Effect.suspend(() => this.writeWaiting()))
   }
 
+  restart(conflicts: ReadonlyArray<string>): Effect.Effect<never> {
+    const { run, stop } = this.owned
+    if (stop.isSuspended) return Effect.interrupt
+    const keys = conflicts.map((key) => `'${key}'`)
+    const warning = `State '${run.state}' of run '${run.id}' (workflow '${run.workflow}') starts its work again: the work and a concurrent handler have both read and set store key ${keys.join(", ")}. Use \`store.update\` in one of them`
+    return Effect.flatMap(Effect.logWarning(warning), () => {
+      stop.release("suspended")
+      return Effect.interrupt
+    })
+  }
+
   private writeWaiting(): Effect.Effect<void> {
-    const { cells, encoder, inbox, run, seq } = this.execution
+    const { cells, encoder, run, seq } = this.owned
     // The state is about to restart because of a store conflict. Write nothing, as the branch may have worked from
     // stale values.
-    if (inbox.conflicts.length > 0) return inbox.restart(inbox.conflicts)
+    if (this.conflicts.length > 0) return this.restart(this.conflicts)
     const waiting = this.waiting.splice(0)
     if (waiting.length === 0) return Effect.void
     const changes = waiting.map(({ branch }) => cells.takeChangesOf(branch))

@@ -1,0 +1,93 @@
+/** The engine's view of a durable run. It only forwards to the classes that do the work. */
+import type { Cause, Effect } from "effect"
+import type { RunJournal } from "../../../core/engine/model/journal.ts"
+import type { Transition } from "../../../core/engine/model.ts"
+import type { Parked } from "../../../core/engine/parking/checkpointData.ts"
+import type { RuleName } from "../../../core/types/JoinRule.ts"
+import { lastJoinEntryName } from "../../journal/storedNames.ts"
+import type { OnceResults } from "../once/OnceResults.ts"
+import type { OnceHost } from "../once/rowRetention.ts"
+import type { DurableWaits } from "../parking/DurableWaits.ts"
+import type { RunStream } from "../stream/RunStream.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { Inbox } from "./Inbox.ts"
+import { JoinRecorder } from "./JoinRecorder.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import type { RollbackStart } from "./RollbackStart.ts"
+import { StoredEvents } from "./StoredEvents.ts"
+import type { TransitionWriter } from "./TransitionWriter.ts"
+
+export class DurableJournal implements RunJournal, OnceHost {
+  readonly owned: OwnedRun
+  readonly parts: VisitParts
+  readonly inbox: Inbox
+  readonly waits: DurableWaits
+  private readonly transitions: TransitionWriter
+  private readonly rollback: RollbackStart
+  readonly onceResults: () => OnceResults
+  readonly stream: RunStream | undefined
+  readonly resumed: RunJournal["resumed"]
+  readonly cells: RunJournal["cells"]
+  readonly stop: RunJournal["stop"]
+  readonly events: StoredEvents
+
+  constructor(
+    owned: OwnedRun,
+    parts: VisitParts,
+    inbox: Inbox,
+    waits: DurableWaits,
+    transitions: TransitionWriter,
+    rollback: RollbackStart,
+    { onceResults, stream }: Omit<OnceHost, "owned">
+  ) {
+    this.owned = owned
+    this.parts = parts
+    this.inbox = inbox
+    this.waits = waits
+    this.transitions = transitions
+    this.rollback = rollback
+    this.onceResults = onceResults
+    this.stream = stream
+    this.resumed = owned.resumed
+    this.cells = owned.cells
+    this.stop = owned.stop
+    this.events = new StoredEvents(owned)
+  }
+
+  get seq(): RunJournal["seq"] {
+    return this.owned.seq
+  }
+
+  get visit(): RunJournal["visit"] {
+    return this.owned.visit
+  }
+
+  get address(): RunJournal["address"] {
+    return this.owned.address
+  }
+
+  get timeLeft(): RunJournal["timeLeft"] {
+    return this.owned.timeLeft
+  }
+
+  writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
+    return this.transitions.writeTransition(transition)
+  }
+
+  beginRollback(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
+    return this.rollback.beginRollback(cause)
+  }
+
+  undoing(...work: Parameters<RunJournal["undoing"]>): Effect.Effect<void> | undefined {
+    return this.rollback.undoing(...work)
+  }
+
+  beginJoin(attempt: number, rule: RuleName): JoinRecorder | undefined {
+    // Earlier releases did not reserve the name under which join summaries are stored. Record no summary if the
+    // application uses that name as a store key.
+    if (Object.hasOwn(this.owned.host.code.graph.cells, lastJoinEntryName)) return undefined
+    const recorder = new JoinRecorder(this.owned, this.waits, this.parts.doneBranches, attempt, rule)
+    this.owned.visit.join = recorder
+    return recorder
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * The data of a durable run while this process owns it. It neither writes to the journal nor knows the classes that do,
+ * so it gives no access to them. `Execution.ts` shows which of those classes uses which.
+ */
+import { Duration, Effect, type Exit } from "effect"
+import { isEnded, type RunStatus } from "../../../core/base/status.ts"
+import type { RunSettings } from "../../../core/engine/model.ts"
+import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
+import { Run } from "../../../core/engine/run/Run.ts"
+import type { Address } from "../../../core/graph/HandlerSpec.ts"
+import type { RunResumed } from "../../../core/types/Event.ts"
+import type { EarlierVisits } from "../../encoding/earlierVisits.ts"
+import { listCacheOf } from "../../encoding/lists/ListCache.ts"
+import { StoredLists } from "../../encoding/lists/StoredLists.ts"
+import type { PendingMigration } from "../../encoding/migratedRun.ts"
+import { RunEncoder } from "../../encoding/RunEncoder.ts"
+import type { StoreBuffer } from "../../encoding/runStore.ts"
+import { storedValues, ValidatedValues } from "../../encoding/ValidatedValues.ts"
+import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { supportsFeature } from "../../journal/optionalFeatures.ts"
+import { isChildRun } from "../../journal/runStatus.ts"
+import { readLastFinalVisit } from "../../records/entries.ts"
+import { timeoutMillisOf } from "../../records/metadata.ts"
+import type { ReadableRun } from "../../versions/CompatibilityCheck.ts"
+import { DecodedValues, inputReader } from "../values/DecodedValues.ts"
+import { makeRereadCheck } from "../values/rereadCheck.ts"
+import type { WorkerHost } from "../WorkerHost.ts"
+import { CurrentVisit } from "./CurrentVisit.ts"
+import { statusRecord } from "./nextStatus.ts"
+import { PendingChange } from "./PendingChange.ts"
+import { StopController } from "./StopController.ts"
+
+export class OwnedRun {
+  readonly host: WorkerHost
+  readonly key: number
+  readonly loaded: LoadedRun
+  readonly resumed: RunResumed["reason"] | undefined
+  visit: CurrentVisit
+  readonly cells: StoreBuffer
+  readonly lists: StoredLists | undefined
+  readonly values: DecodedValues
+  readonly accepted: ValidatedValues
+  readonly stop: StopController = new StopController()
+  status: RunStatus
+  /** The failure that started the run's rollback, serialized as it is stored in the journal. */
+  rollbackReason: string | undefined
+  /**
+   * When the run is next due, or `Infinity`. Set when this process hands the run back to the journal. From then on, we
+   * leave new messages for the run's next owner.
+   */
+  releasedUntil: number | undefined
+  /** True as soon as the write that ends the run has been sent to the journal, even if it has not finished. */
+  isEnding = false
+  /**
+   * The run's result, if it ended in this process. A run that reaches an exit gets its result when that transition is
+   * written.
+   */
+  outcome: Exit.Exit<unknown, unknown> | undefined
+  /**
+   * The states that the run or its parent executed before a `Durable.retry`. The run may now be repeating those states.
+   */
+  readonly earlier: EarlierVisits | undefined
+  /**
+   * Whether the run's work might be executed again later, either by `Durable.retry` or because its parent calls it
+   * again.
+   */
+  readonly mayBeRepeated: boolean
+  /** The run's step number when it last entered a final state. Earlier steps cannot be undone. */
+  firstUndoableSeq: number
+  /** Every journal write replaces this object, so helpers must not hold on to it. */
+  pending: PendingChange = new PendingChange()
+  /** The children that the run still waits for after it was stopped. */
+  protectedCalls: { readonly childIds: ReadonlyArray<string> } | undefined
+  /** `createRun` sets these two, before any other method is called. */
+  run!: Run
+  encoder!: RunEncoder
+
+  constructor(
+    host: WorkerHost,
+    { cells, isNew, run: loaded }: ReadableRun,
+    migrated: PendingMigration | undefined,
+    earlier: EarlierVisits | undefined
+  ) {
+    const { visit } = loaded
+    const { codecs, graph, machine } = host.code
+    const node = machine.nodes.get(visit.place)!
+    this.host = host
+    this.key = loaded.key
+    this.loaded = loaded
+    this.status = loaded.status
+    this.rollbackReason = loaded.reason
+    this.visit = new CurrentVisit(visit.seq, visit, node, { run: loaded, isNew, now: host.now(), migrated })
+    this.resumed = resumeReason(loaded, this.visit)
+    this.cells = cells
+    const mayAppend = machine.hasStore && supportsFeature(host.journal, "appends")
+    this.lists = mayAppend ? new StoredLists(graph.cells, codecs, listCacheOf(host.journal)) : undefined
+    this.lists?.load(loaded.cells, cells, migrated !== undefined)
+    this.values = new DecodedValues(codecs, inputReader(codecs, graph.start, loaded.input), visit, (key) =>
+      makeRereadCheck(this, key)
+    )
+    this.earlier = earlier
+    this.accepted = new ValidatedValues(
+      () => storedValues(graph, loaded),
+      () => this.seq
+    )
+    this.mayBeRepeated = host.code.compensates || isChildRun(loaded)
+    this.firstUndoableSeq = readLastFinalVisit(loaded)
+  }
+
+  /** Creates the engine's run, which reaches the journal through `adapters`. */
+  createRun(adapters: Pick<RunSettings, "journal" | "stream" | "timing" | "undoLog" | "makeKeys">): void {
+    const { accepted, host, lists, loaded, values } = this
+    const { compensationTimeout, id, visit } = loaded
+    const { codecs, machine } = host.code
+    const timeoutMillis = timeoutMillisOf(loaded)
+    const timeout = timeoutMillis === undefined ? undefined : Duration.millis(timeoutMillis)
+    const settings = { id, timeout, compensationTimeout, stored: values, clock: host.clock, ...adapters }
+    const warn = (message: string) => host.fork(Effect.logWarning(message))
+    this.run = new Run(machine, machine.nodes.get(visit.place)!, undefined, settings, host.watchOf(id))
+    this.encoder = new RunEncoder(this.run, codecs, host.options.payloadLimit, accepted, lists, warn)
+  }
+
+  get seq(): number {
+    return this.visit.seq
+  }
+
+  get address(): Address {
+    return { journal: this.host.journal, run: this.key, priority: this.loaded.priority, accepted: this.accepted }
+  }
+
+  get hasEnded(): boolean {
+    return isEnded(this.status)
+  }
+
+  /** Whether this process has given up the run. If so, it must not start any more compensations. */
+  get isReleased(): boolean {
+    return this.releasedUntil !== undefined || this.stop.isSuspended
+  }
+
+  get timeLeft(): Duration.Duration | undefined {
+    const { deadline } = this.loaded
+    return deadline === undefined || this.status === "undoing" ? undefined : Duration.millis(deadline - this.host.now())
+  }
+
+  /**
+   * The status record for a run that keeps executing. It includes the checkpoint from which another process would
+   * restart the current state.
+   */
+  get continuingStatus(): StatusRecord {
+    const { loaded, rollbackReason, status, visit } = this
+    const checkpoint = visit.checkpointForRestart
+    const nextStatus =
+      status === "undoing"
+        ? this.buildStatus(status, { notes: checkpoint, reason: rollbackReason })
+        : this.buildStatus("running", { notes: checkpoint, waitsFor: this.protectedChildren })
+    return { ...nextStatus, since: loaded.since }
+  }
+
+  buildStatus(status: RunStatus, fields?: Partial<StatusRecord>): StatusRecord {
+    const nextStatus = statusRecord(status, this.host.now(), fields)
+    if (!this.run.machine.blocksOnFailure || !isEnded(status) || status === "done") return nextStatus
+    return {
+      ...nextStatus,
+      notes: JSON.stringify({ ...parseCheckpoint(nextStatus.notes), isClosed: true } satisfies CheckpointData)
+    }
+  }
+
+  get protectedChildren(): ReadonlyArray<string> {
+    return this.protectedCalls?.childIds ?? []
+  }
+}
+
+const resumeReason = (
+  { inbox, notes, recoveries, status }: LoadedRun,
+  { hasBegun, seq }: CurrentVisit
+): RunResumed["reason"] | undefined => {
+  if (recoveries > 0) return "recovery"
+  if (seq === 0 && status !== "undoing" && (notes === undefined || !hasBegun)) return undefined
+  return inbox.length > 0 ? "message" : "time"
+}

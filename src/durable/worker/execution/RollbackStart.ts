@@ -1,0 +1,91 @@
+/** Decides whether a failed or cancelled run rolls back, and records what it is about to undo. */
+import { type Cause, Duration, Effect } from "effect"
+import type { WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import type { CompletedStep } from "../../../core/engine/model.ts"
+import { rollbackOf } from "../../journal/runStatus.ts"
+import type { DurableKeys } from "../idempotency/DurableKeys.ts"
+import { recoverCommitted } from "../once/recoverAfterCrash.ts"
+import type { FinalStates } from "../undo/FinalStates.ts"
+import { stepsForRollback } from "../undo/relatedRuns.ts"
+import { stepsToUndo } from "../undo/stepsToUndo.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import type { RunWriter } from "./RunWriter.ts"
+
+export class RollbackStart {
+  private readonly owned: OwnedRun
+  private readonly writer: RunWriter
+  private readonly parts: VisitParts
+  private readonly finality: FinalStates
+  private readonly keys: () => DurableKeys
+
+  constructor(owned: OwnedRun, writer: RunWriter, parts: VisitParts, finality: FinalStates, keys: () => DurableKeys) {
+    this.owned = owned
+    this.writer = writer
+    this.parts = parts
+    this.finality = finality
+    this.keys = keys
+  }
+
+  beginRollback(cause: Cause.Cause<unknown>): Effect.Effect<boolean> {
+    const { owned } = this
+    return Effect.gen({ self: this }, function* () {
+      const { parts } = this
+      const { host, isReleased, run, status, stop } = owned
+      const { notes } = owned.visit
+      if (isReleased) return false
+      if (status !== "undoing") this.keys().recordEnd()
+      const mayBlock =
+        run.machine.blocksOnFailure &&
+        status !== "undoing" &&
+        !stop.isCancelledOrTerminated &&
+        run.node.edges !== undefined
+      if (mayBlock && Duration.isPositive(owned.timeLeft ?? Duration.infinity)) {
+        stop.failure = cause
+        return false
+      }
+      // A terminated run starts no rollback. A rollback that has already begun continues, but each compensation fails
+      // immediately.
+      if (stop.reason === "terminated" && !this.hasBegunUndo) return false
+      if (status !== "undoing" && this.finality.hasEntered) yield* this.finality.finalizeOverdue ?? Effect.void
+      yield* recoverCommitted(owned, parts) ?? Effect.void
+      const mayUndo = host.code.compensates || status === "undoing" || (run.rollback?.size ?? 0) > 0
+      if (!mayUndo && (yield* stepsToUndo(owned)).length === 0) return true
+      const completed = parts.takeForRollback()
+      if (status !== "undoing") {
+        if (cause.reasons.length > 0) owned.rollbackReason = host.code.codecs.cause.encode(cause)
+        // If the state is still delayed, keep its full checkpoint. It shows whether the handler was ever called.
+        const stored = notes.isPostponed ? JSON.stringify(notes.data) : owned.visit.checkpointForEnd
+        yield* this.writer.write({
+          standing: owned.buildStatus("undoing", { reason: owned.rollbackReason, notes: stored }),
+          parts: completed
+        })
+      }
+      // Let compensations see the store changes of an unfinished signal handler. The changes are not written to the
+      // journal, because the signal was never consumed.
+      for (const { draft } of run.turns) draft?.commit()
+      if (run.turns.length > 0) owned.cells.settle()
+      yield* parts.writeAddedSteps(owned.firstUndoableSeq)
+      const remainingSteps = yield* stepsForRollback(owned, this.writer, parts)
+      if (remainingSteps.length > 0) run.steps.restore(remainingSteps)
+      return true
+    })
+  }
+
+  private get hasBegunUndo(): boolean {
+    const { parts } = this
+    const { loaded, status, stop } = this.owned
+    const hadBegun = status === "undoing" || rollbackOf(loaded) !== undefined
+    return hadBegun || stop.hasInterruptedUndo || (parts.undoProgress.value?.parts.length ?? 0) > 0
+  }
+
+  undoing(
+    steps: ReadonlyArray<CompletedStep>,
+    generations: ReadonlyArray<WorkId>,
+    cause: Cause.Cause<unknown>
+  ): Effect.Effect<void> | undefined {
+    const childUndoWrite = this.keys().writeChildUndos()
+    const undoWrite = this.parts.undoing(steps, generations, cause)
+    return childUndoWrite && undoWrite ? Effect.andThen(childUndoWrite, undoWrite) : (childUndoWrite ?? undoWrite)
+  }
+}

@@ -1,0 +1,199 @@
+/**
+ * Writes the last status of an execution. The run has ended, is blocked, or goes back to the journal for another
+ * process.
+ */
+import { type Cause, Effect, Exit } from "effect"
+import { formatCauseLine } from "../../../core/base/formatErrorLine.ts"
+import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
+import { logDurableFailure } from "../../../core/engine/run/unhandledFailures.ts"
+import type { StatusRecord } from "../../journal/Journal.ts"
+import { awaitingDecisionStatus, isChildRun } from "../../journal/runStatus.ts"
+import { wakeTimeWhileBlocked } from "../claiming/deadlines.ts"
+import { reportUnconsumedSignals } from "../diagnostics/unconsumedSignals.ts"
+import type { DurableWaits } from "../parking/DurableWaits.ts"
+import type { FinalStates } from "../undo/FinalStates.ts"
+import { terminatePausedChildren } from "../undo/PausedChildren.ts"
+import { terminateChildren } from "../undo/stepsToUndo.ts"
+import { terminationDetails } from "../undo/terminatedRollbacks.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import type { Inbox } from "./Inbox.ts"
+import { isCompensationFailed, statusAfterFailure } from "./nextStatus.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import { concatOptional, type PartialChange } from "./PendingChange.ts"
+import type { RunWriter } from "./RunWriter.ts"
+
+export class RunEnd {
+  private readonly owned: OwnedRun
+  private readonly writer: RunWriter
+  private readonly parts: VisitParts
+  private readonly finality: FinalStates
+  private readonly inbox: Inbox
+  private readonly waits: DurableWaits
+
+  constructor(
+    owned: OwnedRun,
+    writer: RunWriter,
+    parts: VisitParts,
+    finality: FinalStates,
+    inbox: Inbox,
+    waits: DurableWaits
+  ) {
+    this.owned = owned
+    this.writer = writer
+    this.parts = parts
+    this.finality = finality
+    this.inbox = inbox
+    this.waits = waits
+  }
+
+  stopChildrenAndEnd(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
+    const { host, isReleased, key, run, stop } = this.owned
+    const isTerminated = stop.reason === "terminated"
+    // A rollback normally stops a cancelled run's children. However, the `rollback` option may skip it, so we stop them
+    // here.
+    const mayKeepWork =
+      stop.isCancelledOrTerminated && run.hasFiber && run.machine.shouldRollBack !== undefined && Exit.isFailure(exit)
+    if (isReleased || !(isTerminated || Exit.isFailure(exit))) return this.end(exit)
+    const terminating =
+      isTerminated || mayKeepWork
+        ? terminateChildren(host, key, !isTerminated)
+        : terminatePausedChildren(this.owned, this.parts.undoProgress)
+    return Effect.flatMap(terminating, () => this.end(exit))
+  }
+
+  end(exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> {
+    const { owned } = this
+    const { failure, reason: stopReason } = owned.stop
+    if (owned.releasedUntil !== undefined || stopReason === "lost") return Effect.void
+    if (failure !== undefined) return this.blockFailed(failure)
+    // The run was cancelled before this process started its fiber, so no rollback has happened. Leave the rollback to
+    // its next owner.
+    const isTooEarly = owned.stop.isCancelledOrTerminated && !owned.run.hasFiber && Exit.hasInterrupts(exit)
+    if (stopReason === "suspended" || isTooEarly) return this.writeSuspended()
+    if (Exit.isFailure(exit)) return this.writeFailure(exit.cause)
+    const nextStatus = owned.buildStatus(owned.run.node.rollsBack ? "undone" : "done")
+    const ended = Effect.flatMap(this.finality.overdueSteps ?? Effect.undefined, (finalized) =>
+      this.writer.write({ standing: nextStatus, finalized })
+    )
+    // The journal rejects the final write if the run was cancelled first. Make the run due, so that its next owner
+    // rolls it back.
+    const due = Effect.suspend(() =>
+      this.writer.write({ standing: owned.buildStatus("running", { wakeAt: owned.host.now() }) })
+    )
+    return Effect.catchCause(ended, () => (owned.stop.isCancelledOrTerminated ? due : Effect.void))
+  }
+
+  /** Hands an interrupted run back to the journal. Another process continues it, unless it is blocked. */
+  private writeSuspended(): Effect.Effect<void> {
+    const { owned, parts } = this
+    const { rollbackReason } = owned
+    const { heldStatus, parkingChange } = this.waits
+    const { blockedFor } = owned.stop
+    if (heldStatus !== undefined && parkingChange === undefined && blockedFor === undefined)
+      return this.writer.write({ standing: heldStatus })
+    const status = owned.status === "undoing" ? "undoing" : "running"
+    // Discard unwritten store changes, because the next process will make them again. Completed branches lose nothing:
+    // their changes were written with their results. A run that an ancestor has stopped keeps them for its
+    // compensations.
+    if (status === "running" && !this.waits.isStoppedByAncestor) owned.cells.settle()
+    const completed = status === "running" ? parts.writeCompleted() : undefined
+    if (parkingChange !== undefined) {
+      parts.undoProgress.dropUnretriedFailures()
+      return this.writer.write({ ...parkingChange, parts: completed })
+    }
+    const checkpoint = owned.visit.checkpointForRestart
+    const due = owned.buildStatus(status, { wakeAt: owned.host.now(), notes: checkpoint, reason: rollbackReason })
+    if (blockedFor === undefined) {
+      // If the checkpoint counts the attempts in which a child failed, the next attempt must call a new child.
+      const failed = owned.visit.loaded.wasInterrupted ? parts.undoProgress.takeFailed("retried") : {}
+      return this.writer.write({ ...failed, standing: due, parts: concatOptional(completed, failed.parts) })
+    }
+    const wakeAt = owned.status === "running" ? wakeTimeWhileBlocked(owned.host.code.graph, owned.loaded) : undefined
+    return Effect.andThen(
+      this.writeBlock({
+        standing: { ...awaitingDecisionStatus(due, blockedFor.reason, blockedFor.undecided), wakeAt },
+        parts: completed
+      }),
+      Effect.logWarning(`Run '${owned.run.id}' of workflow '${owned.run.workflow}' is blocked: ${blockedFor.reason}`)
+    )
+  }
+
+  private writeFailure(cause: Cause.Cause<unknown>): Effect.Effect<void> {
+    const { owned } = this
+    const stopReason = owned.stop.reason
+    // If the run timed out during a delayed transition to an exit, it never reached that exit.
+    const isAtExit = owned.run.node.edges === undefined && !owned.visit.notes.isPostponed
+    const status = statusAfterFailure(cause, isAtExit, owned.stop.isCancelledOrTerminated)
+    const reason = owned.host.code.codecs.cause.encode(cause)
+    const isEndedByParent = stopReason === "terminated" && this.inbox.operatorCommand === undefined
+    const wasCancelled =
+      (status === "failed" && owned.visit.loaded.wasCancelled) ||
+      (owned.stop.isCancelledOrTerminated &&
+        !isEndedByParent &&
+        isChildRun(owned.loaded) &&
+        cause.reasons.some(isCompensationFailed))
+    const { checkpointForEnd } = owned.visit
+    const isTerminated = status === "cancelled" && stopReason === "terminated"
+    const endDetails = wasCancelled ? { wasCancelled } : isTerminated && terminationDetails(this.inbox.operatorCommand)
+    const checkpoint = endDetails
+      ? JSON.stringify({ ...parseCheckpoint(checkpointForEnd), ...endDetails } satisfies CheckpointData)
+      : checkpointForEnd
+    // A terminated run skips the rollback that would write its completed steps. Write them now, in case a later retry
+    // has to undo them.
+    const parts = isTerminated ? this.parts.writeCompleted() : undefined
+    const ended = this.writer.write({
+      standing: owned.buildStatus(status, { reason, notes: checkpoint }),
+      taken: this.inbox.commands,
+      parts
+    })
+    return status === "failed" ? Effect.andThen(ended, logDurableFailure(owned.run, cause)) : ended
+  }
+
+  /**
+   * Blocks a run that failed under `onFailure: "block"`, until an operator acts or the run times out. A retry restarts
+   * the state with fresh attempts.
+   */
+  private blockFailed(failure: Cause.Cause<unknown>): Effect.Effect<void> {
+    const { host, loaded, run, visit } = this.owned
+    const { decode, encode } = host.code.codecs.cause
+    const cause = encode(failure)
+    const checkpoint = visit.checkpointForFailure(run.machine.specs.get(run.state)?.work._tag === "wait")
+    const due = this.owned.buildStatus("running", { wakeAt: host.now(), notes: checkpoint })
+    const suspect = run.signalsIfAny?.queue.suspectSignal
+    const signal = suspect && { name: suspect.name, number: suspect.number }
+    const reason = `state '${run.state}' has failed${signal ? ` at signal '${signal.name}'` : ""}: ${formatCauseLine(decode(cause))}`
+    const nextStatus = {
+      ...awaitingDecisionStatus(due, reason, { isOwed: true, cause, signal }),
+      wakeAt: loaded.deadline
+    }
+    this.owned.cells.settle()
+    // If the failure came from writing the transition, the completed steps in that write were never stored. Restore
+    // them, so that they are written now.
+    this.parts.restoreUnwritten()
+    const parts = this.parts.writeCompleted()
+    // A blocked run would ignore a cancellation that has already arrived. With `isFinal`, the journal refuses to block
+    // a cancelled run. We then make the run due instead.
+    return Effect.matchCauseEffect(this.writeBlock({ standing: nextStatus, parts, isFinal: true }), {
+      onSuccess: () => logDurableFailure(run, failure, ", and is blocked: retry or cancel it"),
+      onFailure: () => this.writer.write({ standing: due, parts })
+    })
+  }
+
+  private writeBlock(change: PartialChange & { readonly standing: StatusRecord }): Effect.Effect<void> {
+    return Effect.map(this.writer.write(change), () => this.owned.run.hooks?.blocked(change.standing.reason!))
+  }
+
+  /**
+   * Logs an ended run's unconsumed signals, and any steps that may still take effect. Logs nothing when a parent undoes
+   * a child that had already ended.
+   */
+  reportEnd(): Effect.Effect<void> {
+    const { host, loaded, run } = this.owned
+    const hadEnded = loaded.status === "undoing" && run.node.edges === undefined && loaded.reason !== undefined
+    if (!this.owned.hasEnded || hadEnded) return Effect.void
+    return Effect.andThen(
+      this.parts.unsettled.reportLate(run) ?? Effect.void,
+      reportUnconsumedSignals(host, loaded, run)
+    )
+  }
+}

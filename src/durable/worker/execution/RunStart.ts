@@ -1,0 +1,132 @@
+/** Decides what a run does when this process has claimed it: continue its state, roll back, or go back to waiting. */
+import { Cause, Duration, Effect, Predicate } from "effect"
+import { Parked } from "../../../core/engine/parking/checkpointData.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { startRollback, startRun } from "../../../core/engine/run/start.ts"
+import { warnOnce } from "../../../core/engine/warnOnce.ts"
+import { wokenStatus } from "../../journal/runStatus.ts"
+import { followRenamedStates } from "../../versions/renamedStates.ts"
+import type { DurableWaits } from "../parking/DurableWaits.ts"
+import { describeMovedTimer } from "../parking/timerMatching.ts"
+import type { RunStream } from "../stream/RunStream.ts"
+import type { Inbox } from "./Inbox.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import type { RunWriter } from "./RunWriter.ts"
+
+export class RunStart {
+  private readonly owned: OwnedRun
+  private readonly writer: RunWriter
+  private readonly inbox: Inbox
+  private readonly waits: DurableWaits
+  private readonly stream: RunStream | undefined
+  private readonly payload: unknown
+
+  constructor(
+    owned: OwnedRun,
+    writer: RunWriter,
+    inbox: Inbox,
+    waits: DurableWaits,
+    stream: RunStream | undefined,
+    payload: unknown
+  ) {
+    this.owned = owned
+    this.writer = writer
+    this.inbox = inbox
+    this.waits = waits
+    this.stream = stream
+    this.payload = payload
+  }
+
+  resume(): Effect.Effect<unknown, unknown, unknown> {
+    const reads = [this.recoverSignals(), this.stream?.recover(), this.recoverDeadlines()].filter(
+      Predicate.isNotUndefined
+    )
+    if (reads.length === 0) return this.begin()
+    const read = Effect.onInterrupt(Effect.all(reads, { discard: true }), () =>
+      Effect.sync(() => this.presumeFirstCall())
+    )
+    return Effect.flatMap(read, () => this.begin())
+  }
+
+  private begin(): Effect.Effect<unknown, unknown, unknown> {
+    const { owned } = this
+    const { host, rollbackReason, run, status, timeLeft } = owned
+    const [checkpoint, stopReason] = [owned.visit.checkpointIfAny, owned.stop.reason]
+    // A rollback has no stored cause if it was started by an exit state rather than by a failure.
+    if (status === "undoing")
+      return rollbackReason === undefined
+        ? startRun(run, this.payload)
+        : startRollback(run, host.code.codecs.cause.decode(rollbackReason))
+    const hasTimedOut = timeLeft !== undefined && !Duration.isPositive(timeLeft)
+    if (stopReason !== undefined || hasTimedOut) this.presumeFirstCall()
+    if (stopReason !== undefined && stopReason !== "paused") return startRollback(run, Cause.interrupt())
+    // If the journal's clock is ahead of ours, it can wake a blocked run before the run's deadline. Hand the run back
+    // to the journal until that deadline.
+    if (status === "blocked" && !hasTimedOut && timeLeft !== undefined && owned.visit.loaded.undecided !== undefined)
+      return this.writer.write({ standing: wokenStatus(owned.loaded, owned.loaded.deadline!) })
+    if (stopReason === undefined && !hasTimedOut && owned.visit.hasMovedTimer) {
+      owned.stop.block(describeMovedTimer(run.state), {})
+      return Effect.interrupt
+    }
+    if (stopReason === undefined && this.inbox.needsUnloadedSignals(run.node))
+      return Effect.flatMap(this.inbox.loadAllSignals, () => this.begin())
+    // A waiting run still reacts to its state's `.on` signals and `.after` timers, so either is a reason to continue
+    // now.
+    const hasSignalOrTimer = () =>
+      run.signalsIfAny?.mailbox.has(run.node.policySignals) ||
+      checkpoint!.nextTimerAt <= host.now() ||
+      checkpoint!.hasNewTimer
+    if (
+      stopReason === undefined &&
+      (hasTimedOut || checkpoint === undefined || checkpoint.isDue(host.now()) || hasSignalOrTimer())
+    ) {
+      if (!owned.visit.hasBegun) run.signalsIfAny?.endDelay(run.node)
+      return checkpoint?.restartsTimeouts
+        ? Effect.andThen(warnOfRestartedTimeouts(run), startRun(run, this.payload))
+        : startRun(run, this.payload)
+    }
+    return Effect.as(this.waits.parkAgain(), new Parked({ for: "time" }))
+  }
+
+  /**
+   * Loads all of the run's signals after a crash, so that `presumeFirstCall` can find the oldest awaited signal. If
+   * loading is interrupted, the run goes back to the journal and keeps its recovery count.
+   */
+  private recoverSignals(): Effect.Effect<void> | undefined {
+    const { inbox, owned } = this
+    const { host, key, loaded, stop } = owned
+    if (loaded.recoveries === 0 || !inbox.hasMoreSignals || owned.status === "undoing") return undefined
+    return Effect.onInterrupt(inbox.loadAllSignals, () => {
+      if (stop.reason === "lost") return Effect.void
+      owned.releasedUntil = host.now()
+      return host.waitFor(host.journal.putOff([key], owned.releasedUntil))
+    })
+  }
+
+  private recoverDeadlines(): Effect.Effect<void> | undefined {
+    const { cells, host, loaded, visit } = this.owned
+    const reading = followRenamedStates(
+      host.journal,
+      host.code.migrations,
+      loaded,
+      (visit.migrated ?? loaded).version,
+      cells
+    )
+    return reading && host.waitFor(reading)
+  }
+
+  /**
+   * The crashed process may have handled the oldest awaited signal with the state's idempotency key. Reserves the key
+   * for that signal. We do this early, because the run may stop before the handler is called again.
+   */
+  private presumeFirstCall(): void {
+    if (this.owned.loaded.recoveries > 0) this.owned.run.signalsIfAny?.presumeFirstCall()
+  }
+}
+
+/** Warns only once per state, because many runs may be waiting in the same state. */
+const warnOfRestartedTimeouts = ({ node, workflow }: Run): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    const message = `Several timeouts of state '${node.name}' in workflow '${workflow}' changed in one deploy, and cannot be matched to the old ones. They start again for runs that wait in this state`
+    return warnOnce(node, message) ?? Effect.void
+  })

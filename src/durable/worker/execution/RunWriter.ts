@@ -1,0 +1,231 @@
+/**
+ * Writes a run's changes to the journal. Each write also carries what has built up since the last one, such as store
+ * changes, handled signals and a migration, so that another process can continue the run at any point.
+ */
+import { Effect, Function, Latch } from "effect"
+import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
+import { isEnded } from "../../../core/base/status.ts"
+import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import type { Run } from "../../../core/engine/run/Run.ts"
+import { type PendingMigration, splitMigratedChanges } from "../../encoding/migratedRun.ts"
+import type { Change } from "../../journal/Journal.ts"
+import { isExecuting } from "../../journal/runStatus.ts"
+import { writeDeparture } from "../../records/entries.ts"
+import { warnOfRemovedSignals } from "../diagnostics/unconsumedSignals.ts"
+import type { RunStream } from "../stream/RunStream.ts"
+import type { UndoProgress } from "../undo/UndoProgress.ts"
+import { StoreWrites } from "../values/StoreWrites.ts"
+import { withFinalizedSteps } from "./finalizedSteps.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import { concatOptional, type FinalizedSteps, type PartialChange, PendingChange } from "./PendingChange.ts"
+
+interface WriteListener {
+  /** The journal has rejected a write because the run was cancelled. The run is interrupted after this Effect. */
+  onRejected(): Effect.Effect<void>
+  /** A write in visit `seq` has released the run, but a message has already made it due again. */
+  onDue(seq: number): void
+}
+
+export class RunWriter {
+  private readonly owned: OwnedRun
+  private readonly undoProgress: UndoProgress
+  private readonly stream: RunStream | undefined
+  private readonly listener: WriteListener
+  private cachedStoreWrites: StoreWrites | undefined
+  private signalsWithUsedKeys: Set<number> | undefined
+  /**
+   * Set while the idle run's progress is being saved. Other writes must wait for this Effect, so that they stay in
+   * order.
+   */
+  pendingWrite: Effect.Effect<void> | undefined
+
+  constructor(owned: OwnedRun, undoProgress: UndoProgress, stream: RunStream | undefined, listener: WriteListener) {
+    this.owned = owned
+    this.undoProgress = undoProgress
+    this.stream = stream
+    this.listener = listener
+  }
+
+  /**
+   * Writes a change to the journal, together with the run's store changes. When writing a branch's result, pass
+   * `branch`. Only that branch's store changes are then written, because a restart would repeat the unfinished
+   * branches.
+   */
+  write(change: PartialChange, branch?: Named): Effect.Effect<void> {
+    const hasBranchChanges =
+      branch !== undefined && this.owned.status !== "undoing" && this.owned.cells.hasChangesOf(branch)
+    if (!hasBranchChanges && this.owned.pending.handled === undefined)
+      return Effect.uninterruptible(this.writeThen(change, Function.constVoid))
+    return Effect.uninterruptible(
+      hasBranchChanges
+        ? this.storeWrites.writeBranchResult(branch, change)
+        : this.storeWrites.oneAtATime(Effect.suspend(() => this.writeThen(change, Function.constVoid)))
+    )
+  }
+
+  get writeMetadata(): Effect.Effect<void> {
+    return Effect.suspend(() => this.write({ cells: this.owned.cells.takeMetadata() }))
+  }
+
+  /**
+   * Writes a change and then calls `then`. Must be called uninterruptibly, so that nothing can come between the two.
+   * `prepare` is called when no earlier write is in the way any more, and may still change the metadata.
+   */
+  writeThen<A>(change: PartialChange, then: () => A, prepare?: () => void): Effect.Effect<A> {
+    const { owned } = this
+    const { host, key, run, seq, stop } = owned
+    if (stop.reason === "lost") return Effect.interrupt
+    const { pendingWrite } = this
+    if (pendingWrite !== undefined) return Effect.flatMap(pendingWrite, () => this.writeThen(change, then, prepare))
+    const isEnd = change.standing !== undefined && isEnded(change.standing.status)
+    const abandonedFunctionsEnd =
+      isEnd && !stop.isSuspended ? host.abandonedFunctions?.waitFor(key, run, stop.isCancelledOrTerminated) : undefined
+    if (abandonedFunctionsEnd !== undefined)
+      return Effect.flatMap(Effect.exit(stop.whileOwned(abandonedFunctionsEnd)), () =>
+        this.writeThen(change, then, prepare)
+      )
+    owned.isEnding ||= isEnd
+    const { finalized, next } = change
+    owned.earlier?.cancelRepeat(seq + 1)
+    prepare?.()
+    // A migrated run keeps its old version in the journal until its next transition.
+    const migrated = next === undefined ? undefined : owned.visit.migrated
+    const { pending } = owned
+    const fullChange = this.buildFullChange(change, migrated)
+    const { standing } = fullChange
+    owned.pending = new PendingChange()
+    if (standing !== undefined || fullChange.isFinal) owned.pending.finalCalls = pending.finalCalls
+    const appending = owned.lists?.prepare(fullChange)
+    return (this.stream ?? host).commitThen(appending?.change ?? fullChange, run.hooks, (committed) => {
+      if (committed === "Lost") {
+        stop.reason = "lost"
+        return Effect.interrupt
+      }
+      if (committed === "Told") {
+        owned.pending = pending.mergeWith(owned.pending)
+        return Effect.andThen(this.listener.onRejected(), Effect.interrupt)
+      }
+      appending?.written()
+      if (finalized !== undefined) this.onFinalized(finalized)
+      if (migrated?.taken?.length) host.fork(warnOfRemovedSignals(owned.loaded, migrated.taken.length))
+      owned.status = standing?.status ?? owned.status
+      if (committed === "Due") this.listener.onDue(seq)
+      if (standing !== undefined && !isExecuting(standing))
+        owned.releasedUntil = committed === "Due" ? host.now() : (standing.wakeAt ?? Number.POSITIVE_INFINITY)
+      return Effect.succeed(then())
+    })
+  }
+
+  get storeWrites(): StoreWrites {
+    this.cachedStoreWrites ??= new StoreWrites(this.owned, (change) => this.writeThen(change, Function.constVoid))
+    return this.cachedStoreWrites
+  }
+
+  inOrder(write: Effect.Effect<void>): Effect.Effect<void> {
+    const written = Latch.makeUnsafe()
+    this.pendingWrite = written.await
+    return Effect.onExitPrimitive(write, () => {
+      this.pendingWrite = undefined
+      return void written.openUnsafe()
+    })
+  }
+
+  recordUsedSignal(number: number): void {
+    this.signalsWithUsedKeys = (this.signalsWithUsedKeys ?? new Set<number>()).add(number)
+  }
+
+  /**
+   * Returns the numbers of the signals whose handlers have used their idempotency keys. Signals that the current write
+   * consumes (`taken`) are dropped from the list.
+   */
+  private takeUsedSignals(taken: Change["taken"]): Change["used"] {
+    const { signalsWithUsedKeys } = this
+    if (signalsWithUsedKeys === undefined) return undefined
+    for (const n of taken ?? []) signalsWithUsedKeys.delete(n)
+    return signalsWithUsedKeys.size === 0 ? undefined : [...signalsWithUsedKeys]
+  }
+
+  private onFinalized({ seq }: FinalizedSteps): void {
+    const { owned } = this
+    owned.firstUndoableSeq = seq
+    owned.pending.finalCalls = undefined
+    // The steps of in-memory children are also in the run's own rollback list, so clear that too.
+    if (seq > owned.visit.seq) owned.run.rollback?.forget()
+  }
+
+  private buildFullChange(change: PartialChange, migrated: PendingMigration | undefined): Change {
+    const { owned } = this
+    const { key, seq } = owned
+    const { finalized, next } = change
+    const { finalCalls, handled, settled } = owned.pending
+    const needsCheckpoint = next === undefined && handled?.hasCall && owned.status !== "undoing"
+    const nextStatus = change.standing ?? (needsCheckpoint ? owned.continuingStatus : undefined)
+    const storeChanges = change.cells ?? this.takeStore(change)
+    const asideEntry = change.isChosenAside ? writeDeparture(key, seq, "aside") : undefined
+    const stored =
+      (handled ?? asideEntry) === undefined ? storeChanges : { ...handled?.cells, ...storeChanges, ...asideEntry }
+    const cells = migrated === undefined ? this.adaptToOldStore(stored) : { ...migrated.cells, ...stored }
+    const endsWork = next !== undefined || (nextStatus !== undefined && nextStatus.status !== "running")
+    const failed = endsWork ? this.undoProgress.takeFailed("all") : undefined
+    const taken = concatOptional(concatOptional(change.taken, migrated?.taken), handled?.taken)
+    const join = (next ?? nextStatus) === undefined ? undefined : owned.visit.join?.entry
+    const whole = {
+      run: key,
+      seq,
+      next,
+      standing: nextStatus,
+      ...(change.isFinal && { isFinal: true }),
+      taken,
+      used: this.takeUsedSignals(taken),
+      parts: concatOptional(concatOptional(change.parts, failed?.parts), handled?.replies),
+      settled: concatOptional(concatOptional(change.settled, failed?.settled), settled),
+      input: migrated?.input,
+      cells: mergeEntries(mergeEntries(cells, finalCalls), join)
+    }
+    return finalized ? withFinalizedSteps(whole, finalized) : whole
+  }
+
+  /**
+   * Returns the changed store values to write. Returns nothing mid-state, because a restart would change them again.
+   */
+  private takeStore({ needsStore, next, standing }: PartialChange): Change["cells"] {
+    const { cells, encoder, host, run, seq, status } = this.owned
+    if (next === undefined && standing === undefined && status !== "undoing") return undefined
+    const onEncodeError = (name: string, error: unknown): void => {
+      if (next !== undefined || needsStore) {
+        // The run is about to fail in this state, so the signals that this write would have consumed must stay in the
+        // journal.
+        this.owned.pending.handled = undefined
+        throw error
+      }
+      if (standing?.status === "waiting" || standing?.status === "paused")
+        host.fork(warnOfDroppedValue(run, name, error))
+    }
+    return cells.takeEncodedChanges(
+      (name, value) => encoder.encodeStoreValue(name, value),
+      onEncodeError,
+      next !== undefined,
+      seq
+    )
+  }
+
+  /**
+   * Until a migrated run's next transition, the journal holds its store in the old version's format. Returns the store
+   * changes that can be written now, and saves the rest for that transition.
+   */
+  private adaptToOldStore(stored: Change["cells"]): Change["cells"] {
+    const { host, visit } = this.owned
+    if (visit.migrated === undefined || stored === undefined) return stored
+    const { later, now } = splitMigratedChanges(visit.migrated, stored, host.code.graph, visit.seq)
+    visit.migrated = later
+    return now
+  }
+}
+
+const mergeEntries = (cells: Change["cells"], more: Change["cells"]): Change["cells"] =>
+  cells === undefined || more === undefined ? (cells ?? more) : { ...cells, ...more }
+
+export const warnOfDroppedValue = ({ id, state, workflow }: Run, key: string, error: unknown): Effect.Effect<void> =>
+  Effect.logWarning(
+    `Run '${id}' of workflow '${workflow}' waits in state '${state}' without its last changes of store key '${key}', which cannot be stored: ${formatErrorLine(error)}`
+  )

@@ -1,0 +1,127 @@
+/** Commits a transition together with the completed steps and handled signals, and begins the next visit. */
+import { Effect, Exit } from "effect"
+import type { Node, Transition } from "../../../core/engine/model.ts"
+import { Parked } from "../../../core/engine/parking/checkpointData.ts"
+import { StepsNotKept } from "../../journal/durableErrors.ts"
+import { recordRepeats } from "../idempotency/repeatedVisits.ts"
+import { markRecorded } from "../once/OnceResults.ts"
+import type { DurableWaits } from "../parking/DurableWaits.ts"
+import type { FinalStates } from "../undo/FinalStates.ts"
+import type { VisitParts } from "../undo/VisitParts.ts"
+import { CurrentVisit } from "./CurrentVisit.ts"
+import type { Inbox } from "./Inbox.ts"
+import { statusAfterTransition } from "./nextStatus.ts"
+import type { OwnedRun } from "./OwnedRun.ts"
+import type { FinalizedSteps } from "./PendingChange.ts"
+import type { RunWriter } from "./RunWriter.ts"
+
+export class TransitionWriter {
+  private readonly owned: OwnedRun
+  private readonly writer: RunWriter
+  private readonly parts: VisitParts
+  private readonly finality: FinalStates
+  private readonly inbox: Inbox
+  private readonly waits: DurableWaits
+
+  constructor(
+    owned: OwnedRun,
+    writer: RunWriter,
+    parts: VisitParts,
+    finality: FinalStates,
+    inbox: Inbox,
+    waits: DurableWaits
+  ) {
+    this.owned = owned
+    this.writer = writer
+    this.parts = parts
+    this.finality = finality
+    this.inbox = inbox
+    this.waits = waits
+  }
+
+  writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
+    const node = this.owned.host.code.machine.nodes.get(transition._tag)!
+    // A shutdown has interrupted compensations in this state. Do not move on, because only a restart of the state can
+    // finish them.
+    if (this.owned.stop.isSuspended && this.parts.remainingUndo !== undefined) return Effect.interrupt
+    return Effect.uninterruptibleMask((restore) => {
+      const prerequisite =
+        this.parts.undoAbandoned() ?? (this.inbox.needsUnloadedSignals(node) ? this.inbox.loadAllSignals : undefined)
+      if (prerequisite !== undefined)
+        return restore(Effect.flatMap(prerequisite, () => this.writeTransition(transition)))
+      return node.isFinal
+        ? Effect.flatMap(restore(this.finality.stepsAtTransition), (steps) =>
+            this.commitTransition(node, transition, steps)
+          )
+        : this.commitTransition(node, transition)
+    })
+  }
+
+  /** Writes the transition from the current state to the next state or exit. Must be called uninterruptibly. */
+  private commitTransition(
+    node: Node,
+    transition: Transition,
+    stepsToFinalize?: FinalizedSteps
+  ): Effect.Effect<Transition | Parked> {
+    const { owned, parts } = this
+    const { host, run } = owned
+    const { graph } = host.code
+    const { _tag: place } = transition
+    const at = host.now()
+    const isPaused = owned.stop.reason === "paused"
+    const nextStatus = statusAfterTransition(node, transition, {
+      at,
+      deadline: owned.loaded.deadline,
+      isPaused,
+      isShuttingDown: host.isShuttingDown || this.waits.hasLostSlot
+    })
+    const { text, value } = owned.encoder.encodePayload(transition)
+    const next = { place, payload: text, at, version: graph.version }
+    const inMemoryChild = run.rollback?.adoptedWorkflow
+    // Entering a final state makes the earlier steps permanent. A delayed transition (one with `notes`) normally does
+    // this after the delay. However, an in-memory child's steps cannot be stored that long. If the next state has `.on`
+    // handlers, it is already active during the delay. We can then make the steps permanent now.
+    const isImmediate = nextStatus?.notes === undefined || (inMemoryChild !== undefined && node.policySignals.size > 0)
+    const finalized = isImmediate ? stepsToFinalize : undefined
+    if (inMemoryChild !== undefined && finalized === undefined)
+      throw new StepsNotKept({ workflow: run.workflow, callee: inMemoryChild })
+    // Leave a cancellation or termination in the inbox until the run has ended, so that every later owner sees it too.
+    const commands = owned.stop.isCancelledOrTerminated ? [] : this.inbox.commands
+    if (commands.length > 0) this.inbox.commands = []
+    const isNext = transition.after === undefined && !isPaused
+    const acceptedNext = isNext ? node.acceptedSignals : node.policySignals
+    run.signalsIfAny?.dropUnhandled(node, acceptedNext)
+    this.inbox.nextStateSignals =
+      acceptedNext.size === 0 || node === run.node ? undefined : { from: run.state, names: acceptedNext }
+    // Do not allow an interruption between the write and its callback. A cancellation there would roll back from the
+    // state that the run has just left, which the journal would reject.
+    const { parts: completed, taken } = this.inbox.addHandledSignals(parts.takeCompleted(), commands)
+    const change = {
+      next,
+      standing: nextStatus,
+      taken,
+      parts: completed,
+      finalized,
+      isChosenAside: parts.isChosenAside
+    }
+    const recordKeys = () => {
+      recordRepeats(host.code, run, owned.earlier, next, taken)
+      markRecorded(owned)
+    }
+    const enter = () => {
+      owned.visit = new CurrentVisit(owned.seq + 1, next, node)
+      owned.values.enter(next)
+      parts.clear()
+      run.commit()
+      // More signals may have arrived during the write. Reject them unless the next state accepts them. Otherwise their
+      // senders would wait until that state ends.
+      for (const { number } of run.signalsIfAny?.dropUnhandled(node, acceptedNext) ?? [])
+        host.rejectSignal(owned, number)
+      const result = host.options.readBack ? { _tag: place, payload: value } : transition
+      if (owned.hasEnded) owned.outcome = Exit.succeed(result)
+      const continuesNow = nextStatus === undefined || owned.hasEnded || nextStatus.status === "undoing"
+      return continuesNow ? result : new Parked({ for: "transition", until: nextStatus.wakeAt ?? at })
+    }
+    return this.writer.writeThen(change, enter, recordKeys)
+  }
+}
