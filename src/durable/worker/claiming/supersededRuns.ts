@@ -8,9 +8,9 @@ import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.t
 import type { Change, LoadedRun } from "../../journal/Journal.ts"
 import { plannedStart } from "../../journal/runStatus.ts"
 import { limitsOf, sameQueueFilter } from "../../journal/tagLimits.ts"
-import type { CompiledWorkflow } from "../CompiledWorkflow.ts"
-import { statusRecord } from "../execution/nextStatus.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { CompiledWorkflow } from "../host/CompiledWorkflow.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
+import { statusRecord } from "../owned/nextStatus.ts"
 
 /**
  * Whether this run may have to take over a newer run's input. Only applies to delayed runs with the tag option

@@ -5,12 +5,12 @@ import type { CompletedStep } from "../../../core/engine/model.ts"
 import { rollbackOf } from "../../journal/runStatus.ts"
 import type { DurableKeys } from "../idempotency/DurableKeys.ts"
 import { recoverCommitted } from "../once/recoverAfterCrash.ts"
-import type { FinalStates } from "../undo/FinalStates.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { FinalStates } from "../steps/FinalStates.ts"
+import { stepsToUndo } from "../steps/stepsToUndo.ts"
+import type { VisitParts } from "../steps/VisitParts.ts"
 import { stepsForRollback } from "../undo/relatedRuns.ts"
-import { stepsToUndo } from "../undo/stepsToUndo.ts"
-import type { VisitParts } from "../undo/VisitParts.ts"
-import type { OwnedRun } from "./OwnedRun.ts"
-import type { RunWriter } from "./RunWriter.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
 
 export class RollbackStart {
   private readonly owned: OwnedRun

@@ -6,12 +6,12 @@ import { startRollback, startRun } from "../../../core/engine/run/start.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import { wokenStatus } from "../../journal/runStatus.ts"
 import { followRenamedStates } from "../../versions/renamedStates.ts"
+import type { Inbox } from "../inbox/Inbox.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { describeMovedTimer } from "../owned/timerMatching.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
-import { describeMovedTimer } from "../parking/timerMatching.ts"
 import type { RunStream } from "../stream/RunStream.ts"
-import type { Inbox } from "./Inbox.ts"
-import type { OwnedRun } from "./OwnedRun.ts"
-import type { RunWriter } from "./RunWriter.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
 
 export class RunStart {
   private readonly owned: OwnedRun

@@ -5,7 +5,7 @@
 import { Effect } from "effect"
 import { openStatuses } from "../../../core/base/status.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 
 const pageSize = 100
 

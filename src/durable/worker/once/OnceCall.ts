@@ -22,7 +22,7 @@ import { backoff, retryWhileUnavailable } from "../../journal/retryWhileUnavaila
 import { onceRowName, retainedRowName } from "../../journal/storedNames.ts"
 import { withTransaction } from "../../journal/transaction.ts"
 import { type OnceRow, type RecordedEvents, undecodedPayload, writeEvents } from "../../records/once.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
 import { earlierResult, workWithKey } from "./earlierResults.ts"
 import {
   deleteLater,

@@ -5,7 +5,7 @@ import { runEntries } from "../../journal/runEntries.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
 import { readMetadata } from "../../records/metadata.ts"
 import { readOnceRecord } from "../../records/once.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 
 /** Returns the earlier executions of a step that used this idempotency key, latest first. */
 export const workWithKey = (latest: EarlierWork | undefined, key: string): ReadonlyArray<EarlierWork> => {

@@ -5,7 +5,7 @@
 import { DateTime, Effect } from "effect"
 import type { WaitSet } from "../../../core/engine/parking/WaitSet.ts"
 import { lastInstant, sleepUntil } from "../../../core/engine/time.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 
 /** Lets the run's own timeout fire, and interrupt what it can, before we look for surviving calls. */
 const afterDeadlineMillis = 100
@@ -25,7 +25,9 @@ export class ProtectedCalls {
     this.save = save
   }
 
-  /** Called when the run begins to wait for a child. Uninterruptible work can call more children after the interruption. */
+  /**
+   * Called when the run begins to wait for a child. Uninterruptible work can call more children after the interruption.
+   */
   onCall(deadline: number | undefined): void {
     if (this.isInterrupted) this.onInterrupted()
     if (this.isWatchingDeadline || deadline === undefined || !Number.isFinite(deadline)) return

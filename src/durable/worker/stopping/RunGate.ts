@@ -7,7 +7,7 @@
  */
 import { Effect, Latch } from "effect"
 import type { StartGate } from "../../../core/engine/model.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 import type { Descendant } from "./stopRule.ts"
 
 type Host = Pick<WorkerHost, "ancestors" | "fork" | "now">

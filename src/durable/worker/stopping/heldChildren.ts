@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork } from "../../journal/runStatus.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 import { isPauseByParent } from "./stopRule.ts"
 
 /** Between these limits, a child is held for as long as it has been due, so the interval doubles with each check. */

@@ -6,8 +6,8 @@ import { durableChildCallOf } from "../../encoding/childSteps.ts"
 import type { Step } from "../../journal/Journal.ts"
 import { workflowOf } from "../../records/parts.ts"
 import { loadMissingMigrationCheck } from "../../versions/deletedMigrations.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
 
 const pageSize = 256
 

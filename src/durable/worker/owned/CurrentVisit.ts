@@ -20,8 +20,8 @@ import {
 import type { PendingMigration } from "../../encoding/migratedRun.ts"
 import type { LoadedRun, PartKey, Visit } from "../../journal/Journal.ts"
 import type { Entries } from "../../journal/runEntries.ts"
-import { Checkpoint } from "../parking/Checkpoint.ts"
-import { matchStoredTimers } from "../parking/timerMatching.ts"
+import { Checkpoint } from "./Checkpoint.ts"
+import { matchStoredTimers } from "./timerMatching.ts"
 
 interface LoadedVisit {
   readonly run: LoadedRun

@@ -8,8 +8,8 @@ import { type CheckpointData, parseCheckpoint } from "../../../core/engine/parki
 import type { LoadedRun, Message, StatusRecord } from "../../journal/Journal.ts"
 import { rollbackOf } from "../../journal/runStatus.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
-import { statusRecord } from "../execution/nextStatus.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
+import { statusRecord } from "../owned/nextStatus.ts"
 
 export type OperatorCommand = "cancel" | "terminate" | undefined
 

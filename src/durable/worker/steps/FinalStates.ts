@@ -12,9 +12,9 @@ import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { readFinalCalls, writeFinalCall } from "../../records/finalCalls.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import type { FinalizedSteps } from "../execution/PendingChange.ts"
-import type { RunWriter } from "../execution/RunWriter.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { FinalizedSteps } from "../owned/PendingChange.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
 
 export class FinalStates {
   private readonly owned: OwnedRun

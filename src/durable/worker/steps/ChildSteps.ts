@@ -15,8 +15,8 @@ import {
   inMemoryChildMarker,
   usedPartCountName
 } from "../../journal/storedNames.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import type { RunWriter } from "../execution/RunWriter.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
 import { stepName } from "./RecoveredParts.ts"
 import type { UnsettledWork } from "./UnsettledWork.ts"
 

@@ -34,13 +34,13 @@ import { calledPartNumber, readUnsettled, writeUnsettled } from "../../records/p
 import { readAddedCompensations } from "../../versions/addedCompensations.ts"
 import { findAddedSteps } from "../../versions/addedSteps.ts"
 import { isLateResult, readGeneration, writeGeneration } from "../../versions/completedParts.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import { concatOptional } from "../execution/PendingChange.ts"
-import type { RunWriter } from "../execution/RunWriter.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { concatOptional } from "../owned/PendingChange.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
+import type { UndoProgress } from "../writing/UndoProgress.ts"
 import { ChildSteps } from "./ChildSteps.ts"
 import { isInMemoryChildStep, RecoveredParts, workIdName } from "./RecoveredParts.ts"
 import { stepsToUndo } from "./stepsToUndo.ts"
-import type { UndoProgress } from "./UndoProgress.ts"
 import { UnsettledWork } from "./UnsettledWork.ts"
 
 interface WorkCheck {

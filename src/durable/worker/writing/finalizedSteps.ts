@@ -3,7 +3,7 @@ import { isDone } from "../../encoding/storedBranches.ts"
 import type { Change, Part } from "../../journal/Journal.ts"
 import { runEntries } from "../../journal/runEntries.ts"
 import { partNumbers } from "../../records/parts.ts"
-import type { FinalizedSteps } from "./PendingChange.ts"
+import type { FinalizedSteps } from "../owned/PendingChange.ts"
 
 /**
  * Extends a change so that it deletes the undo records of the finalized steps, including steps that the change itself

@@ -8,7 +8,7 @@
  * delay the run's result or reply.
  */
 import { Effect } from "effect"
-import type { Run } from "../../core/engine/model.ts"
+import type { Run } from "../../../core/engine/model.ts"
 
 /** How long an aborted function may hold its run's slot. There must be a limit, because a Promise may never settle. */
 const maxHoldMillis = 30_000

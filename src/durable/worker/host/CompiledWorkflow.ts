@@ -1,14 +1,14 @@
 /** Bundles what a worker derives once from a workflow's code: its state machine, codecs and migrations. */
-import type { WorkflowParts } from "../../core/builder/Implementation.ts"
-import { compile } from "../../core/engine/compile.ts"
-import type { Machine } from "../../core/engine/model.ts"
-import { withWork } from "../../core/graph/fromHandlers.ts"
-import type { Graph } from "../../core/graph/Graph.ts"
-import { type Codecs, codecsOf } from "../encoding/codecs.ts"
-import { CompatibilityCheck } from "../versions/CompatibilityCheck.ts"
-import { type ChildControlLookup, CompletedParts } from "../versions/completedParts.ts"
-import type { AnyMigration } from "../versions/Migration.ts"
-import { Migrations } from "../versions/Migrations.ts"
+import type { WorkflowParts } from "../../../core/builder/Implementation.ts"
+import { compile } from "../../../core/engine/compile.ts"
+import type { Machine } from "../../../core/engine/model.ts"
+import { withWork } from "../../../core/graph/fromHandlers.ts"
+import type { Graph } from "../../../core/graph/Graph.ts"
+import { type Codecs, codecsOf } from "../../encoding/codecs.ts"
+import { CompatibilityCheck } from "../../versions/CompatibilityCheck.ts"
+import { type ChildControlLookup, CompletedParts } from "../../versions/completedParts.ts"
+import type { AnyMigration } from "../../versions/Migration.ts"
+import { Migrations } from "../../versions/Migrations.ts"
 
 export interface CompiledWorkflow {
   readonly graph: Graph

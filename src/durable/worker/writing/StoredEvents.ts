@@ -7,7 +7,7 @@ import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import { warnOnce } from "../../../core/engine/warnOnce.ts"
 import { writeEvents } from "../../encoding/runStore.ts"
 import { eventEntryName } from "../../journal/storedNames.ts"
-import type { OwnedRun } from "./OwnedRun.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
 
 export class StoredEvents {
   private readonly owned: OwnedRun

@@ -4,18 +4,18 @@
  */
 
 import type { Clock, Effect } from "effect"
-import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Hooks } from "../../core/engine/model.ts"
-import type { TelemetryConfig } from "../../core/engine/telemetry/RunTelemetry.ts"
-import type { GraphSignal } from "../../core/graph/Graph.ts"
-import type { Change, Committed, Journal, Message } from "../journal/Journal.ts"
+import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { Hooks } from "../../../core/engine/model.ts"
+import type { TelemetryConfig } from "../../../core/engine/telemetry/RunTelemetry.ts"
+import type { GraphSignal } from "../../../core/graph/Graph.ts"
+import type { Change, Committed, Journal, Message } from "../../journal/Journal.ts"
+import type { Ancestors } from "../stopping/Ancestors.ts"
 import type { AbandonedFunctions } from "./AbandonedFunctions.ts"
 import type { CompiledWorkflow } from "./CompiledWorkflow.ts"
-import type { SlotReservations } from "./claiming/SlotReservations.ts"
 import type { EventWriter } from "./EventWriter.ts"
+import type { Invocation } from "./Invocation.ts"
 import type { WorkerOptions } from "./options.ts"
-import type { Invocation } from "./serverless/Invocation.ts"
-import type { Ancestors } from "./stopping/Ancestors.ts"
+import type { SlotReservations } from "./SlotReservations.ts"
 
 /**
  * A run that this process is executing. `seq` numbers its stay in the current state, and increases with each

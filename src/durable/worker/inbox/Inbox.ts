@@ -17,11 +17,11 @@ import { actionEntryForMessage } from "../../encoding/operatorActions.ts"
 import { maxListedSignals, writeTransitionSignals } from "../../encoding/rewoundSignals.ts"
 import type { Change, Message, Part } from "../../journal/Journal.ts"
 import type { OnceResults } from "../once/OnceResults.ts"
-import { nextOperatorCommand, type OperatorCommand } from "../undo/terminatedRollbacks.ts"
-import type { VisitParts } from "../undo/VisitParts.ts"
-import type { OwnedRun } from "./OwnedRun.ts"
-import { concatOptional } from "./PendingChange.ts"
-import type { RunWriter } from "./RunWriter.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { concatOptional } from "../owned/PendingChange.ts"
+import type { VisitParts } from "../steps/VisitParts.ts"
+import type { RunWriter } from "../writing/RunWriter.ts"
+import { nextOperatorCommand, type OperatorCommand } from "./terminatedRollbacks.ts"
 
 export class Inbox implements JournalInbox {
   private readonly owned: OwnedRun

@@ -1,10 +1,12 @@
 /** Validates the options of `Durable.layer`, and fills in their defaults. */
 import { Context, Duration, Record } from "effect"
-import { countProblems, durationProblems } from "../../core/base/numericValidation.ts"
-import { defaultPayloadLimitBytes } from "../journal/payloadLimit.ts"
-import type { AnyMigration } from "../versions/Migration.ts"
-import type { DurableOptions } from "./DurableOptions.ts"
-import type { Keep } from "./maintenance/retention.ts"
+import { countProblems, durationProblems } from "../../../core/base/numericValidation.ts"
+import type { EndedStatus } from "../../../core/base/status.ts"
+import { defaultPayloadLimitBytes } from "../../journal/payloadLimit.ts"
+import type { AnyMigration } from "../../versions/Migration.ts"
+import type { DurableOptions } from "../DurableOptions.ts"
+
+export type Keep = { readonly [S in EndedStatus]: Duration.Duration }
 
 export interface WorkerOptions {
   readonly concurrency: number

@@ -9,8 +9,8 @@ import { Cause } from "effect"
 import { Generations, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Over, Part, PartKey } from "../../journal/Journal.ts"
 import { parseUndoRecord } from "../../records/parts.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import type { PartialChange } from "../execution/PendingChange.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { PartialChange } from "../owned/PendingChange.ts"
 
 const none: ReadonlyArray<never> = []
 

@@ -1,8 +1,8 @@
 /** Deals with runs that are still executing after the shutdown timeout has expired and they have been interrupted. */
 import { Duration, Effect, Option } from "effect"
-import type { ActiveRuns } from "../ActiveRuns.ts"
-import type { Execution } from "../execution/Execution.ts"
-import type { Invocation } from "../serverless/Invocation.ts"
+import type { ActiveRuns } from "./ActiveRuns.ts"
+import type { Execution } from "./execution/Execution.ts"
+import type { Invocation } from "./host/Invocation.ts"
 
 /** How long an aborted function gets to finish, so that its result can still be stored. */
 const graceMillis = 250

@@ -15,7 +15,7 @@ import { logUnconsumedSignals } from "../../../core/engine/signals/unconsumedSig
 import { isDoneByWork } from "../../encoding/storedBranches.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { formerId } from "../../journal/signalWithStart.ts"
-import type { WorkerHost } from "../WorkerHost.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
 
 /**
  * Logs the signals that an ended run never consumed. Reads them from the journal, because the latest may not have

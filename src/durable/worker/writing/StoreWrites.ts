@@ -7,8 +7,8 @@ import { Effect, Option, Result, Semaphore } from "effect"
 import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/run/Run.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
-import type { PartialChange } from "../execution/PendingChange.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { PartialChange } from "../owned/PendingChange.ts"
 
 export class StoreWrites {
   private readonly owned: OwnedRun

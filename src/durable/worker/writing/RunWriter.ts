@@ -11,13 +11,13 @@ import { type PendingMigration, splitMigratedChanges } from "../../encoding/migr
 import type { Change } from "../../journal/Journal.ts"
 import { isExecuting } from "../../journal/runStatus.ts"
 import { writeDeparture } from "../../records/entries.ts"
-import { warnOfRemovedSignals } from "../diagnostics/unconsumedSignals.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { concatOptional, type FinalizedSteps, type PartialChange, PendingChange } from "../owned/PendingChange.ts"
 import type { RunStream } from "../stream/RunStream.ts"
-import type { UndoProgress } from "../undo/UndoProgress.ts"
-import { StoreWrites } from "../values/StoreWrites.ts"
 import { withFinalizedSteps } from "./finalizedSteps.ts"
-import type { OwnedRun } from "./OwnedRun.ts"
-import { concatOptional, type FinalizedSteps, type PartialChange, PendingChange } from "./PendingChange.ts"
+import { StoreWrites } from "./StoreWrites.ts"
+import type { UndoProgress } from "./UndoProgress.ts"
+import { warnOfRemovedSignals } from "./unconsumedSignals.ts"
 
 interface WriteListener {
   /** The journal has rejected a write because the run was cancelled. The run is interrupted after this Effect. */

@@ -17,7 +17,7 @@ import { findUndo, graceOf } from "../../../core/engine/undo/compensations.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 import { type LateWork, lateWorkName, readLateWork } from "../../records/metadata.ts"
 import type { Unsettled } from "../../records/parts.ts"
-import type { OwnedRun } from "../execution/OwnedRun.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
 
 export class UnsettledWork {
   private readonly owned: OwnedRun
