@@ -5,6 +5,7 @@ import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
 import type { HandlerSpec } from "../core/graph/HandlerSpec.ts"
 import type { RunInfo } from "../core/types/Context.ts"
+import type { CheckedArgument } from "../core/types/Problem.ts"
 import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
 import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
 import type { OnlyTo } from "../core/types/Transition.ts"
@@ -48,7 +49,7 @@ export const layer = <
   S extends ((context: CalleeContext<D>) => unknown) | Effect.Effect<unknown, unknown, unknown>
 >(
   definition: D & { readonly graph: Graph },
-  outcome: S & CheckedCallee<D, S>
+  outcome: CheckedArgument<S, CheckedCallee<D, S>>
 ): Layer.Layer<ServiceOf<D>, never, Exclude<OutcomeParts<S>["services"], ServiceOf<D>>> => {
   const { entries, name, places, ...graph } = definition.graph
   const exits = places.filter(({ kind }) => kind === "exit")

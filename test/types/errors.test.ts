@@ -55,6 +55,20 @@ describe("Sluice installed from its npm tarball", () => {
       }
     )
 
+    it.each(["never-rules", "target-never-taken", "compensated-target", "undeclared-failure"])(
+      "a message of Sluice's own is printed once, on a single line (file: %s)",
+      (name) => {
+        const messages = diagnostics.filter(
+          ({ file, text }) => file === `cases/${name}.ts` && /"\w+ \S+ /.test(text.join())
+        )
+        assert.isNotEmpty(messages)
+        assert.deepStrictEqual(
+          messages.filter(({ text }) => text.length > 1),
+          []
+        )
+      }
+    )
+
     it("the compiler's error messages match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
     })

@@ -2,6 +2,7 @@
 import type { Effect } from "effect"
 import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
+import type { CheckedArgument } from "../../core/types/Problem.ts"
 import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 
 /** A migration of runs from version `From` to version `To`. `R` lists the services that its compensations need. */
@@ -68,7 +69,7 @@ export const migrate = <
   const Given extends MigrationCases<Old, New>
 >(
   from: Old & HasGraph,
-  to: New & HasGraph & Successor<Old, New>,
+  to: CheckedArgument<New & HasGraph, Successor<Old, New>>,
   ...[cases]: MigrationArguments<Old, New, Given>
 ): Migration<WorkflowName<Old>, VersionOf<Old>, VersionOf<New>, MigrationServices<Given>> => {
   // The cast restores what `Graph` erases: the names and versions come from the definitions' types, and the required
