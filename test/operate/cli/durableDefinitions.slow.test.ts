@@ -62,3 +62,16 @@ it("`sluice runs start` sets the run's deadline from the definition's timeout", 
   const run = await Effect.runPromise(find)
   expect(run!.deadline! - run!.startedAt).toBe(604_800_000)
 })
+
+it("`check` warns of a `Workflow.call` that is used as an undo, and still succeeds", async () => {
+  writeOrder("call.mjs", [
+    'Workflow.durable("Order", { timeout: "7 days" })',
+    "undo(Workflow.call(Order, () => 0))",
+    "undo(refund)",
+    "{}"
+  ])
+  expect(await sluice("check call.mjs")).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("warning: state 'Charge': `Workflow.call` cannot be a compensation")
+  })
+})

@@ -1,5 +1,5 @@
 import { Effect } from "effect"
-import { Join } from "sluice"
+import { Join, Workflow } from "sluice"
 import { Checkout, Parcel } from "./definition.ts"
 
 export const reserving = Checkout.split("Reserve", { one: () => 1 })
@@ -15,7 +15,11 @@ export const reviewing = Checkout.wait("Review", {
   Withdrawal: ({ to }) => to.Declined()
 })
 
-// The editor renames exit handlers only in the deprecated `X.call`, not in `Workflow.call`.
+export const calling = Checkout.task(
+  "Send",
+  Workflow.call(Parcel, () => 1, { Posted: ({ result, to }) => to.Done(result), Lost: ({ to }) => to.Charge(1) })
+)
+
 export const sending = Checkout.call("Send", Parcel, () => 1, {
   Posted: ({ result, to }) => to.Done(result),
   Lost: ({ to }) => to.Charge(1)

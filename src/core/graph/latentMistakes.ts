@@ -1,0 +1,141 @@
+/**
+ * Finds mistakes that compile and start, but go wrong later. For example, `.undo(Workflow.call(Refund, …))` dies at the
+ * first rollback. They are only warnings, because a program that never takes the faulty path must keep working.
+ */
+import { Array, Predicate } from "effect"
+import { match } from "ts-pattern"
+import type { Graph, GraphRule } from "./Graph.ts"
+import type { BranchCall, BranchWork, Compensation, HandlerSpec, Policy, Work } from "./HandlerSpec.ts"
+import { sharesPolicies } from "./handledSignals.ts"
+import { parseTransition } from "./pathRules.ts"
+import { WorkKey, WrappedKey } from "./WorkKey.ts"
+
+type Messages = ReadonlyArray<string>
+
+/** `graph` must be the graph of the workflow, rather than of its definition, unless there are no handlers. */
+export const findLatentMistakes = (
+  graph: Graph,
+  specs: ReadonlyMap<string, HandlerSpec> = new Map(),
+  shared: ReadonlyArray<Policy> = []
+): Messages =>
+  Array.dedupe([
+    ...(graph.rules ?? []).flatMap(ruleMistakes),
+    ...shared.flatMap(policyMistakes).map((mistake) => `the shared \`policy\`: ${mistake}`),
+    ...[...specs].flatMap(([state, { policies, work }]) =>
+      [
+        ...workMistakes(work, graph),
+        ...policies.flatMap(policyMistakes),
+        ...(graph.durable && hasBranchCompensation(work)
+          ? retriedJoinMistakes(policies, sharesPolicies(graph, state) ? shared : [])
+          : [])
+      ].map((mistake) => `state '${state}': ${mistake}`)
+    )
+  ])
+
+const ruleMistakes = ({ after, without }: GraphRule): Messages => {
+  const to = after === undefined ? undefined : parseTransition(after).to
+  return without
+    .filter((name) => to !== undefined && (name === after || name === to))
+    .map(
+      (name) =>
+        `a rule can never be broken, because every path after '${after}' includes '${name}': remove that from \`without\``
+    )
+}
+
+const workMistakes = (work: Work, graph: Graph): Messages =>
+  match(work)
+    .with({ _tag: "task" }, ({ run }) => misplacedCalls("a stub", [run], "use a plain function"))
+    .with({ _tag: "route" }, ({ choose }) => misplacedCalls("a route", [choose]))
+    .with({ _tag: "poll" }, ({ ask }) => misplacedCalls("the work of a poll", [ask]))
+    .with({ _tag: "wait" }, ({ cases, limit }) => [
+      ...misplacedCalls("a signal handler", Object.values(cases)),
+      ...misplacedCalls("a timer", [limit?.then])
+    ])
+    .with({ _tag: "call" }, (call) => [
+      ...callMistakes(call, graph),
+      ...misplacedCalls("an exit handler", Object.values(call.cases))
+    ])
+    .with({ _tag: "split" }, ({ branches, compensations, join, policies }) => [
+      ...Object.values(branches).flatMap((branch) => branchMistakes(branch, graph)),
+      ...Object.values(compensations).flatMap(compensationMistakes),
+      ...Object.values(policies).flat().flatMap(policyMistakes),
+      ...misplacedCalls("a join function", [join])
+    ])
+    .with({ _tag: "forEach" }, ({ compensation, each, items, join, policies }) => [
+      ...misplacedCalls("`items`", [items]),
+      ...branchMistakes(each, graph),
+      ...compensationMistakes(compensation),
+      ...policies.flatMap(policyMistakes),
+      ...misplacedCalls("a join function", [join])
+    ])
+    .exhaustive()
+
+const policyMistakes = (policy: Policy): Messages =>
+  match(policy)
+    .with({ _tag: "catch" }, ({ handle }) => misplacedCalls("a catch", [handle]))
+    .with({ _tag: "catchTags" }, ({ cases }) => misplacedCalls("a catch", Object.values(cases)))
+    .with({ _tag: "on" }, ({ cases }) => misplacedCalls("a signal handler", Object.values(cases)))
+    .with({ _tag: "after" }, ({ then }) => misplacedCalls("a timer", [then]))
+    .with({ _tag: "compensate" }, ({ cases, unfinished }) =>
+      [...Object.values(cases), unfinished].flatMap(compensationMistakes)
+    )
+    .with({ _tag: "timeout" }, { _tag: "retry" }, { _tag: "guard" }, () => [])
+    .exhaustive()
+
+const branchMistakes = (branch: BranchWork, graph: Graph): Messages =>
+  typeof branch !== "function" && branch._tag === "call"
+    ? callMistakes(branch, graph)
+    : misplacedCalls("a stub", [branch], "use a plain function")
+
+const callMistakes = ({ callee: child, input }: BranchCall, parent: Graph): Messages => [
+  ...misplacedCalls("the input of another call", [input]),
+  ...(Object.prototype.toString.call(input) === "[object AsyncFunction]"
+    ? [
+        `the input of '${child.name}' comes from an async function, but nothing waits for its Promise, so the call will die: load the data in an earlier state, and pass it as payload`
+      ]
+    : []),
+  ...(parent.durable && child.isDurable === false
+    ? [
+        `the child '${child.name}' of a durable workflow must be durable too, or it may run without a journal: declare it with \`Workflow.durable\``
+      ]
+    : [])
+]
+
+const compensationMistakes = (compensation: Compensation | undefined): Messages => [
+  ...misplacedCalls(
+    "a compensation",
+    [compensation?.undo, compensation?.unfinished],
+    "to undo with another workflow, write `({ run }) => Refund.run(input, { id: run.idempotencyKey })`"
+  ),
+  ...(compensation?.unknownRetryOptions ?? []).map(
+    (name) =>
+      `the \`retry\` of a compensation ignores '${name}', which is not an option: check its spelling, because without \`times\` the retries may never end`
+  )
+]
+
+const misplacedCalls = (
+  role: string,
+  functions: ReadonlyArray<unknown>,
+  advice = "move it to a state of its own, and go to that state"
+): Messages =>
+  functions.flatMap((placeholder) => {
+    if (Predicate.hasProperty(placeholder, WrappedKey))
+      return misplacedCalls("inside `Durable.once`", [placeholder[WrappedKey]], "use it without `once`")
+    if (!Predicate.hasProperty(placeholder, WorkKey)) return []
+    const name = Predicate.isTagged(placeholder[WorkKey], "signal") ? "signal" : "call"
+    return `\`Workflow.${name}\` cannot be ${role}, and will die when it is reached: ${advice}`
+  })
+
+const hasBranchCompensation = (work: Work): boolean =>
+  work._tag === "split"
+    ? Object.keys(work.compensations).length > 0
+    : work._tag === "forEach" && work.compensation !== undefined
+
+const retriedJoinMistakes = (own: ReadonlyArray<Policy>, shared: ReadonlyArray<Policy>): Messages => {
+  const isRetry = Predicate.isTagged("retry")
+  const mistake = "undoes and repeats every branch: retry each branch in `.policy`, before `.join`"
+  return [
+    ...(own.some(isRetry) ? [`\`.retry\` after \`.join\` ${mistake}`] : []),
+    ...(shared.some(isRetry) ? [`the retry of the shared \`policy\` ${mistake}, and list the state in \`except\``] : [])
+  ]
+}

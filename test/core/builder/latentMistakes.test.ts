@@ -1,0 +1,222 @@
+/** Mistakes that compile are reported at startup, with the form that works, and do not keep the program from running. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Context, Effect, Layer, Logger, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Testing from "sluice/testing"
+import type { Handler } from "sluice/types"
+import { passing } from "../../support/processes.ts"
+import { causeOf, settle } from "../../support/runs.ts"
+
+class Refund extends Workflow.durable("Refund", { timeout: "1 day" })
+  .state("Send", Schema.Unknown, ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+class Quote extends Workflow.define("Quote").state("Ask", Schema.Void, ["Done"]).exit("Done").start("Ask") {}
+const unstarted = Workflow.durable("Order", { timeout: "1 day" })
+  .signal("Go")
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void, { rollback: true })
+class Order extends unstarted.start("Pay") {}
+
+type Done = Pick<Workflow.Context<typeof Order, "Pay">, "to">
+const done = ({ to }: Done) => to.Done()
+const call = Workflow.call(Refund, () => 1)
+const callThenDone = Workflow.call(Refund, (_: Done) => 1, { Sent: done })
+const callWithoutJournal = Workflow.call(Quote, () => undefined)
+const pay = Order.task("Pay", done)
+const split = Order.split("Pay", { card: () => 1 }).journal({ card: Schema.Int })
+const items = Order.forEach(
+  "Pay",
+  () => [1],
+  () => 1
+).journal(Schema.Int)
+
+const warningsOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
+  const warnings: Array<string> = []
+  const logger = Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message))))
+  return Effect.as(Effect.provide(effect, Logger.layer([logger])), warnings)
+}
+
+// The cast is safe because no run is started, so no handler asks for a service.
+const warningsAtStartup = (layer: Layer.Any) =>
+  warningsOf(Effect.provide(Effect.void, Layer.provide(layer as Layer.Layer<never>, MemoryJournal.layer)))
+
+const undoAdvice = /cannot be a compensation.*Refund\.run\(input/
+const misspelt = { tims: 3, delay: () => 1000 }
+
+it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, unknown>, RegExp]>([
+  ["a call as an undo", pay.undo(call), undoAdvice],
+  ["a call as `unfinished`", pay.compensate({}, { unfinished: call }), undoAdvice],
+  ["a call as a branch's undo", split.undo({ card: call }).join(Join.all, done), undoAdvice],
+  ["a call as an item's undo", items.undo(call).join(Join.all, done), undoAdvice],
+  ["a call as a catch", pay.catch(callThenDone), /cannot be a catch.*a state of its own/],
+  ["a call as the catch of a tag", pay.timeout(1).catchTag("StateTimeout", callThenDone), /cannot be a catch/],
+  ["a call as an item's catch", items.policy((item) => item.catch(call)).join(Join.all, done), /cannot be a catch/],
+  ["a call as a timer", pay.after(1, callThenDone), /cannot be a timer/],
+  ["a call as a wait's deadline", Order.wait("Pay", {}).after(1, callThenDone), /cannot be a timer/],
+  ["a call in `.on`", pay.on({ Go: callThenDone }), /cannot be a signal handler/],
+  ["a call in a wait", Order.wait("Pay", { Go: callThenDone }), /cannot be a signal handler/],
+  ["a call as a join function", split.join(Join.all, callThenDone), /cannot be a join function/],
+  ["a call as a poll", Order.poll("Pay", callThenDone, { schedule: 1 }), /cannot be the work of a poll/],
+  [
+    "a call as an exit handler",
+    Order.task(
+      "Pay",
+      Workflow.call(Refund, () => 1, { Sent: callThenDone })
+    ),
+    /cannot be an exit handler/
+  ],
+  ["a call in `Durable.once`", Order.task("Pay", Durable.once(callThenDone)), /cannot be inside `Durable.once`/],
+  [
+    "an async input",
+    Order.task(
+      "Pay",
+      Workflow.call(Refund, async () => 1, { Sent: ({ to }) => to.Done() })
+    ),
+    /async function.*earlier state/
+  ],
+  [
+    "a child that is not durable",
+    Order.split("Pay", { callWithoutJournal }).join(Join.all, done),
+    /'Quote'.*must be durable/
+  ],
+  ["a misspelt retry option", pay.undo(() => {}, { retry: misspelt }), /ignores 'tims'/]
+])("building either kind of Layer logs one warning about %s", ([, Pay, message]) =>
+  Effect.gen(function* () {
+    for (const layer of [Durable.layer(Order.implement({ Pay })), Testing.inMemory(Order.implement({ Pay }))])
+      expect(yield* warningsAtStartup(layer)).toEqual([expect.stringMatching(message)])
+  })
+)
+
+it.effect("a shared retry around a join with compensations causes a warning, unless the state is exempt", () =>
+  Effect.gen(function* () {
+    const Pay = items.undo(() => {}).join(Join.all, done)
+    const layer = (except: ReadonlyArray<"Pay">) =>
+      Durable.layer(Order.implement({ Pay }, { except, policy: (step) => step.retry({ times: 3 }) }))
+    expect(yield* warningsAtStartup(layer([]))).toEqual([expect.stringContaining("undoes and repeats every branch")])
+    expect(yield* warningsAtStartup(layer(["Pay"]))).toEqual([])
+  })
+)
+
+it.effect("a rule whose `without` is part of its `after` causes a warning", () =>
+  Effect.gen(function* () {
+    const Ruled = unstarted.never({ reach: "Pay", after: "Pay -> Done", without: "Pay -> Done" }).start("Pay")
+    const layer = Durable.layer(Ruled.implement({ Pay: ({ to }) => to.Done() }))
+    expect(yield* warningsAtStartup(layer)).toEqual([expect.stringContaining("a rule can never be broken")])
+  })
+)
+
+it.effect("a workflow without a Layer warns at its first run, and still runs if it avoids the mistake", () =>
+  Effect.gen(function* () {
+    const quote = Quote.implement({ Ask: Quote.task("Ask", ({ to }) => to.Done()).undo(call) })
+    const twice = Effect.provide(
+      Effect.andThen(quote.run(), quote.run()),
+      Testing.inMemory(Refund.implement({ Send: ({ to }) => to.Sent() }))
+    )
+    expect(yield* warningsOf(twice)).toEqual([expect.stringMatching(undoAdvice)])
+  })
+)
+
+it.effect("a durable workflow warns if its `run` is passed on as a function, but not if the test kit runs it", () =>
+  Effect.gen(function* () {
+    const order = Order.implement({ Pay: pay })
+    expect(yield* warningsOf(Testing.run(order, undefined))).toEqual([])
+    expect(yield* warningsOf(Effect.provide(Order.run(), Testing.inMemory(order)))).toEqual([])
+    expect(yield* warningsOf(Effect.flatMap(Effect.void, order.run))).toEqual([
+      expect.stringContaining("without a journal")
+    ])
+  })
+)
+
+it.effect("the recommended way to undo with another workflow refunds once, wherever the process crashes", () =>
+  Effect.gen(function* () {
+    const keys = new Set<string>()
+    const refund = Refund.implement({
+      Send: ({ run, to }) => Effect.sync(() => keys.add(run.idempotencyKey) && to.Sent())
+    })
+    const order = Order.implement({ Pay: pay.undo(({ run }) => Refund.run(1, { id: run.idempotencyKey })) })
+    expect(yield* warningsAtStartup(Durable.layer(order))).toEqual([])
+    const report = yield* Testing.crashes(order, undefined, {
+      process: Durable.layer(refund),
+      reset: () => keys.clear(),
+      effects: () => keys.size
+    })
+    expect(report).toMatchObject({ effects: 1, run: { status: "undone" } })
+    Testing.assertSurvives(report)
+  })
+)
+
+it.effect("a call inside a function dies with a pointer to the recipe for a conditional branch", () =>
+  Effect.gen(function* () {
+    const quote = Quote.implement({
+      Ask: Quote.split("Ask", { wrapped: (context) => callWithoutJournal(context) }).join(Join.all, ({ to }) =>
+        to.Done()
+      )
+    })
+    expect(String((yield* Testing.run(quote, undefined)).error)).toContain("'A conditional branch' in docs/recipes.md")
+  })
+)
+
+it.effect("a parent catches the cancellation of a durable child by its tag", () => {
+  const refund = Refund.implement({ Send: ({ to }) => to.Sent.after("1 hour") })
+  const order = Order.implement({ Pay: Order.task("Pay", callThenDone).catchTag("RunCancelled", done) })
+  return Effect.gen(function* () {
+    const id = yield* Durable.start(Order, undefined)
+    const [child] = yield* Effect.delay(Durable.list(Refund), "1 minute")
+    yield* Durable.cancel(Refund, child!.id)
+    expect(yield* Effect.delay(Durable.get(Order, id), "1 minute")).toMatchObject({ state: "Done" })
+  }).pipe(
+    Effect.provide(
+      Durable.layer(order).pipe(Layer.provideMerge(Durable.layer(refund)), Layer.provide(MemoryJournal.layer))
+    ),
+    passing
+  )
+})
+
+describe("a guard that provides a service", () => {
+  class Bank extends Context.Service<Bank, number>()("Bank") {}
+  const provideBank = Effect.provideService(Bank, 1)
+  const useBank = Bank.use(Effect.succeed)
+  const slow = Order.task("Pay", ({ to }) => Effect.as(Effect.sleep(10), to.Done()))
+
+  it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, never>]>([
+    ["an undo", pay.undo(() => useBank).guard((work) => provideBank(work))],
+    ["a timer", slow.after(1, ({ to }) => Effect.as(useBank, to.Done())).guard((work) => provideBank(work))],
+    [
+      "an item's undo",
+      items
+        .undo(() => useBank)
+        .policy((item) => item.guard((work) => provideBank(work)))
+        .join(Join.all, done)
+    ],
+    [
+      "a stream of items",
+      Order.forEach(
+        "Pay",
+        () => Stream.fromEffect(useBank),
+        () => 1
+      )
+        .policy((item) => item.guard((work) => provideBank(work)))
+        .join(Join.all, done)
+    ]
+  ])("does not provide it to %s, whose error names the fix", ([, Pay]) =>
+    Effect.gen(function* () {
+      const exit = yield* settle(Effect.provide(Order.run(), Testing.inMemory(Order.implement({ Pay }))))
+      expect(Cause.pretty(causeOf(exit))).toMatch(/Service not found: Bank.*put `.guard` before `.undo`/)
+    })
+  )
+
+  it.effect("leaves the service in the workflow's type if it comes before the undo", () =>
+    Effect.gen(function* () {
+      const run = Testing.run(
+        Order.implement({ Pay: pay.guard((work) => provideBank(work)).undo(() => useBank) }),
+        undefined
+      )
+      // @ts-expect-error The run needs `Bank`.
+      void (run satisfies Effect.Effect<unknown>)
+      Testing.assertReport(yield* provideBank(run), { outcome: "Done" })
+    })
+  )
+})
