@@ -415,3 +415,49 @@ describe("the recipe for adding a state", () => {
     expect(report.effects).toEqual([200_000, -200_000])
   })
 })
+
+test("the staggered hedging recipe asks one more mirror every 50 milliseconds", function* () {
+  const { download } = yield* recipe("Staggered hedging", { read: (plan: string) => Effect.map(answer(plan), String) })
+  yield* ends(download, ["20", "1"], "Found", "20", 20)
+  yield* ends(download, ["500", "5!", "10"], "Found", "10", 110)
+  yield* ends(download, ["5!", "5!"], "Unavailable", undefined, 55)
+})
+
+test("the conditional branch recipe runs only the branches that the payload asks for", function* () {
+  const booked: Array<string> = []
+  const book = (name: string) => Effect.sync(() => void booked.push(name))
+  const { Car, Trip, live } = yield* recipe("A conditional branch", { insure: () => book("insurance") })
+  const car = Car.implement({ Book: ({ payload, to }: Untyped) => Effect.as(book(payload), to.Booked()) })
+  yield* inProcess(live.pipe(Layer.provide(durable.layer(car))), function* () {
+    expect((yield* Trip.run({ city: "Oslo", car: true, insured: false })).payload).toEqual({ hasCar: true })
+    expect((yield* Trip.run({ city: "Rome", car: false, insured: true })).payload).toEqual({ hasCar: false })
+  })
+  expect(booked).toEqual(["Oslo", "insurance"])
+})
+
+test("the recipe for losers that finish writes the slowest replica after the run has ended", function* () {
+  const written: Array<number> = []
+  const { Save, live } = yield* recipe("Losers that finish", {
+    write: (plan: string) => Effect.map(answer(plan), (millis) => written.push(millis))
+  })
+  yield* inProcess(live, function* () {
+    const id = yield* durable.start(Save, ["9000", "10", "20"])
+    yield* pass(3, "1 second")
+    expect([(yield* durable.get(Save, id)).status, written]).toEqual(["done", [10, 20]])
+    yield* pass(1, "1 minute")
+    expect(written).toEqual([10, 20, 9000])
+  })
+})
+
+test("the recipe for adding items converts each item under one key, wherever the process crashes", function* () {
+  const files = new Map<string, string>()
+  const convert = (file: string, key: string) => Effect.map(Effect.sleep("5 seconds"), () => void files.set(key, file))
+  const { batch } = yield* recipe("Adding items meanwhile", { convert })
+  const report = yield* testing.crashes(batch, ["a", "b"], {
+    signals: [{ at: "2 seconds", signal: "Add", payload: "c" }],
+    reset: () => files.clear(),
+    effects: () => [...files.values()].sort()
+  })
+  expect(report).toMatchObject({ run: { status: "done" }, effects: ["a", "b", "c"] })
+  testing.assertSurvives(report)
+})

@@ -1,0 +1,10 @@
+/** Runs the tests of the control-flow patterns. They are among the examples, so that the published manual can link to them. */
+import "../../examples/patterns/basic.ts"
+import "../../examples/patterns/cancellation.ts"
+import "../../examples/patterns/choices.ts"
+import "../../examples/patterns/instances.ts"
+import "../../examples/patterns/loops.ts"
+import "../../examples/patterns/partialJoins.ts"
+import "../../examples/patterns/stateBased.ts"
+import "../../examples/patterns/triggers.ts"
+import "../../examples/patterns/variations.ts"
