@@ -5,8 +5,8 @@
 import type { CompensationFailed, RunCancelled, RunTimeout } from "../base/Errors.ts"
 import type { TagOf } from "./Result.ts"
 
-/** The tags that a catch may name. A handler has the errors of a whole run only if it calls another workflow. */
-export type CatchableTag<E> = TagOf<E> | (E extends CompensationFailed | RunTimeout ? "RunCancelled" : never)
+/** The extra tag that a catch may name. A handler has the errors of a whole run only if it calls another workflow. */
+export type UnlistedTag<E> = E extends CompensationFailed | RunTimeout ? "RunCancelled" : never
 
 /** The error that a catch of `Tag` receives although `E` does not list it. */
 export type UnlistedError<E, Tag> = Tag extends "RunCancelled" ? (Tag extends TagOf<E> ? never : RunCancelled) : never
