@@ -3,6 +3,7 @@
  * waiting for.
  */
 import type { Report } from "../Auditor.ts"
+import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
@@ -19,6 +20,10 @@ export const whyBlocked = (report: Report): string | undefined => {
 export const timesTooSlow = ({ warnings }: World): number =>
   warnings.filter((text) => text.includes("did not end within the `timeout` of `work`")).length
 
+/** Each call of `Durable.work` repeats the branches that are not stored, so all of them must get a turn in one call. */
+const mayOutlastEveryCall = (step: Step): boolean =>
+  hasBranches(step) && step.sharedRate === true && !step.journal && !step.undo
+
 export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
   const { queuedFor, state, status, waitsFor } = report.run
   const { limit } = world.life
@@ -28,6 +33,7 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   // While the bank is slow, no `Durable.work` call is long enough for a request. The run only has to end once the bank
   // has recovered.
   if (world.life.forward && !world.isMended && timesTooSlow(world) > 0) return
+  if (timesTooSlow(world) > 0 && allSteps(world.life.steps).some(mayOutlastEveryCall)) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
   const wantsApproval = (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
