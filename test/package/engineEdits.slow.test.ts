@@ -1,0 +1,59 @@
+/** Two tools find parts of the engine by name. A rename must make them fail, and not leave them doing nothing. */
+import { spawnSync } from "node:child_process"
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { Effect } from "effect"
+import { expect, it, onTestFinished } from "vitest"
+import { loadUnwatched } from "../../bench/unwatched.ts"
+
+it("the benchmark's engine without observer support gives the same result as the real one", async () => {
+  for (const [, run] of await loadUnwatched("split of 10 branches that yield"))
+    expect(await Effect.runPromise<unknown, never>(run)).toMatchObject({ _tag: "Done", payload: 0 })
+})
+
+it("the benchmark fails if one of its edits matches nothing in the engine", async () => {
+  await expect(loadUnwatched("plain function", new Map([[/renamedHooks/g, ""]]))).rejects.toThrow(
+    "Nothing in the engine matches /renamedHooks/g"
+  )
+})
+
+const execute = (program: string, env: Record<string, string>) =>
+  spawnSync(process.execPath, ["--import", "./test/support/register.mjs", "--eval", program], {
+    cwd: join(import.meta.dirname, "../.."),
+    env: { ...process.env, ...env },
+    encoding: "utf8"
+  })
+
+const reportsWhetherSourceIsRead = `
+import { Effect, Schema } from "effect"
+import { Workflow } from "sluice"
+const Go = ({ to }) => to.Done()
+let isRead = false
+const { toString } = Function.prototype
+Function.prototype.toString = function () {
+  isRead ||= this === Go
+  return toString.call(this)
+}
+class Short extends Workflow.define("Short").state("Go", Schema.Void, ["Done"]).exit("Done").start("Go") {}
+await Effect.runPromise(Short.implement({ Go }).run())
+console.log(isRead ? "read" : "hidden")`
+
+it.each([
+  ["true", "hidden"],
+  ["false", "read"]
+])("with SLUICE_HIDE_SOURCES=%s, a handler's source is %s", (value, outcome) => {
+  expect(execute(reportsWhetherSourceIsRead, { SLUICE_HIDE_SOURCES: value }).stdout.trim()).toBe(outcome)
+})
+
+it("SLUICE_HIDE_SOURCES fails if the engine does not import the module that it replaces", () => {
+  const folder = mkdtempSync(join(tmpdir(), "sluice-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, "src"))
+  writeFileSync(join(folder, "src/index.ts"), "")
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ exports: { ".": { default: "./dist/index.js" } } }))
+  expect(execute("0", { SLUICE_HIDE_SOURCES: "true", SLUICE_SOURCES: folder })).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("SLUICE_HIDE_SOURCES hides nothing")
+  })
+})
