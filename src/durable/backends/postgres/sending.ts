@@ -1,0 +1,162 @@
+/** Implements `Journal.send`: in the application's transaction, on its own, or together with claiming the run. */
+import { Effect, Option, type Semaphore } from "effect"
+import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import type { Journal, KnownLists, LoadedRun } from "../../journal/Journal.ts"
+import { generateMessageId } from "../../journal/messageIds.ts"
+import { tablesWithoutStartsError } from "../../journal/signalWithStart.ts"
+import type { TakeRuns, Taker } from "../../journal/takeOnSend.ts"
+import { uninterruptibleWrite } from "../uninterruptibleWrite.ts"
+import { runIdempotentQuery, runQuery } from "./connection.ts"
+import type { Membership, Registration } from "./Membership.ts"
+import type { Pools } from "./Pools.ts"
+import { assertStorable, explainTooLong, isStorable } from "./quoting.ts"
+import type { SentRow, TakenRow } from "./rows.ts"
+import type { ServerProbe } from "./ServerProbe.ts"
+import { storedStart } from "./signalWithStart.ts"
+import type { Statements } from "./statements.ts"
+import { runInCallerTransaction } from "./transactions.ts"
+
+/** How the journal keeps track of the runs that this process owns. */
+interface Ownership {
+  readonly lock: Semaphore.Semaphore
+  readonly isUncertain: () => boolean
+  readonly markUncertain: () => void
+  readonly adopt: (
+    registration: Registration,
+    taken: ReadonlyArray<TakenRow>,
+    cachedLists: KnownLists | undefined
+  ) => Effect.Effect<ReadonlyArray<LoadedRun>, JournalUnavailable>
+}
+
+interface OpenJournal {
+  readonly client: ServerProbe
+  readonly pools: Pools
+  readonly member: Membership
+  readonly ownership: Ownership
+  readonly statements: () => Statements
+  readonly currentFormat: Effect.Effect<number, JournalUnavailable>
+  readonly notifyOwners: () => void
+}
+
+/** The result of sending a message. `isWithin` is true if it was sent in the application's transaction. */
+type Sent = SentRow & { readonly isWithin: boolean }
+
+type SendingRow = SentRow | { readonly tag: "Busy" }
+
+const isTaken = (row: SentRow): row is SentRow & TakenRow => "key" in row && row.key !== null
+
+/** Sends a signal, and claims its run for `taker` in the same commit if possible. Otherwise, only sends it. */
+const sendAndTake = (
+  { client, member, notifyOwners, ownership, statements }: OpenJournal,
+  taker: Taker,
+  signal: ReadonlyArray<unknown>
+): Effect.Effect<ReadonlyArray<SentRow>, JournalUnavailable> => {
+  const sql = statements()
+  let sent: ReadonlyArray<SentRow> = []
+  let mayBeDone = false
+  const onRetried = () => {
+    mayBeDone = true
+    ownership.markUncertain()
+  }
+  const take: TakeRuns = (cachedLists) =>
+    Effect.gen(function* () {
+      const { registration } = member
+      if (registration === undefined || ownership.isUncertain()) return []
+      const claim = (receipt: string) =>
+        runIdempotentQuery<SentRow>(
+          client,
+          onRetried,
+          sql.sendAndTake,
+          registration.n,
+          ...signal,
+          taker.versions,
+          receipt
+        )
+      const writing = member.write(
+        registration,
+        claim,
+        () => Effect.succeed([]),
+        (rows) => rows.some(isTaken)
+      )
+      sent = yield* Effect.tapError(writing, () => Effect.sync(ownership.markUncertain))
+      // The signal is stored, so the sender must not fail. If the run cannot be loaded, the next poll claims it again.
+      return yield* Effect.orElseSucceed(ownership.adopt(registration, sent.filter(isTaken), cachedLists), () => [])
+    }).pipe(ownership.lock.withPermitsIfAvailable(1), Effect.map(Option.getOrElse(() => [])))
+  const sendOnly = () =>
+    Effect.mapError(runIdempotentQuery<SentRow>(client, notifyOwners, sql.send, member.n, ...signal), (error) =>
+      mayBeDone ? new JournalUnavailable({ reason: error.reason, mayBeDone }) : error
+    )
+  return Effect.flatMap(taker.takeIfIdle(take), () => (sent.length > 0 ? Effect.succeed(sent) : sendOnly()))
+}
+
+/** Returns a function that makes `send`. With a `taker`, that `send` may claim the run which a signal wakes. */
+export const makeSenders = (journal: OpenJournal): ((taker?: Taker) => Journal["send"]) => {
+  const { client, currentFormat, member, notifyOwners, pools, statements: sql } = journal
+
+  /** If the sender is interrupted, the write still completes and this process's workers are notified. */
+  const finishSending = <Row extends SendingRow>(sending: Effect.Effect<ReadonlyArray<Row>, JournalUnavailable>) =>
+    uninterruptibleWrite(sending, ([sent]) => {
+      if (sent?.tag === "Sent" && member.registration?.ownedRuns.has(sent.run)) member.lateMessages.add(sent.n)
+      notifyOwners()
+    })
+
+  const sendWithoutTransaction = <Row extends SendingRow>(statement: string, ...args: ReadonlyArray<unknown>) =>
+    finishSending(runIdempotentQuery<Row>(client, notifyOwners, statement, member.n, ...args))
+
+  /**
+   * Sends a signal that can start a run. If an open transaction is starting the same run, the sender waits for that
+   * transaction. Only a few senders may wait at once, because each one occupies a connection.
+   */
+  const sendOrStart = (args: ReadonlyArray<unknown>): Effect.Effect<Sent, JournalUnavailable> =>
+    Effect.gen(function* () {
+      if ((yield* currentFormat) < 7) return yield* tablesWithoutStartsError()
+      const transactionRows = yield* runInCallerTransaction<SentRow>(client, sql(), "sendStarting", null, ...args, true)
+      if (transactionRows !== undefined) return { ...transactionRows[0]!, isWithin: true }
+      const attempt = Effect.suspend(() => sendWithoutTransaction(sql().sendStarting, ...args, false))
+      let [sent] = yield* attempt
+      while (sent === undefined || sent.tag === "Busy") [sent] = yield* pools.blockingPermits.withPermits(1)(attempt)
+      return { ...sent, isWithin: false }
+    })
+
+  return (taker?: Taker): Journal["send"] =>
+    ({ id, workflow }, { by, id: messageId = generateMessageId(), isAskedOnce: _, replaces, start, ...message }) => {
+      const { at, kind, name, payload } = message
+      const signal = [workflow, id, messageId, kind, name, payload, at]
+      const args = by === undefined ? signal : [...signal, by]
+      const send = by === undefined ? "send" : "sendNamed"
+      const withoutTransaction = (receipt: string | null) =>
+        receipt === null
+          ? sendWithoutTransaction<SentRow>(sql()[send], ...args)
+          : sendWithoutTransaction<SentRow>(sql().sendChecked, ...args, receipt)
+      const mayBeFromParent = kind === "cancel" && by === undefined
+      const sendAlone = () => {
+        if (taker && by === undefined && (kind === "signal" || kind === "ask"))
+          return finishSending(sendAndTake(journal, taker, signal))
+        return mayBeFromParent ? member.writeChecked(withoutTransaction) : withoutTransaction(null)
+      }
+      return Effect.gen(function* () {
+        const indexedStrings = [["id", messageId]] as const
+        assertStorable("a signal", indexedStrings)
+        const starting = start && [by ?? null, storedStart(start)]
+        if (!isStorable(id)) return { _tag: "NotFound" }
+        if (replaces !== undefined && (yield* runInCallerTransaction(client, sql(), "freeId", replaces)) === undefined)
+          yield* runQuery(client, sql().freeId, replaces)
+        const sending = Effect.gen(function* () {
+          if (starting) return yield* sendOrStart([...signal, ...starting])
+          const transactionRows = yield* runInCallerTransaction<SentRow>(client, sql(), send, null, ...args)
+          // This process ignores PostgreSQL's notifications about its own messages, so `sendWithoutTransaction`
+          // wakes our workers directly. It does so even if the server's response is lost.
+          const [sent] = transactionRows ?? (yield* sendAlone())
+          return { ...sent!, isWithin: transactionRows !== undefined }
+        }).pipe(explainTooLong("a signal", indexedStrings))
+        const firstAttempt = yield* sending
+        // `Known` means that the message id is already in use. However, a signal with another name may have taken
+        // the id concurrently. Ours is then not a duplicate. So try again, now that the other signal is visible.
+        const { isWithin, n, run, tag } = firstAttempt.tag === "Known" ? yield* sending : firstAttempt
+        if (tag !== "Sent") return { _tag: tag }
+        // Inside a transaction, return `Known` (already delivered). If we returned `Sent`, the caller would hand
+        // the message to the run before the transaction commits.
+        return isWithin ? { _tag: "Known" } : { _tag: tag, message: { ...message, n, run } }
+      })
+    }
+}
