@@ -2,7 +2,8 @@
  * Benchmarks in-memory runs against the same steps written by hand with Effect, and against XState.
  *
  * Each row is measured in its own process, so that it does not inherit JIT-optimised code from another row.
- * `npm run bench` prints the table, and arguments filter the rows by name.
+ * `npm run bench` prints the table, and arguments filter the rows by name. It fails if a row is over its budget.
+ * To print the ratios of another build too, such as the last release, set `BENCH_BESIDE` to its folder.
  */
 import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
@@ -223,7 +224,7 @@ const splitAll = (count: number, branch: (index: number) => Effect.Effect<number
   return [promise(count, ours.run(0)), promise(count, theirs)] as const
 }
 
-const losers = (count: number, join: "any" | "atLeast") => {
+const losers = (count: number, join: "any" | "atLeast", isScoped = false) => {
   const branch = (index: number): Effect.Effect<number, Failed> =>
     index === count - 1 ? Effect.as(Effect.yieldNow, index) : Effect.never
   const split = Fan.split("Split", branchesOf(count, branch))
@@ -233,7 +234,8 @@ const losers = (count: number, join: "any" | "atLeast") => {
       : split
           .join(Join.atLeast(1), ({ results, to }) => to.Done(results.successes.length))
           .catch(({ to }) => to.Done(0))
-  const race = Effect.suspend(() => Effect.raceAll(Array.from({ length: count }, (_, i) => branch(i))))
+  const racer = isScoped ? (index: number) => Effect.scoped(branch(index)) : branch
+  const race = Effect.suspend(() => Effect.raceAll(Array.from({ length: count }, (_, i) => racer(i))))
   return [promise(count, Fan.implement({ Split: decided }).run(0)), promise(count, race)] as const
 }
 
@@ -251,6 +253,9 @@ const splits: Rows = Object.assign(
     )
   ),
   ...counts.map((n) => row(`split any, ${n - 1} sleeping losers, a branch`, 1.2, () => losers(n, "any"))),
+  ...counts.map((n) =>
+    row(`split any, ${n - 1} sleeping losers, against scoped branches`, 1, () => losers(n, "any", true))
+  ),
   ...counts.map((n) => row(`split atLeast, ${n - 1} sleeping losers, a branch`, 1.2, () => losers(n, "atLeast")))
 )
 
@@ -391,15 +396,30 @@ const rows: Rows = { ...requests, ...transitions, ...watchable, ...sagas, ...spl
 const columns = (name: string, ...values: ReadonlyArray<string>) =>
   console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))
 
-const print = ({ budget, name, ours, ratio, theirs }: Comparison) =>
-  columns(name, ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2), budget.toFixed(2), ratio <= budget ? "" : "over")
+const spawn = (script: string, args: ReadonlyArray<string>) =>
+  spawnSync(process.execPath, ["--expose-gc", script, ...args], { encoding: "utf8" })
 
 const measureInChildProcess = <A>(...args: ReadonlyArray<string>): A => {
-  const { stderr, stdout } = spawnSync(process.execPath, ["--expose-gc", import.meta.filename, ...args], {
-    encoding: "utf8"
-  })
+  const { stderr, stdout } = spawn(import.meta.filename, args)
   if (stdout === "") throw new Error(`'${args.join(" ")}' could not be measured: ${stderr}`)
   return JSON.parse(stdout)
+}
+
+const beside = process.env.BENCH_BESIDE
+
+/** Returns a dash if the other build has no such row. */
+const ratioIn = (build: string, name: string): string => {
+  const { stdout } = spawn(`${build}/bench/speed.ts`, ["--row", name])
+  return stdout === "" ? "-" : JSON.parse(stdout).ratio.toFixed(2)
+}
+
+/** The JIT compiler's choices vary from one process to the next, so a row is the median of three processes. */
+const printRow = (name: string): void => {
+  const measured = Array.from({ length: 3 }, () => measureInChildProcess<Comparison>("--row", name))
+  const { budget, ours, ratio, theirs } = measured.toSorted((a, b) => a.ratio - b.ratio)[1]!
+  const figures = [ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2), budget.toFixed(2)]
+  columns(name, ...figures, ...(beside ? [ratioIn(beside, name)] : []), ratio <= budget ? "" : "over")
+  if (ratio > budget) process.exitCode = 1
 }
 
 const printDelays = () => {
@@ -418,10 +438,10 @@ if (first === "--row") {
   // The cast is safe because `printDelays` passes a key of `engines`.
   console.log(JSON.stringify(await delayOf(rest[0] as Engine, Number(rest[1]))))
 } else {
-  columns("nanoseconds an operation", "Sluice", "other", "ratio", "budget")
+  columns("nanoseconds an operation", "Sluice", "other", "ratio", "budget", ...(beside ? ["beside"] : []))
   const words = first === undefined ? [""] : [first, ...rest]
   for (const name of Object.keys(rows)) {
-    if (words.some((word) => name.includes(word))) print(measureInChildProcess("--row", name))
+    if (words.some((word) => name.includes(word))) printRow(name)
   }
   if (words.some((word) => "delay of a request".includes(word))) printDelays()
 }

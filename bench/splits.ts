@@ -19,7 +19,9 @@ const loads = {
   "a task": { runs: 100, steps: 100 },
   "three successes": { runs: 100, steps: 40 },
   "a success, a failure, an interruption": { runs: 100, steps: 40 },
-  "1,000 items": { runs: 10, steps: 5 }
+  "1,000 items": { runs: 10, steps: 5 },
+  "1,000 children of three steps": { runs: 1, steps: 1 },
+  "the same, with a journal connection of their own": { runs: 1, steps: 1 }
 }
 
 type Load = keyof typeof loads
@@ -44,6 +46,15 @@ const loadBuild = async (root: string) => {
     payload === 1 ? to.Done() : to.Step(payload - 1)
   const succeed = () => Effect.succeed(1)
   const items = Array.from({ length: 1000 }, (_, index) => index)
+  class Child extends Workflow.define("Child").state("Step", Schema.Int, ["Step", "Done"]).exit("Done").start("Step") {}
+  const child = Child.implement({ Step: ({ payload, to }) => (payload === 1 ? to.Done() : to.Step(payload - 1)) })
+  const batch = Loop.implement({
+    Step: Loop.forEach(
+      "Step",
+      () => items,
+      Workflow.call(Child, () => 3)
+    ).join(Join.all, next)
+  })
   const workflows = {
     "a task": Loop.implement({ Step: next }),
     "three successes": Loop.implement({
@@ -56,10 +67,28 @@ const loadBuild = async (root: string) => {
         flight: succeed
       }).join(Join.any, next)
     }),
-    "1,000 items": Loop.implement({ Step: Loop.forEach("Step", () => items, succeed).join(Join.all, next) })
+    "1,000 items": Loop.implement({ Step: Loop.forEach("Step", () => items, succeed).join(Join.all, next) }),
+    "1,000 children of three steps": batch,
+    "the same, with a journal connection of their own": batch
   }
-  return (load: Load, place: { readonly filename: string } | { readonly url: string; readonly schema: string }) =>
-    open(workflows[load], { journal: "url" in place ? Postgres.layer(place) : Sqlite.layer(place) })
+  return async (
+    load: Load,
+    place: { readonly filename: string } | { readonly url: string; readonly schema: string }
+  ) => {
+    const journal = "url" in place ? Postgres.layer(place) : Sqlite.layer(place)
+    // Another URL makes another journal object, so the children read their parent's status as another process would.
+    const isApart = "url" in place && load === "the same, with a journal connection of their own"
+    const ownJournal = isApart ? Postgres.layer({ ...place, url: `${place.url}?application_name=children` }) : journal
+    const children = await open(child, { journal: ownJournal })
+    const caller = isApart ? await open.client(Child, { journal }) : children
+    const loops = await open(workflows[load], { journal, provide: [caller.layer] })
+    return {
+      run: async (steps: number) => loops.wait(await loops.start(steps)),
+      close: async () => {
+        for (const opened of new Set([loops, caller, children])) await opened.close()
+      }
+    }
+  }
 }
 
 /** Returns the CPU time of each PostgreSQL process by pid, in microseconds. It works only on Linux. */
@@ -98,7 +127,7 @@ export const measureSplits = async (folder: string): Promise<ReadonlyArray<Recor
       for (const { loops, micros } of round % 2 === 0 ? subjects : subjects.toReversed()) {
         const serverBefore = await serverMicros(client)
         const before = process.cpuUsage()
-        await Promise.all(Array.from({ length: runs }, async () => loops.wait(await loops.start(steps))))
+        await Promise.all(Array.from({ length: runs }, () => loops.run(steps)))
         const { system, user } = process.cpuUsage(before)
         const inServer = [...(await serverMicros(client))].map(([pid, time]) => time - (serverBefore.get(pid) ?? 0))
         const total = (journal === "SQLite" ? [] : inServer).reduce((sum, time) => sum + time, system + user)
@@ -120,7 +149,8 @@ export const measureSplits = async (folder: string): Promise<ReadonlyArray<Recor
     // The cast is safe because `Load` is defined as the keys of `loads`.
     for (const journal of ["SQLite", "PostgreSQL"] as const)
       for (const load of Object.keys(loads) as ReadonlyArray<Load>)
-        table.push(await measure(journal, load, table.length))
+        if (journal === "PostgreSQL" || !load.includes("connection"))
+          table.push(await measure(journal, load, table.length))
     return table
   } finally {
     await client.end()

@@ -23,3 +23,6 @@ export interface Engine {
 }
 
 export type Start = (url: string, step: Step) => Promise<Engine>
+
+/** Connects without executing runs, as a web server would, and returns a function that signals a run. */
+export type Connect = (url: string) => Promise<(id: string) => Promise<unknown>>

@@ -1,5 +1,5 @@
-import { DBOS } from "@dbos-inc/dbos-sdk"
-import type { Start } from "./Engine.ts"
+import { DBOS, DBOSClient } from "@dbos-inc/dbos-sdk"
+import type { Connect, Start } from "./Engine.ts"
 
 export const start: Start = async (url, step) => {
   DBOS.setConfig({
@@ -30,4 +30,9 @@ export const start: Start = async (url, step) => {
     }),
     close: () => DBOS.shutdown()
   }
+}
+
+export const connect: Connect = async (url) => {
+  const client = await DBOSClient.create({ systemDatabaseUrl: url })
+  return (id) => client.send(id, 0, "Go")
 }

@@ -1,7 +1,9 @@
 /**
- * The child process that benchmarks one engine. It imports nothing but that engine, because its startup time is
+ * The child process that benchmarks one engine. It imports no package but that engine, because its startup time is
  * measured too.
  */
+import { type ChildProcess, fork } from "node:child_process"
+import { once } from "node:events"
 import type { Parked, Start, Waiters } from "./Engine.ts"
 
 /** The result of a benchmark task: one or more durations, and the number of runs that it executed. */
@@ -13,9 +15,12 @@ export interface Measured {
 const [file, url] = process.argv.slice(2)
 const { start }: { readonly start: Start } = await import(`./${file}.js`)
 
+/** Reads a clock that all processes share, in milliseconds. */
+const now = (): number => Number(process.hrtime.bigint()) / 1e6
+
 let onStep: ((at: number) => void) | undefined
 const engine = await start(url!, async (count) => {
-  onStep?.(performance.now())
+  onStep?.(now())
   return { count: count + 1, receipt: "r-2f6c01d9a4b7e3" }
 })
 
@@ -39,7 +44,24 @@ const runUntil = async (end: number): Promise<ReadonlyArray<number>> => {
 }
 
 let waiters: Waiters | undefined
-const parked: Array<Parked> = []
+let sender: ChildProcess | undefined
+const parked = new Map<string, Parked>()
+
+/** Signals the waiting runs one after another. `send` returns the time at which it began to send. */
+const signalAll = async (send: (id: string, run: Parked) => Promise<number>): Promise<Measured> => {
+  const millis: Array<number> = []
+  for (const [id, run] of parked) {
+    const stepped = new Promise<number>((resolve) => {
+      onStep = resolve
+    })
+    const sent = await send(id, run)
+    millis.push((await stepped) - sent)
+    await run.wait()
+  }
+  parked.clear()
+  onStep = undefined
+  return { millis, runs: millis.length }
+}
 
 const tasks = {
   together: async (duration: number): Promise<Measured> => {
@@ -53,24 +75,26 @@ const tasks = {
   },
   park: async (runs: number): Promise<Measured> => {
     waiters ??= await engine.waiters()
-    for (let n = 0; n < runs; n++) parked.push(await waiters.park(nextId()))
+    for (const id of Array.from({ length: runs }, nextId)) parked.set(id, await waiters.park(id))
     // Give the last runs time to start waiting for their signal.
     await new Promise((resolve) => setTimeout(resolve, 300))
     return { millis: [], runs }
   },
-  signal: async (runs: number): Promise<Measured> => {
-    const millis: Array<number> = []
-    for (const { signal, wait } of parked.splice(0, runs)) {
-      const stepped = new Promise<number>((resolve) => {
-        onStep = resolve
-      })
-      const sent = performance.now()
-      await signal()
-      millis.push((await stepped) - sent)
-      await wait()
+  signal: (): Promise<Measured> =>
+    signalAll(async (_, run) => {
+      const sent = now()
+      await run.signal()
+      return sent
+    }),
+  signalFromAnotherProcess: async (): Promise<Measured> => {
+    if (sender === undefined) {
+      sender = fork(`${import.meta.dirname}/sender.js`, [file!, url!])
+      await once(sender, "message")
     }
-    onStep = undefined
-    return { millis, runs }
+    return signalAll(async (id) => {
+      sender!.send(id)
+      return (await once(sender!, "message"))[0]
+    })
   }
 }
 

@@ -2,7 +2,7 @@ import { Rejected, Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
 import * as z from "zod"
-import type { Start } from "./Engine.ts"
+import type { Connect, Start } from "./Engine.ts"
 
 const Result = z.object({ count: z.int(), receipt: z.string() })
 
@@ -55,4 +55,9 @@ export const start: Start = async (url, step) => {
       for (const runs of opened) await runs.close()
     }
   }
+}
+
+export const connect: Connect = async (url) => {
+  const runs = await open.client(Waiter, { journal: PostgresJournal.layer({ url }) })
+  return (id) => runs.signal(id, { signal: "Go", payload: 0 })
 }

@@ -1,12 +1,13 @@
 /**
  * Compares workflows of async functions in Sluice, in DBOS and with hand-written SQL. Each has its own process and
- * database, and they take turns. `BENCH_SCALE` multiplies the work per round.
+ * database, and they take turns. `BENCH_SCALE` multiplies the work per round. To measure another build too, such as the
+ * last release, set `BENCH_BESIDE` to its folder. The command fails if a ratio misses its bar.
  */
 import { fork } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
-import { join } from "node:path"
+import { join, resolve } from "node:path"
 import pg from "pg"
 import { formatSpread } from "../cost.ts"
 import { median } from "../harness.ts"
@@ -14,18 +15,23 @@ import type { Measured, Task } from "./process.ts"
 
 const scaled = (size: number): number => Math.ceil(size * Number(process.env.BENCH_SCALE ?? 1))
 
-const engines = ["sluice", "dbos", "byHand"] as const
+const beside = process.env.BENCH_BESIDE
 
-type Engine = (typeof engines)[number]
+const titles = { sluice: "Sluice", beside: "the other build", dbos: "DBOS", byHand: "pg by hand" }
+
+type Engine = keyof typeof titles
+
+const engines: ReadonlyArray<Engine> = beside ? ["sluice", "beside", "dbos", "byHand"] : ["sluice", "dbos", "byHand"]
+
 type Row = Readonly<Record<string, string>>
 
 /**
  * Compiles the benchmark programs in advance, so that startup times exclude type stripping. The folder is inside the
  * package so that they can import "sluice".
  */
-const compile = (): string => {
-  const folder = mkdtempSync(join(import.meta.dirname, ".compiled-"))
-  for (const file of ["process", ...engines]) {
+const compile = (root: string): string => {
+  const folder = mkdtempSync(resolve(root, "bench/promises/.compiled-"))
+  for (const file of ["process", "sender", "sluice", "dbos", "byHand"]) {
     const source = readFileSync(join(import.meta.dirname, `${file}.ts`), "utf8")
     writeFileSync(join(folder, `${file}.js`), stripTypeScriptTypes(source))
   }
@@ -40,7 +46,8 @@ interface Program {
 }
 
 const launch = async (folder: string, engine: Engine, server: string): Promise<Program> => {
-  const child = fork(join(folder, "process.js"), [engine, new URL(`/${engine}`, server).href], {
+  const file = engine === "beside" ? "sluice" : engine
+  const child = fork(join(folder, "process.js"), [file, new URL(`/${engine}`, server).href], {
     // The DBOS client triggers deprecation warnings.
     execArgv: ["--no-deprecation"],
     env: { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" }
@@ -86,25 +93,27 @@ const compare = async (
   what: string,
   [bound, bar]: readonly ["at least" | "at most", number],
   rounds: number,
-  measure: (engine: Engine) => Promise<Sample>
+  measure: (engine: Engine) => Promise<Sample>,
+  compared: ReadonlyArray<Engine> = engines
 ): Promise<Row> => {
-  const all: Record<Engine, Array<Sample>> = { sluice: [], dbos: [], byHand: [] }
+  const all: Record<Engine, Array<Sample>> = { sluice: [], beside: [], dbos: [], byHand: [] }
   for (let round = -1; round < rounds; round++)
-    for (const engine of engines) {
+    for (const engine of compared) {
       const result = await measure(engine)
       if (round >= 0) all[engine].push(result)
     }
   const show = (figures: ReadonlyArray<number>) =>
     formatSpread(figures, bound === "at least" ? "lowest" : "highest", median(figures) < 100 ? 2 : 0)
   const figuresOf = (engine: Engine) => all[engine].map(({ figure }) => figure)
+  const ratios = figuresOf("sluice").map((figure, round) => figure / all.dbos[round]!.figure)
+  const isMet = bound === "at least" ? median(ratios) >= bar : median(ratios) <= bar
+  if (!isMet) process.exitCode = 1
   return {
     what,
-    Sluice: show(figuresOf("sluice")),
-    DBOS: show(figuresOf("dbos")),
-    "pg by hand": show(figuresOf("byHand")),
-    "ratio to DBOS": show(figuresOf("sluice").map((figure, round) => figure / all.dbos[round]!.figure)),
-    bar: `${bound} ${bar}`,
-    "commits until the end of a run": engines
+    ...Object.fromEntries(compared.map((engine) => [titles[engine], show(figuresOf(engine))])),
+    "ratio to DBOS": show(ratios),
+    bar: `${bound} ${bar}${isMet ? "" : ": missed"}`,
+    "commits until the end of a run": compared
       .map((engine) => median(all[engine].map(({ commits }) => commits)).toFixed(1))
       .join(" / ")
   }
@@ -113,14 +122,21 @@ const compare = async (
 export const withAsyncFunctions = async (url: string, rounds: number): Promise<ReadonlyArray<Row>> => {
   const server = new pg.Client(url)
   await server.connect()
-  const folder = compile()
+  const folder = compile(join(import.meta.dirname, "../.."))
+  const otherFolder = beside ? compile(beside) : folder
   const programs = new Map<Engine, Program>()
   const start = async (engine: Engine): Promise<Measured> => {
-    const program = await launch(folder, engine, url)
+    const program = await launch(engine === "beside" ? otherFolder : folder, engine, url)
     programs.set(engine, program)
     return program.first
   }
   const perform = (engine: Engine, ...task: Task) => programs.get(engine)!.perform(...task)
+  const signals =
+    (task: "signal" | "signalFromAnotherProcess", figureOf?: (measured: Measured) => number) =>
+    async (engine: Engine) => {
+      const { runs } = await perform(engine, "park", scaled(100))
+      return sample(server, () => perform(engine, task, runs), figureOf)
+    }
   try {
     for (const engine of engines) await server.query(`create database "${engine}"`)
     // The warm-up round creates the tables, so that is not part of the startup time.
@@ -146,15 +162,25 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
       await compare("five steps, one run at a time: ms", ["at most", 0.6], rounds, (engine) =>
         sample(server, () => perform(engine, "alone", scaled(2000)))
       ),
-      await compare("signal to next step: ms", ["at most", 0.9], rounds, async (engine) => {
-        const { runs } = await perform(engine, "park", scaled(100))
-        return sample(server, () => perform(engine, "signal", runs))
-      }),
+      await compare("signal to next step: ms", ["at most", 0.9], rounds, signals("signal")),
+      await compare(
+        "the slowest of 100 signals: ms",
+        ["at most", 3],
+        rounds,
+        signals("signal", ({ millis }) => Math.max(...millis))
+      ),
+      await compare(
+        "signal from another process: ms",
+        ["at most", 2],
+        rounds,
+        signals("signalFromAnotherProcess"),
+        engines.filter((engine) => engine !== "byHand")
+      ),
       cold
     ]
   } finally {
     for (const program of programs.values()) await program.end()
-    rmSync(folder, { recursive: true })
+    for (const compiled of new Set([folder, otherFolder])) rmSync(compiled, { recursive: true })
     await server.end()
   }
 }
