@@ -334,3 +334,44 @@ describe("children that must go on", () => {
     })
   )
 })
+
+describe("an order that ships through an in-memory child with nothing to undo", () => {
+  class Parcel extends Workflow.define("Parcel")
+    .state("Pack", Schema.Void, ["Send"])
+    .state("Send", Schema.Void, ["Sent"])
+    .exit("Sent")
+    .start("Pack") {}
+
+  class Purchase extends Workflow.define("Purchase").state("Ship", Schema.Void, ["Done"]).exit("Done").start("Ship") {}
+
+  class Basket extends Workflow.define("Basket").state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy") {}
+
+  it.live.each([false, true])(
+    "the parcel is sent unless the order's parent is cancelled (cancelled: %s)",
+    (isCancelled) =>
+      play(function* () {
+        let isSent = false
+        const parcel = Parcel.implement({
+          Pack: ({ to }) => Effect.as(Effect.sleep(12_000), to.Send()),
+          Send: ({ to }) => {
+            isSent = true
+            return to.Sent()
+          }
+        })
+        const purchase = Purchase.implement({
+          Ship: Workflow.call(Parcel, () => undefined, { Sent: ({ to }) => to.Done() })
+        })
+        const basket = Basket.implement({
+          Buy: Workflow.call(Purchase, () => undefined, { Done: ({ to }) => to.Done() })
+        })
+        yield* boot(Layer.provide(Durable.layer(purchase, abruptly), Workflow.layer(parcel)))
+        const stopBaskets = yield* boot(Layer.provide(Durable.layer(basket, abruptly), Durable.client(Purchase)))
+        const client = yield* Layer.build(Durable.client(Basket))
+        yield* Effect.provide(Durable.start(Basket, undefined, { id: "b" }), client)
+        yield* Effect.delay(stopBaskets, 1000)
+        if (isCancelled) yield* Effect.provide(Durable.cancel(Basket, "b"), client)
+        yield* Effect.sleep("1 minute")
+        expect(isSent).toBe(!isCancelled)
+      })
+  )
+})
