@@ -33,13 +33,14 @@ export class JoinReplay {
   /** The branches of a split or list, in the order in which they start. */
   private list: Array<Branch> = []
 
-  constructor(fanOut: FanOutView, journal: RunJournal) {
+  constructor(fanOut: FanOutView, journal: RunJournal, earlierRule: string | undefined) {
     const { doneBranches, lateBranches } = journal.parts
     this.fanOut = fanOut
     this.journal = journal
     for (const [rank, name] of doneBranches.entries())
       this.storedByName.set(name, { rank, isLate: lateBranches.has(name), status: "unread" })
-    this.uncounted = [...this.storedByName.values()].sort((a, b) => b.rank - a.rank)
+    // Under `Join.all`, the branches did not race, so there is no winner to keep.
+    this.uncounted = earlierRule === "all" ? [] : [...this.storedByName.values()].sort((a, b) => b.rank - a.rank)
   }
 
   /**
