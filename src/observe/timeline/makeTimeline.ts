@@ -157,7 +157,7 @@ const laneOfUndoing = (undoing: RecordedUndo, now: OpenEnd): Lane => {
   const lane = makeLane("undoing", label, undoing, now, ending === "failed" ? "failed" : "undone")
   return {
     ...lane,
-    notes: isUnfinished ? [...lane.notes, "after partial work"] : lane.notes,
+    notes: isUnfinished ? [...lane.notes, "after unfinished work"] : lane.notes,
     details: target === undefined ? lane.details : [`compensation of the transition to ${target}`, ...lane.details],
     countedAs: `${undoMark} ${state}`
   }
