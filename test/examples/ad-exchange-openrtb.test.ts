@@ -201,7 +201,7 @@ describe("parsing an OpenRTB bid response", () => {
     ["price", { price: null }],
     ["price", { price: -1 }],
     ["impid", { impid: 1 }]
-  ])("a response is rejected if one of its bids has an invalid field (field: %s)", (_, wrong) => {
-    expect(() => read({ id: "r", seatbid: [{ bid: [{ ...bid, ...wrong }] }] })).toThrow()
+  ])("a response is rejected if one of its bids has an invalid field (field: %s)", (field, wrong) => {
+    expect(() => read({ id: "r", seatbid: [{ bid: [{ ...bid, ...wrong }] }] })).toThrow(`["bid"][0]["${field}"]`)
   })
 })

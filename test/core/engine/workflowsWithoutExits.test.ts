@@ -1,6 +1,8 @@
 /** Tests workflows that have no exits. Their runs never end by themselves, but every other feature must still work. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Duration, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { HttpRouter, HttpServer } from "effect/http"
+import { HttpApi, HttpApiBuilder } from "effect/http-api"
 import { TestClock } from "effect/testing"
 import * as fc from "fast-check"
 import { Workflow } from "sluice"
@@ -99,9 +101,21 @@ describe("tooling for workflows without terminal states", () => {
     expect(Diagram.dot(lamp)).toContain("On")
   })
 
-  it("a workflow that never ends can have HTTP endpoints and a dashboard page", () => {
-    expect(Http.group(Lamp)).toBeDefined()
-    expect(Page.layer({ workflows: [Lamp] })).toBeDefined()
+  it("a workflow that never ends can have HTTP endpoints and a dashboard page", async ({ onTestFinished }) => {
+    const api = HttpApi.make("Home").add(Http.group(Lamp, { path: "/lamps", endpoints: ["start", "get"] }))
+    const routes = Layer.merge(HttpApiBuilder.layer(api), Page.layer({ workflows: [Lamp] })).pipe(
+      Layer.provide(Http.layer(api, Lamp)),
+      Layer.provide(Durable.layer(lamp)),
+      Layer.provide([MemoryJournal.layer, HttpServer.layerServices])
+    )
+    const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
+    onTestFinished(dispose)
+    const headers = { "content-type": "application/json", host: "localhost" }
+    const request = (path: string, init?: RequestInit) =>
+      handler(new Request(`http://localhost${path}`, { headers, ...init }))
+    await request("/lamps", { method: "POST", body: JSON.stringify({ id: "desk-lamp" }) })
+    expect(await (await request("/lamps/desk-lamp")).json()).toMatchObject({ id: "desk-lamp", state: "Off" })
+    expect(await (await request("/runs")).text()).toContain("desk-lamp")
   })
 
   it("`Testing.paths` cuts off each path at the `visits` limit", () => {

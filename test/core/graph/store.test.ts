@@ -196,19 +196,24 @@ describe("store operations", () => {
     })
   )
 
-  it.effect("if the function passed to `update` throws, the operation fails and the value is unchanged", () =>
-    Effect.gen(function* () {
-      const result = yield* withStore((store) =>
-        Effect.gen(function* () {
-          const throwing = store.update("total", () => {
-            throw new Error("boom")
+  it.effect(
+    "if the function passed to `update` throws, the operation dies with that error and the value is unchanged",
+    () =>
+      Effect.gen(function* () {
+        const error = new Error("boom")
+        const result = yield* withStore((store) =>
+          Effect.gen(function* () {
+            const throwing = store.update("total", () => {
+              throw error
+            })
+            return [
+              yield* Effect.catchDefect(throwing, (defect) => Effect.succeed({ defect })),
+              yield* store.get("total")
+            ]
           })
-          const exit = yield* Effect.exit(throwing)
-          return [exit._tag, yield* store.get("total")]
-        })
-      )
-      expect(result).toEqual(["Failure", 0])
-    })
+        )
+        expect(result).toEqual([{ defect: error }, 0])
+      })
   )
 })
 

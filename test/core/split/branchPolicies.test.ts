@@ -99,20 +99,22 @@ describe("policies on a single branch", () => {
   // The first guard is entered for both attempts. The guard after `.retry` is entered once.
   it.effect("a guard wraps each attempt if `.guard` comes before `.retry`", () =>
     Effect.gen(function* () {
-      let admitted = 0
-      const admit = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
-        Effect.suspend(() => {
-          admitted++
-          return effect
-        })
+      const admitted = { inner: 0, outer: 0 }
+      const admit =
+        (guard: keyof typeof admitted) =>
+        <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+          Effect.suspend(() => {
+            admitted[guard]++
+            return effect
+          })
       const ask = inTurn(failAfter(10, "busy"), succeedAfter(10, 1))
       const workflow = implement(
         Fan.split("Work", { ask: () => ask })
-          .policy({ ask: (branch) => branch.guard(admit).retry({ times: 1 }).guard(admit) })
+          .policy({ ask: (branch) => branch.guard(admit("inner")).retry({ times: 1 }).guard(admit("outer")) })
           .join(Join.all, ({ results, to }) => to.Done(results))
       )
       expect((yield* valueOf(workflow.run())).payload).toEqual({ ask: 1 })
-      expect(admitted).toBe(3)
+      expect(admitted).toEqual({ inner: 2, outer: 1 })
     })
   )
 

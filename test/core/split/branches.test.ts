@@ -82,18 +82,26 @@ describe("ways to write a branch", () => {
 })
 
 describe("branches that complete synchronously", () => {
-  it.effect("every join rule completes without waiting if all branches are synchronous", () =>
-    Effect.gen(function* () {
-      for (const { strategy } of everyStrategy) {
-        const workflow = implement(
-          Fan.split("Work", { a: () => 1, b: () => Effect.succeed(2), c: () => 3 }).join(strategy, ({ results, to }) =>
-            to.Done(results)
-          )
+  it("every join rule completes without waiting if all branches are synchronous", () => {
+    const [a, b, c] = [{ value: 1 }, { value: 2 }, { value: 3 }]
+    const firstTwo = { successes: [a, b] }
+    const expected: Readonly<Record<string, object>> = {
+      all: { a: 1, b: 2, c: 3 },
+      any: a,
+      atLeast: firstTwo,
+      quorum: [a, b],
+      percentage: [a, b],
+      partialResults: firstTwo
+    }
+    for (const { name, strategy } of everyStrategy) {
+      const workflow = implement(
+        Fan.split("Work", { a: () => 1, b: () => Effect.succeed(2), c: () => 3 }).join(strategy, ({ results, to }) =>
+          to.Done(results)
         )
-        expect((yield* workflow.run()).payload).toBeDefined()
-      }
-    })
-  )
+      )
+      expect(Effect.runSync(workflow.run()).payload, name).toMatchObject(expected[name] ?? { successes: [a, b, c] })
+    }
+  })
 
   // The join stops collecting results once its rule is met.
   it.effect("a join sees synchronous branches finish in the order that they were declared", () =>

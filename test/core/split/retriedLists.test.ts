@@ -95,3 +95,15 @@ it("retrying a `forEach` does not require its items to be serializable", async (
     .retry({ times: 1 })
   expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
 })
+
+it("a retried `forEach` does not warn about lost items if its join succeeds before it has read the whole iterator", async () => {
+  const Work = Job.forEach(
+    "Work",
+    () => [a, b, c].values(),
+    ({ attempt, item, run }) => (attempt === 1 ? Effect.fail(run.idempotencyKey) : Effect.succeed(item.id)),
+    { concurrency: 1 }
+  )
+    .join(Join.any, ({ results, to }) => to.Done(results.value))
+    .retry({ times: 1 })
+  expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: "a", warnings: [] })
+})

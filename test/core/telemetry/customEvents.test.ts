@@ -159,3 +159,20 @@ it("custom events appear in test reports and are counted in the timeline", async
   })
   expect(Timeline.text(report.events)).toMatch(/Write .* → Check, 3 × Token\n +Check .* → Done, Pause\n/)
 })
+
+it.effect("an event is dropped if it is emitted after the run has failed in the emitting state", () =>
+  Effect.gen(function* () {
+    const late: Array<Effect.Effect<void>> = []
+    const failing = Writer.implement({
+      *Write({ emit, to }) {
+        yield* emit.Token("in time")
+        late.push(emit.Token("late"))
+        return yield* Effect.as(Effect.fail("down"), to.Check(""))
+      },
+      Check
+    })
+    const events = yield* eventsOf(Effect.andThen(Effect.exit(failing.run("")), () => late[0]!))
+    expect(events.filter(({ _tag }) => _tag === "Emitted")).toMatchObject([{ payload: "in time" }])
+    expect(events.at(-1)?._tag).toBe("RunFinished")
+  })
+)

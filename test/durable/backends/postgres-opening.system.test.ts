@@ -98,12 +98,23 @@ describe("the journal's PostgreSQL schema", () => {
     }
   )
 
-  it.live("ten processes can open a new schema concurrently without errors", () =>
+  it.live("ten processes can open a new schema concurrently, and only one of them creates it", () =>
     Effect.gen(function* () {
       const clients = yield* Effect.replicateEffect(connect(server().url), 10)
       for (let time = 0; time < 3; time++) {
         const schema = newSchema()
-        yield* Effect.forEach(clients, (client) => openWith(client, { schema }), { concurrency: "unbounded" })
+        const created = yield* Effect.forEach(
+          clients,
+          (client) => Effect.flatMap(openWith(client, { schema }), (journal) => journal.create(newRun("o-1"))),
+          { concurrency: "unbounded" }
+        )
+        expect(created.filter(({ isNew }) => isNew)).toHaveLength(1)
+        // `xmin` is the transaction that last defined a function or a table's row type.
+        const definers = yield* clients[0]!`select distinct p.xmin::text from pg_proc p
+          join pg_namespace n on n.oid = p.pronamespace where n.nspname = ${schema}
+          union select t.xmin::text from pg_type t
+          join pg_namespace n on n.oid = t.typnamespace where n.nspname = ${schema}`
+        expect(definers).toHaveLength(1)
       }
     })
   )

@@ -60,7 +60,9 @@ describe("opening a new SQLite file", () => {
       const opening = yield* Effect.forkScoped(Effect.all([open(filename), openClient(filename)]), {
         startImmediately: true
       })
-      yield* Effect.yieldNow
+      // If opening blocked the event loop, this timer could not fire until opening had given up.
+      yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 50)))
+      expect(opening.pollUnsafe()).toBeUndefined()
       other.exec("commit")
       other.close()
       yield* Fiber.join(opening)

@@ -291,6 +291,10 @@ describe("storing errors with plain JSON causes", () => {
 
   it.each([{ config: request }, { sent: { body: { card: secret } } }, { tried: [`/pay?key=${secret}`] }])(
     "credentials are removed from an error's message and cause before the error is stored (cause: %j)",
-    (cause) => expect(stored(declared({ message: `/pay?key=${secret}`, cause }))).not.toContain(secret)
+    (cause) => {
+      const json = stored(declared({ message: `/pay?key=${secret}`, cause }))
+      expect(json).not.toContain(secret)
+      expect(json).toContain('"message":"/pay')
+    }
   )
 })

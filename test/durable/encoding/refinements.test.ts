@@ -109,13 +109,18 @@ describe("reading a stored value with refinements", () => {
 
   // Reading skips custom refinements, but must not skip the built-in checks next to them.
   it.each([
-    ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b"],
-    ["the length in a `property`", zodDay.check(z.property("length", z.number().min(3).refine(Boolean))), "b"],
-    ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b"]
+    ["a `stringFormat` with a pattern", z.stringFormat("sku", /^a+$/).refine(isOffered), "b", "Invalid sku"],
+    [
+      "the length in a `property`",
+      zodDay.check(z.property("length", z.number().min(3).refine(Boolean))),
+      "b",
+      "number to be >=3"
+    ],
+    ["the length of a `stringFormat`", z.stringFormat("day", isOffered).min(3), "b", ">=3 characters"]
   ])(
     "reading a stored value still applies the schema's built-in pattern and length checks (check: %s)",
-    (_, schema, value) => {
-      expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow()
+    (_, schema, value, message) => {
+      expect(() => codecOf(schema).decode(JSON.stringify(value))).toThrow(message)
     }
   )
 

@@ -447,7 +447,10 @@ describe("encoding a value for the journal", () => {
   it.each(libraries.slice(0, 5))(
     "encoding drops a property that the schema does not declare (schema library: %s)",
     (_, schemaOf) => {
-      expect(codecOf(schemaOf("row")).encode({ value: { ...row, password: "secret" } })).not.toContain("secret")
+      const codec = codecOf(schemaOf("row"))
+      const encoded = codec.encode({ value: { ...row, password: "secret" } })
+      expect(encoded).not.toContain("secret")
+      expect(codec.decode(encoded)).toEqual({ value: row })
     }
   )
 })

@@ -9,7 +9,7 @@ import * as journalNames from "../../../src/durable/journal/storedNames.ts"
 
 /** The stored rows, and the keys under which their runs continue. */
 const stored = readdirSync(import.meta.dirname, { encoding: "utf8", recursive: true })
-  .filter((file) => /-(names|marks|situations|joins|blocks|timeouts|catches)\.sql$|\.txt$/.test(file))
+  .filter((file) => /-(names|marks|situations|joins|blocks|timeouts|catches|late)\.sql$|\.txt$/.test(file))
   .flatMap((file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/^(INSERT| {2}~).*/gm) ?? [])
   .join("\n")
 
@@ -22,7 +22,6 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
-// The one exception is the `late/` prefix, which no sample journal contains.
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {
   const all = {
     ...engineNames,
@@ -36,9 +35,5 @@ it("the sample journals contain examples of the names that Sluice reserves for i
   const missing = Object.values(all)
     .flatMap(namesOf)
     .filter((name) => !isStored(name))
-  expect(missing.sort()).toMatchInlineSnapshot(`
-    [
-      "late/",
-    ]
-  `)
+  expect(missing).toEqual([])
 })

@@ -233,11 +233,12 @@ it.effect.each([
     Effect.gen(function* () {
       const bank = makeBank(answers)
       const order = makeOrder(bank, (branch) => branch.timeout("2 seconds").retry(retry).catch(bank.fallBack))
-      const { crashes, effects } = yield* Testing.crashes(order, undefined, {
+      const report = yield* Testing.crashes(order, undefined, {
         reset: bank.reset,
         effects: bank.effects
       })
-      expect([effects, crashes.length > 3]).toEqual([paid, true])
+      Testing.assertSurvives(report)
+      expect([report.effects, report.crashes.length > 3]).toEqual([paid, true])
     }).pipe(quiet)
 )
 

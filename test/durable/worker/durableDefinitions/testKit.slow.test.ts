@@ -94,7 +94,8 @@ it.effect(
         blocked.add(state)
         return "cancel" as const
       }
-      yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+      const report = yield* Testing.crashes(order, 40, { ...world, onBlocked, process: Durable.layer(payment) })
+      Testing.assertSurvives(report)
       expect([[...blocked], world.effects()]).toEqual([["Ship"], refunded])
     }).pipe(quiet)
 )

@@ -35,19 +35,23 @@ interface Program {
   readonly name?: (row: Row) => string
   readonly rule?: object
   readonly work?: "plain" | "stored" | "compensated" | "unfinished" | "child" | "no key"
+  /** Collects the items that finish, if `work` is "no key". */
+  readonly finished?: Array<Row>
 }
 
 const layerOf = (
   office: Office,
-  { name, rows, rule = Join.allSettled, source = "a list", work = "plain" }: Program
+  { finished, name, rows, rule = Join.allSettled, source = "a list", work = "plain" }: Program
 ) => {
   const { refund } = office.bank
   const items = () => sources[source](rows())
   const settings = { concurrency: 1, ...(name && { name: ({ item }: { item: Row }) => name(item) }) }
+  const finish = (row: Row) =>
+    Effect.sync(() => finished?.push(row)).pipe(Effect.as(row.id), Effect.delay("25 seconds"))
   const each = Batch.forEach(
     "Pay",
     items,
-    (c) => (work === "no key" ? Effect.delay(Effect.succeed(c.item.id), "25 seconds") : office.pay(c.item.id, c)),
+    (c) => (work === "no key" ? finish(c.item) : office.pay(c.item.id, c)),
     settings
   )
   const stored = each.journal(Schema.String)
@@ -223,10 +227,12 @@ describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
     it.effect("a run completes with changed items if the item handler uses no idempotency keys", () =>
       Effect.gen(function* () {
         const office = new Office()
-        const program: Program = { rows: abc, source, work: "no key" }
+        const program: Program = { rows: abc, source, work: "no key", finished: [] }
         yield* restarted(office, program, { ...program, rows: () => abc({ readAt: 1 }) })
         const run = yield* office.process(layerOf(office, program), later)
-        assert.strictEqual(run.status, "done")
+        assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+        // The first process finishes A and B. Their changed versions count as new items.
+        assert.deepStrictEqual(program.finished, [{ id: "A" }, { id: "B" }, ...abc({ readAt: 1 })])
       })
     )
   }

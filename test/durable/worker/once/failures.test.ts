@@ -119,7 +119,8 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
       const Book = Bill.task("Book", (context) =>
         Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
       )
-      return Effect.map(play(Book), (result) => expect(result).toMatchObject({ total: 1, lines: [1] }))
+      const log = [expect.stringContaining("has not written the SQL")]
+      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log }))
     }
   )
 

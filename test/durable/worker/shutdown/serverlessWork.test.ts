@@ -182,6 +182,22 @@ describe.each([
       expect(yield* run).toMatchObject({ status: "done" })
     }))
 
+  test("only the first call after a deploy warns about runs of a version that it cannot continue", () =>
+    Effect.gen(function* () {
+      class Next extends Workflow.define("Task", { version: 2 })
+        .state("Do", Schema.Number, ["Done"])
+        .exit("Done")
+        .start("Do") {}
+      const layer = Durable.layer(Next.implement({ Do: ({ to }) => to.Done() }))
+      yield* tasks(Durable.start(Task, 1))
+      for (const expected of [[expect.stringContaining("1 run of version 1")], []]) {
+        const warnings: Array<string> = []
+        const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+        yield* Effect.provide(call(layer), Logger.layer([logger]))
+        expect(warnings).toEqual(expected)
+      }
+    }))
+
   // `maxRecoveries` is 0, so the run would be blocked if the interruption counted as a crash.
   test("`Durable.work` interrupts an unfinished step once 90% of the time in the `timeout` option has passed", () =>
     Effect.gen(function* () {
