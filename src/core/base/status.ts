@@ -12,7 +12,10 @@ export const openStatuses = [
   "undoing",
   /** An operator has paused the run, and can resume it later. */
   "paused",
-  /** The deployed code cannot continue the run, or the run is suspected of crashing its process. */
+  /**
+   * The run needs an operator or a deploy. For example, a step failed under `onFailure: "block"`, the run might repeat
+   * earlier work, the deployed code cannot continue it, or it is suspected of crashing its process.
+   */
   "blocked"
 ] as const
 
