@@ -29,7 +29,7 @@ const leftOut = [
 
 /** Short files whose tests take long, most of it because they start other programs or wait for them. */
 const long =
-  /\/(torture|crashes|postgres-(lostConnections|failover|pooler)|proxy|browser|onboarding|explorer|laws|simulator|property)(\.\w+)?\.test\.ts$/
+  /\/(torture|crashes|postgres-(lostConnections|failover|pooler)|proxy|browser|manual|onboarding|explorer|laws|simulator|property)(\.\w+)?\.test\.ts$/
 
 /** Begins with what takes long, so that none of it is left alone at the end. Those of the package come first: one of them installs it. */
 class LongestFirst extends BaseSequencer {

@@ -1,5 +1,5 @@
 /** Checks the npm scripts and commands that run on users' machines. */
-import { readdirSync, readFileSync } from "node:fs"
+import { globSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import manifest from "../../package.json" with { type: "json" }
@@ -15,7 +15,7 @@ const commandsOf = (script: string): ReadonlyArray<string> =>
 
 const examples = readdirSync(join(root, "examples")).filter((name) => name in scripts)
 
-it.each(["prepare", "build", "setup", "playground", ...examples])(
+it.each(["prepare", "build", "setup", "playground", "docs", ...examples])(
   "an npm script uses syntax that means the same in `cmd.exe` and a POSIX shell (script: %s)",
   (script) => {
     for (const command of commandsOf(script)) expect(command).toMatch(/^(node|tsc)( [\w./-]+| "[^"$`%\\]*")+$/)
@@ -23,11 +23,7 @@ it.each(["prepare", "build", "setup", "playground", ...examples])(
 )
 
 it("the docs, examples and source never suggest plain `npx sluice`, because without `--no` npx could download an unrelated package", () => {
-  const files = ["docs", "examples", "src"]
-    .flatMap((folder) =>
-      readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file))
-    )
-    .filter((file) => /\.(md|ts)$/.test(file))
+  const files = globSync("{docs,examples,src}/**/*.{md,ts}", { cwd: root, exclude: ["**/node_modules"] })
   const downloads = (file: string) => /npx\s+((-y|--yes)\s+)?sluice/.test(readFileSync(join(root, file), "utf8"))
   expect(["README.md", ...files].filter(downloads)).toEqual([])
 })

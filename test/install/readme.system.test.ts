@@ -18,10 +18,7 @@ import { programs, root } from "../support/guide.ts"
 import { type Command, commandsIn, transcriptOf, type } from "../support/terminal.ts"
 
 const { blocks, files } = programs.find(({ page }) => page === "README.md")!
-const [inProject, inClone] = blocks
-  .find(({ info }) => info === "sh")!
-  .code.join("\n")
-  .split("\n\n")
+const [inClone, inProject] = blocks.filter(({ info }) => info === "sh").map(({ code }) => code.join("\n"))
 
 // The tests' own variables, such as those that `npm run` sets, must not help the commands.
 const env = {

@@ -51,7 +51,7 @@ export const waitForRun = (page: Page, status: string): Promise<void> =>
 export const withPlayground = async (
   use: (page: Page, url: string, folder: string) => Promise<void>
 ): Promise<void> => {
-  executeSync(process.execPath, [join(playground, "install.mjs")])
+  executeSync(process.execPath, [join(playground, "../../.ci/install.mjs"), playground])
   const folder = mkdtempSync(join(tmpdir(), "sluice-playground-"))
   await buildSite(folder)
   // Without subpixel antialiasing, a screenshot is smaller and scales without coloured fringes.

@@ -1,9 +1,11 @@
-/** Installs the editor's packages if they are missing or older than the lock file. It needs no POSIX shell. */
+/**
+ * `node .ci/install.mjs FOLDER` installs the packages of a folder with its own lock file, if they are missing or older
+ * than that file. It needs no POSIX shell.
+ */
 import { spawnSync } from "node:child_process"
 import { statSync } from "node:fs"
-import { fileURLToPath } from "node:url"
 
-process.chdir(fileURLToPath(new URL(".", import.meta.url)))
+process.chdir(process.argv[2])
 
 const modifiedAt = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 

@@ -1,0 +1,38 @@
+/**
+ * `npm run docs`: builds the manual and the playground into `docs/site/dist`, and serves them unless `--build-only` is
+ * given. `--base /sluice/` builds the site for that path.
+ */
+import { cpSync, rmSync } from "node:fs"
+import { join, posix } from "node:path"
+import { parseArgs } from "node:util"
+import { build } from "vitepress"
+import { buildSite as buildPlayground } from "../playground/build.ts"
+import { serveSite } from "../playground/serve.ts"
+import { root, writePages } from "./pages.ts"
+
+const { values } = parseArgs({
+  options: {
+    base: { type: "string", default: "/" },
+    "build-only": { type: "boolean" },
+    port: { type: "string", default: "0" }
+  }
+})
+const base = posix.join("/", values.base, "/")
+const pages = join(import.meta.dirname, ".cache/pages")
+const folder = join(import.meta.dirname, "dist")
+
+rmSync(pages, { recursive: true, force: true })
+writePages(pages)
+await build(import.meta.dirname, { base, outDir: folder })
+
+// Mermaid comes with a bundle for browsers, so the build need not spend time on bundling it.
+for (const path of ["mermaid.esm.min.mjs", "chunks/mermaid.esm.min"])
+  cpSync(join(root, "node_modules/mermaid/dist", path), join(folder, "mermaid", path), {
+    recursive: true,
+    filter: (file) => !file.endsWith(".map")
+  })
+
+console.log("Building the playground…")
+await buildPlayground(join(folder, "playground"))
+if (values["build-only"]) console.log(`The site is in ${folder}`)
+else console.log(`The manual is at ${(await serveSite(folder, Number(values.port), base)).url} (Ctrl+C stops it)`)
