@@ -35,7 +35,8 @@ const long =
 class LongestFirst extends BaseSequencer {
   override async sort(files: Array<TestSpecification>): Promise<Array<TestSpecification>> {
     const rankOf = ({ moduleId, project }: TestSpecification) =>
-      project.name === "package" ? 0 : long.test(moduleId) ? 1 : 2
+      // Changing from one project to another replaces a worker, so the quick files stay together.
+      project.name === "package" ? 0 : project.name === "library" && long.test(moduleId) ? 1 : 2
     return (await super.sort(files)).sort((one, other) => rankOf(one) - rankOf(other))
   }
 }
@@ -58,8 +59,9 @@ export default defineConfig({
     hookTimeout: 600_000,
     // Effect and the library are loaded once a worker, not once a file.
     isolate: false,
-    // Some tests wait for other programs, and leave their core to others.
-    maxWorkers: availableParallelism() + 2,
+    // Some tests wait for other programs, and leave their core to others. Few do in `npm test`, and each extra worker
+    // spends seconds on loading and compiling the library.
+    maxWorkers: availableParallelism() + (SLUICE_TESTS === "local" ? 1 : 2),
     projects: [
       { extends: true, test: { name: "quick", include: quick, exclude: leftOut } },
       {
