@@ -94,7 +94,7 @@ it("the sidebar lists every page of the manual once", async () => {
   await openGuide()
   const links = await page.locator("aside a").evaluateAll((all) => all.map((link) => link.getAttribute("href")))
   const pages = globSync("{docs,examples}/**/*.md", { cwd: clone, exclude: ["**/node_modules"] })
-  const expected = pages.map((path) => `/sub/path/${path.replace("README.md", "").replace(/\.md$/, ".html")}`)
+  const expected = pages.map((path) => `/sub/path/${path.replace("README", "index").replace(/\.md$/, ".html")}`)
   expect(links.sort()).toEqual(expected.sort())
 })
 
