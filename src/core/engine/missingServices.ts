@@ -3,6 +3,7 @@
  * removes `Bank` from the handler's type, but the refund runs outside the guard.
  */
 import { Cause, Predicate } from "effect"
+import { isError, readProperty } from "../base/formatErrorLine.ts"
 import type { HandlerSpec } from "../graph/HandlerSpec.ts"
 import { branchSpecs } from "./split/branchSpecs.ts"
 
@@ -12,11 +13,12 @@ const withoutAdvice = /^Service not found: (?!.*\. )/
 export const explainMissingService = (cause: Cause.Cause<unknown>, spec: HandlerSpec | undefined): void => {
   for (const reason of cause.reasons) {
     const error = Cause.isDieReason(reason) ? reason.defect : undefined
-    if (Predicate.isError(error) && withoutAdvice.test(error.message) && hasGuard(spec))
+    const message = readProperty(error, "message")
+    if (isError(error) && Predicate.isString(message) && withoutAdvice.test(message) && hasGuard(spec))
       Reflect.set(
         error,
         "message",
-        `${error.message}. A guard provides services only to the work: provide it to the workflow, and put \`.guard\` before \`.undo\`, \`.on\` and \`.after\``
+        `${message}. A guard provides services only to the work: provide it to the workflow, and put \`.guard\` before \`.undo\`, \`.on\` and \`.after\``
       )
   }
 }
