@@ -34,7 +34,19 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
   const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
   // A retry may take a different path, and a deploy may remove a step before its transition is written.
   const counts = (visit: string) => order.attempts.length === 1 && release.steps.some(({ id }) => id === stepOf(visit))
+  // An item without a stored result that has left its list is not repeated, and neither are its store changes.
+  const hasLostItems = (visit: string) =>
+    world.warnings.some(
+      (text) =>
+        text.startsWith(`Run '${order.id}' `) && text.includes(`'${stepOf(visit)}' had items in an earlier attempt`)
+    )
   for (const [visit, paid] of last)
-    if (paid.length > 0 && appending.has(visit) && counts(visit) && !lines.some((line) => visitOf(line) === visit))
+    if (
+      paid.length > 0 &&
+      appending.has(visit) &&
+      counts(visit) &&
+      !hasLostItems(visit) &&
+      !lines.some((line) => visitOf(line) === visit)
+    )
       world.violate("line of a completed visit lost", visit)
 }
