@@ -19,7 +19,7 @@ export interface Comparison {
   readonly budget: number
 }
 
-const rounds = Number(process.env.BENCH_ROUNDS ?? 7)
+const rounds = Number(process.env.BENCH_ROUNDS ?? 15)
 const roundNanos = 60e6
 
 /** Returns the processor time that the thread has used, in nanoseconds. */
