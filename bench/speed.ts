@@ -138,8 +138,22 @@ const row = (name: string, budget: number, subjects: () => Pair | Promise<Pair>)
   [name]: async () => compare(name, budget, ...(await subjects()))
 })
 
+/**
+ * Repeats a large batch within each round. A single batch causes only a few garbage collections, which can fall in step
+ * with the rounds, so that one side keeps paying for the other's garbage.
+ */
+const severalOf = ({ operations, run }: Subject, times = 5): Subject => ({
+  operations: operations * times,
+  run: async () => {
+    for (let i = 0; i < times; i++) await run()
+  }
+})
+
 const requests: Rows = {
-  ...row("request of the ad exchange, against Effect by hand", 0.85, () => [batchOf("Sluice"), batchOf("Effect")]),
+  ...row("request of the ad exchange, against Effect by hand", 0.85, () => [
+    severalOf(batchOf("Sluice")),
+    severalOf(batchOf("Effect"))
+  ]),
   ...row("request of the ad exchange, against Promises by hand", 0.7, () => [batchOf("Sluice"), batchOf("Promises")]),
   ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")])
 }
@@ -331,7 +345,11 @@ const runs: Rows = {
     repeat(() => Effect.runSync(singleState.run(1))),
     repeat(() => Effect.runSync(Effect.suspend(() => Effect.succeed(1))))
   ]),
-  ...row("10,000 concurrent runs of five states, a run", 1.2, () => [manyOf((n) => five.run(n)), manyOf(fiveByHand)])
+  // A guard against regression: each of these runs waits, so it pays for a second fiber.
+  ...row("10,000 concurrent runs of five states, a run", 1.5, () => [
+    severalOf(manyOf((n) => five.run(n))),
+    severalOf(manyOf(fiveByHand))
+  ])
 }
 
 /** Returns the heap that one waiting fiber uses, in bytes, averaged over `count` fibers. */
