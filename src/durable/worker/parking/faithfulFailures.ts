@@ -4,11 +4,16 @@ import { localPrototypeOf } from "../../../core/base/realms.ts"
 import type { CauseCodec } from "../../encoding/causeCodec.ts"
 
 /**
- * `json` is the encoded `cause`. A declared error only has to survive its schema. An undeclared `Rejected` must also
- * keep the class of what was thrown, because a catch may test for it.
+ * `json` is the encoded `cause`. A `Rejected` must keep the class of what was thrown, because a catch may test for it.
+ * With `trustsSchema`, a declared error only has to survive its schema.
  */
-export const isStoredFaithfully = (codec: CauseCodec, cause: Cause.Cause<unknown>, json: string): boolean => {
-  if (isSameCause(cause, codec.decode(json))) return true
+export const isStoredFaithfully = (
+  codec: CauseCodec,
+  cause: Cause.Cause<unknown>,
+  json: string,
+  trustsSchema: boolean
+): boolean => {
+  if (trustsSchema && isSameCause(cause, codec.decode(json))) return true
   const replayed = codec.decodeWhole(json)
   return isSameCause(cause, replayed) && thrownClassOf(cause) === thrownClassOf(replayed)
 }

@@ -143,6 +143,30 @@ it.live(
     })
 )
 
+it.live.each(["catch", "join"] as const)("after a shutdown, a %s still sees the class of what was thrown", (form) =>
+  play(function* ({ bank }) {
+    class CardDeclined extends Error {}
+    const decline = ({ run }: Pick<Context, "run">) =>
+      Effect.andThen(bank.pay("ada", run), Effect.fail(new Rejected({ cause: new CardDeclined() })))
+    const choose = (error: Rejected | Down | undefined, to: Context["to"]) =>
+      Effect.as(Effect.sleep(2000), error?.cause instanceof CardDeclined ? to.Unpaid() : to.Paid())
+    const forms = {
+      catch: Sale.implement({ Charge: Sale.task("Charge", decline).catch(({ error, to }) => choose(error, to)) }),
+      join: Sale.implement({
+        Charge: Sale.forEach("Charge", () => ["card"], decline).join(Join.allSettled, ({ results, to }) =>
+          choose(results.failures[0]?.error, to)
+        )
+      })
+    }
+    const workers = Durable.layer(forms[form], abruptly)
+    yield* Effect.provide(Durable.start(Sale, undefined, { id: "s" }), Durable.client(Sale))
+    yield* Effect.delay(yield* boot(workers), 1000)
+    yield* boot(workers)
+    const { state } = yield* Effect.provide(Effect.delay(Durable.get(Sale, "s"), "1 minute"), Durable.client(Sale))
+    expect([state, bank.statement]).toEqual(["Unpaid", ["+ada"]])
+  })
+)
+
 it.live("an attempt that a shutdown interrupts gets its whole timeout in the next process", () =>
   play(function* ({ bank }) {
     const workers = Durable.layer(
