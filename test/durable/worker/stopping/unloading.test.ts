@@ -167,6 +167,32 @@ it.live.each(["catch", "join"] as const)("after a shutdown, a %s still sees the 
   })
 )
 
+it.live("a state to which a migration moves the run does not catch the old state's failure", () =>
+  play(function* ({ bank }) {
+    class Next extends Workflow.durable("Order", { timeout: "7 days", version: 2 })
+      .signal("Packed")
+      .state("Charge", Schema.String, ["Ship"])
+      .state("Ship", Schema.Void, ["Shipped", "Declined"])
+      .exit("Shipped")
+      .exit("Declined")
+      .start("Charge") {}
+    const Charge = Order.task("Charge", () => Effect.fail(new Rejected({ cause: new Error("503") }))).catch(
+      ({ payload, to }) => Effect.as(Effect.never, payload ? to.Ship() : to.Declined())
+    )
+    const next = Next.implement({
+      Charge: ({ to }) => to.Ship(),
+      Ship: Next.task("Ship", async ({ to }) => to.Shipped()).catch(({ to }) => to.Declined())
+    })
+    yield* Durable.start(Order, "ada", { id: "o" })
+    yield* Effect.delay(yield* boot(Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) }), abruptly)), 1000)
+    yield* boot(
+      Durable.layer(next, { migrations: [Durable.migrate(Order, Next, { states: { Charge: ({ to }) => to.Ship() } })] })
+    )
+    const { state } = yield* Effect.provide(Effect.delay(Durable.get(Next, "o"), "1 minute"), Durable.client(Next))
+    expect(state).toBe("Shipped")
+  })
+)
+
 it.live("an attempt that a shutdown interrupts gets its whole timeout in the next process", () =>
   play(function* ({ bank }) {
     const workers = Durable.layer(
