@@ -14,3 +14,5 @@ Join.allSettled({ until: async () => true }) // expect: "Promise<boolean>"
 const split = Ship.split("Go", { price: () => 1 })
 // expect: "'yes' does not exist on type 'number'"
 split.join(Join.allSettled({ until: ({ successes }) => successes[0]?.value.yes }), ({ to }) => to.Done())
+
+Join.allSettled({ failures: 1, until: "1 hour" }) // expect: "=> boolean"
