@@ -1,7 +1,8 @@
 // Correct programs that depend on how a checked parameter is declared, although no check fails in them.
 import { Effect, Layer, pipe, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { Join, type RunTimeout, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import type { CatchCases, CheckedCatchCases, Task } from "sluice/types"
 
 const unstarted = Workflow.define("Count").signal("Up").signal("Down").state("Work", Schema.Int, ["Done"]).exit("Done")
 class Count extends unstarted.start("Work") {}
@@ -31,3 +32,23 @@ Testing.inMemory(
 void Count.signal("id", flag ? "Up" : "Down")
 Count.split("Work", { a: () => 1 }).join(flag ? Join.all : Join.any, ({ to }) => to.Done())
 Count.implement(flag ? { Work: ({ to }) => to.Done() } : { Work: ({ to }) => Effect.succeed(to.Done()) })
+
+// An options object can have an unrelated `until`.
+const sale = { within: 1000, until: new Date() }
+Count.split("Work", { a: () => 1 }).join(Join.allSettled(sale), ({ to }) => to.Done())
+Join.allSettled({ ...sale, failures: 1 })._tag satisfies "fewFailed"
+
+// A complete set of catches needs only the listed errors.
+declare const task: Task<typeof Count, "Work", "Done", RunTimeout, never>
+task.catchTags({ RunTimeout: ({ to }) => to.Done() } satisfies Required<CatchCases<typeof Count, "Work", RunTimeout>>)
+
+// A declaration file can describe detached methods.
+export const { catchTag, on, undo } = task
+export const send = count.signal
+
+// A helper that is generic over the errors can pass on its catches.
+const catching = <E, Cases extends CatchCases<typeof Count, "Work", E>>(
+  work: Task<typeof Count, "Work", "Done", E, never>,
+  cases: Cases & CheckedCatchCases<typeof Count, "Work", E, Cases>
+) => work.catchTags<Cases>(cases)
+catching(task, { RunTimeout: ({ to }) => to.Done() })
