@@ -21,6 +21,9 @@ const wrong = [
   "guard"
 ].map((name) => `cases/${name}.ts`)
 
+/** A message abbreviates the last branches of a split, and which ones come last depends on what was checked before. */
+const withoutBranchOrder = (text: string) => text.replace(/OwnBranch<[^<>]*>(?= \| OwnBranch)/g, "OwnBranch<...>")
+
 /** A client for `tsserver` that handles one request at a time. */
 class LanguageServer {
   private readonly process: ChildProcess
@@ -143,7 +146,8 @@ describe("Sluice installed from its npm tarball", () => {
   long.it.each(wrong)("the editor reports the marked errors in %s with the compiler's wording", async (file) => {
     const diagnostics = await diagnosticsOf(file)
     assert.deepStrictEqual(problemsOf(file, diagnostics), [])
-    assert.include(readFileSync(join(here, "messages.typescript-5.9.txt"), "utf8"), transcript([file], diagnostics))
+    const expected = readFileSync(join(here, "messages.typescript-5.9.txt"), "utf8")
+    assert.include(withoutBranchOrder(expected), withoutBranchOrder(transcript([file], diagnostics)))
   })
 
   it.each(
