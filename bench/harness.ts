@@ -20,7 +20,9 @@ export interface Comparison {
 }
 
 const rounds = Number(process.env.BENCH_ROUNDS ?? 15)
-const roundNanos = 60e6
+
+/** A garbage collection can take 30 ms. A round must span several, or its ratio shows only which side was hit. */
+const roundNanos = 300e6
 
 /** Returns the processor time that the thread has used, in nanoseconds. */
 const now = (): number => {

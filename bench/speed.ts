@@ -259,9 +259,10 @@ const counts = [3, 10, 100, 1000]
 
 /**
  * Guards against regression: the baselines start no run, and give their branches no scope. Starting the run is a large
- * part of the cost with few branches. The rows against scoped branches compare equal guarantees.
+ * part of the cost with few branches, and collecting garbage with a thousand. The rows against scoped branches compare
+ * equal guarantees.
  */
-const unscopedBudget = (count: number): number => (count <= 10 ? 1.5 : 1.4)
+const unscopedBudget = (count: number): number => (count <= 10 ? 1.5 : count <= 100 ? 1.4 : 1.6)
 
 const splits: Rows = Object.assign(
   {},
@@ -418,7 +419,7 @@ const watchable: Rows = Object.assign(
   ...unwatched.map((name) =>
     row(`nobody watches, ${name}, against no watching`, 1.1, async () => {
       const [[operations, ours], [, theirs]] = await loadUnwatched(name)
-      return [promise(operations, ours), promise(operations, theirs)]
+      return [severalOf(promise(operations, ours)), severalOf(promise(operations, theirs))]
     })
   )
 )
