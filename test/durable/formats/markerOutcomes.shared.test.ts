@@ -11,13 +11,15 @@ import { startObject } from "./withObject.ts"
 const stored: Stored = { name: "format-7-situations", written: "2026-12-28T23:33:08Z" }
 const storedBy030: Stored = { name: "format-7-0.3.0-situations", written: "2026-12-29T10:17:15Z" }
 const storedBy040: Stored = { name: "format-7-0.4.0-situations", written: "2026-12-30T01:02:04Z" }
+const storedBy050: Stored = { name: "format-7-0.5.0-situations", written: "2026-12-30T10:46:00Z" }
+const fixtures = [stored, storedBy030, storedBy040, storedBy050]
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe.each([stored, storedBy030, storedBy040])("runs from an earlier Sluice release (fixture: $name)", (stored) => {
+describe.each(fixtures)("runs from an earlier Sluice release (fixture: $name)", (stored) => {
   local.it.live(
     "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
     () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
