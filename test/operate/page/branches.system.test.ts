@@ -99,10 +99,10 @@ layer(Chrome.layer, { excludeTestServices: true })("branches in the dashboard", 
         /blocked in Book.*hotel.*failed: SupplierDown.*car.*interrupted/s
       )
       expect(await page.locator("#diagram .blocked").first().textContent()).toMatch(/now: blocked.*hotel failed/s)
-      const tops = await Promise.all(
-        ["h1", "#failure", "#visits", "#diagram", "#timeline"].map(
-          async (part) => (await page.locator(part).boundingBox())!.y
-        )
+      // Find and measure the sections in one call, because a live update may replace them between two calls.
+      const tops = await page.evaluate(
+        (parts) => parts.map((part) => document.querySelector(part)!.getClientRects()[0]!.y),
+        ["h1", "#failure", "#visits", "#diagram", "#timeline"]
       )
       expect(tops).toEqual(tops.toSorted((one, other) => one - other))
       expect(await problems(page)).toEqual([])
