@@ -24,9 +24,12 @@ export const timesTooSlow = ({ warnings }: World): number =>
 const mayOutlastEveryCall = (step: Step): boolean =>
   hasBranches(step) && step.sharedRate === true && !step.journal && !step.undo
 
+const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
+  (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
+
 export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
-  const { queuedFor, state, status, waitsFor } = report.run
-  const { limit } = world.life
+  const { queuedFor, state, status } = report.run
+  const { limit, slots, twoWorkers } = world.life
   const reason = whyBlocked(report)
   if (reason === "") world.violate("blocked without a reason", order.id)
   if (endedStatuses.has(status) || reason !== undefined) return
@@ -36,7 +39,9 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (timesTooSlow(world) > 0 && allSteps(world.life.steps).some(mayOutlastEveryCall)) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
-  const wantsApproval = (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
-  if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval))
+  // A split whose other branches are not stored waits for its approval in memory, and so keeps its slot.
+  const slotsKept = all.filter((other) => other.run.status === "running" && wantsApproval(other)).length
+  const lacksSlot = slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)
+  if (order.attempt.cancelledAt !== undefined || !(isInLine || lacksSlot || wantsApproval(report)))
     world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
 }
