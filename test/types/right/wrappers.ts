@@ -39,7 +39,7 @@ Count.split("Work", { a: () => 1 }).join(Join.allSettled(sale), ({ to }) => to.D
 Join.allSettled({ ...sale, failures: 1 })._tag satisfies "fewFailed"
 
 // A complete set of catches needs only the listed errors.
-declare const task: Task<typeof Count, "Work", "Done", RunTimeout, never>
+const task: Task<typeof Count, "Work", "Done", RunTimeout, never> = Count.task("Work", ({ to }) => to.Done())
 task.catchTags({ RunTimeout: ({ to }) => to.Done() } satisfies Required<CatchCases<typeof Count, "Work", RunTimeout>>)
 
 // A declaration file can describe detached methods.
