@@ -4,14 +4,14 @@ import { join } from "node:path"
 import { root } from "./OtherBuild.ts"
 
 /**
- * Writes a copy of the library in which the exports of `code` override the exports of `sluice/durable`. `code` can
- * reach the originals as `Durable`.
+ * Writes a copy of the library in which the exports of `code` override the exports of `sluice/durable` or
+ * `sluice/guard`. `code` can reach the originals as `Durable` or `Guard`.
  */
 export const replacing =
-  (code: string) =>
+  (code: string, module: "Durable" | "Guard" = "Durable") =>
   (folder: string): void => {
     for (const path of ["src", "package.json"]) cpSync(join(root, path), join(folder, path), { recursive: true })
-    const index = join(folder, "src/durable/index.ts")
+    const index = join(folder, "src", module.toLowerCase(), "index.ts")
     renameSync(index, join(index, "../original.ts"))
-    writeFileSync(index, `import * as Durable from "./original.ts"\nexport * from "./original.ts"\n${code}`)
+    writeFileSync(index, `import * as ${module} from "./original.ts"\nexport * from "./original.ts"\n${code}`)
   }

@@ -27,6 +27,17 @@ const mayOutlastEveryCall = (step: Step): boolean =>
 const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
   (status === "waiting" || status === "running") && waitsFor.some((name) => name.startsWith("Ok"))
 
+/** Whether the run waits for a person in memory. See "Waits that stay in memory" in docs/reference/runs.md. */
+const keepsSlot = ({ life }: World, report: Report): boolean => {
+  const { state, status } = report.run
+  // A deploy renames a state by adding a suffix.
+  const step = life.steps.findLast(({ id }) => state?.startsWith(id))
+  if (status !== "running" || step === undefined) return false
+  if (step.guard && whyBlocked(report) !== undefined) return true
+  const hasBranchPolicy = Boolean(step.each || step.fallback || step.sharedRate)
+  return step.kind === "split" && (!step.journal || hasBranchPolicy) && wantsApproval(report)
+}
+
 export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
   const { queuedFor, state, status } = report.run
   const { limit, slots, twoWorkers } = world.life
@@ -39,9 +50,8 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (timesTooSlow(world) > 0 && allSteps(world.life.steps).some(mayOutlastEveryCall)) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
-  // A split whose other branches are not stored waits for its approval in memory, and so keeps its slot.
-  const slotsKept = all.filter((other) => other.run.status === "running" && wantsApproval(other)).length
-  const lacksSlot = slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)
-  if (order.attempt.cancelledAt !== undefined || !(isInLine || lacksSlot || wantsApproval(report)))
+  const slotsKept = all.filter((other) => other !== report && keepsSlot(world, other)).length
+  if (slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)) return
+  if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
     world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
 }

@@ -179,6 +179,7 @@ export class Network {
       const fiber = yield* query(Effect.tap(Effect.forkDetach(whole), () => Deferred.await(called)))
       if (database.isExclusive) this.slowUntil = Math.max(this.slowUntil, this.world.now + 700)
       yield* Effect.sleep(700)
+      if (database.isExclusive) this.world.unlockTimes.push(this.world.now)
       const ending = Effect.andThen(Deferred.succeed(mayEnd, undefined), Fiber.join(fiber))
       return yield* query(Effect.tap(ending, () => database.settle))
     })
