@@ -52,6 +52,14 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a branch that waits for a blocked child",
+    {
+      steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] } }],
+      faults: [{ step: "S0a" }],
+      forward: "cancel"
+    }
+  ],
+  [
     "a guarded call to a blocked child",
     {
       steps: [{ id: "S0", child: { steps: [{ id: "S0a" }] }, guard: "delay" }],

@@ -12,7 +12,7 @@ import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
-import { judgeProgress, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
+import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
 import { Stops } from "./oracle/Stops.ts"
 import { judgeStream } from "./oracle/stream.ts"
@@ -149,7 +149,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
           `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
         )
       money.judge(order, report)
-      judgeMessages(business, cluster.release, order, report.run)
+      judgeMessages(business, cluster.release, order, report.run, !lacksSlot(world, report, all))
       judgeList(business, cluster.release, order, report.run)
       judgeCalls(world, report)
       judgeProgress(world, order, report, all)

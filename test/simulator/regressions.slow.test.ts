@@ -33,6 +33,23 @@ const interruptedRepeat = (last: Pick<Step, "kind">): Life => ({
 })
 
 const lives: Record<string, Life> = {
+  "a run starts if it gets its turn while another worker is publishing the rate limit": {
+    steps: [{ id: "S3", undo: true }],
+    twoWorkers: true,
+    orders: 2,
+    limit: "rate",
+    slots: 1,
+    events: [{ act: "cancel", step: "start" }],
+    slowReads: 7
+  },
+  "a migration's refund shares its key with the `unfinished` compensation": {
+    steps: [{ id: "S0", undo: true, async: true, byKey: true }],
+    grace: 100,
+    events: [
+      { act: "cancel", step: "S0" },
+      { act: "deploy", change: "rename", of: "S0", step: "S0" }
+    ]
+  },
   "the simulator does not report a run as stuck while its slow requests keep timing out for minutes": {
     steps: [
       {

@@ -35,7 +35,13 @@ const judgeTips = ({ diary, world }: Business, order: Order, run: Run): void => 
   }
 }
 
-const judgeApprovals = ({ diary, world }: Business, release: Release, order: Order, run: Run): void => {
+const judgeApprovals = (
+  { diary, world }: Business,
+  release: Release,
+  order: Order,
+  run: Run,
+  canWake: boolean
+): void => {
   for (const { answer, at, attempt, payload, signal } of order.sent) {
     if (!signal.startsWith("Ok") || answer !== "accepted" || diary.heard.has(payload)) continue
     const step = world.life.steps.find(({ id }) => signal === `Ok${id}`)!
@@ -45,7 +51,8 @@ const judgeApprovals = ({ diary, world }: Business, release: Release, order: Ord
     if (hasExpired && at < deadlineOf(step)) world.violate("approved in time, and expired", payload)
     // In a split, a branch may have consumed an approval that never reached the join.
     if (step.kind !== "wait" || order.isMoved) continue
-    if (run.status === "waiting" && run.waitsFor.includes(signal)) world.violate("approved, and still waiting", payload)
+    if (canWake && run.status === "waiting" && run.waitsFor.includes(signal))
+      world.violate("approved, and still waiting", payload)
     const isDropped =
       release.steps.every(({ id }) => id !== step.id) &&
       world.warnings.some((text) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
@@ -54,7 +61,7 @@ const judgeApprovals = ({ diary, world }: Business, release: Release, order: Ord
   }
 }
 
-export const judgeMessages = (business: Business, release: Release, order: Order, run: Run): void => {
+export const judgeMessages = (business: Business, release: Release, order: Order, run: Run, canWake: boolean): void => {
   const { world } = business
   const { attempt, id, sent } = order
   const isHalted = sent.some((one) => one.signal === "Halt" && one.answer === "accepted" && one.attempt === attempt)
@@ -64,5 +71,5 @@ export const judgeMessages = (business: Business, release: Release, order: Order
     world.violate("cancelled without a cancellation", id)
   judgeTips(business, order, run)
   judgeCoins(world, release, run)
-  judgeApprovals(business, release, order, run)
+  judgeApprovals(business, release, order, run, canWake)
 }

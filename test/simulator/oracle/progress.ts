@@ -29,18 +29,25 @@ const wantsApproval = ({ run: { status, waitsFor } }: Report): boolean =>
 
 /** Whether the run waits for a person in memory. See "Waits that stay in memory" in docs/reference/runs.md. */
 const keepsSlot = ({ life }: World, report: Report): boolean => {
-  const { state, status } = report.run
+  const { status, stored, state = stored?.state } = report.run
   // A deploy renames a state by adding a suffix.
   const step = life.steps.findLast(({ id }) => state?.startsWith(id))
   if (status !== "running" || step === undefined) return false
-  if (step.guard && whyBlocked(report) !== undefined) return true
+  if ((step.guard || hasBranches(step)) && whyBlocked(report) !== undefined) return true
   const hasBranchPolicy = Boolean(step.each || step.fallback || step.sharedRate)
   return step.kind === "split" && (!step.journal || hasBranchPolicy) && wantsApproval(report)
 }
 
+/** Whether other runs keep all the workers' slots, so that this run cannot execute. */
+export const lacksSlot = (world: World, report: Report, all: ReadonlyArray<Report>): boolean => {
+  const { slots, twoWorkers } = world.life
+  const slotsKept = all.filter((other) => other !== report && keepsSlot(world, other)).length
+  return slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)
+}
+
 export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
   const { queuedFor, state, status } = report.run
-  const { limit, slots, twoWorkers } = world.life
+  const { limit } = world.life
   const reason = whyBlocked(report)
   if (reason === "") world.violate("blocked without a reason", order.id)
   if (endedStatuses.has(status) || reason !== undefined) return
@@ -50,8 +57,7 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (timesTooSlow(world) > 0 && allSteps(world.life.steps).some(mayOutlastEveryCall)) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
-  const slotsKept = all.filter((other) => other !== report && keepsSlot(world, other)).length
-  if (slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)) return
+  if (lacksSlot(world, report, all)) return
   if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
     world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
 }

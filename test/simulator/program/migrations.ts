@@ -1,6 +1,6 @@
 /** Builds the chain of migrations from every earlier version to a given release. */
 import { Effect } from "effect"
-import { hasBranches } from "../life/Life.ts"
+import { hasBranches, type Step } from "../life/Life.ts"
 import { defineOrder } from "./definitions.ts"
 import type { Program } from "./Program.ts"
 import type { Release } from "./releases.ts"
@@ -16,11 +16,16 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     ...(next.field && { currency: "EUR" }),
     ...(next.rowField && { rows: payload.rows.map((row) => ({ ...row, bic: "B" })) })
   })
-  const refund = ({ run }: Context) =>
-    Effect.retry(
-      business.bank.refund({ of: "", payment: run.workKey, key: run.idempotencyKey, isSure: false }, process),
-      { times: 2 }
-    )
+  const refund =
+    ({ byKey }: Step) =>
+    ({ run }: Context) =>
+      Effect.retry(
+        business.bank.refund(
+          { of: "", payment: run.workKey, key: byKey ? `${run.workKey}/refund` : run.idempotencyKey, isSure: false },
+          process
+        ),
+        { times: 2 }
+      )
   const [states, undo, undoBranches]: Array<Record<string, unknown>> = [{}, {}, {}]
   for (const step of old.steps) {
     const name = nameOf(step)
@@ -28,9 +33,9 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     const isGone = nameOf(place) !== name
     if (isGone || isConverted) states![name] = ({ payload, to }: Context) => to[nameOf(place)]!(convert(payload))
     if (step.child || !(release.steps.find(({ id }) => id === step.id) ?? step).undo) continue
-    if (isGone && hasBranches(step)) undoBranches![name] = refund
+    if (isGone && hasBranches(step)) undoBranches![name] = refund(step)
     if (isGone || targetsOf(old.steps, step).some((target) => !targetsOf(next.steps, place!).includes(target)))
-      undo![name] = refund
+      undo![name] = refund(step)
   }
   const coins = ({ value }: { value: ReadonlyArray<Coin> }) =>
     value.map((coin) => ({ ...coin, worth: 10 * coin.worth }))

@@ -106,6 +106,8 @@ export interface Run {
   readonly id: string
   readonly status: DurableApi.RunStatus
   readonly state: string | undefined
+  /** Set if the run still has to be migrated. */
+  readonly stored?: { readonly state: string }
   readonly version: number
   readonly seq: number
   readonly payload?: Payload
