@@ -32,10 +32,13 @@ const control = async (page: Page) => {
     if (exceptionDetails !== undefined) throw new Error(exceptionDetails.exception?.description)
     return result.value
   }
+  /** Runs an expression that leaves the page, which may be gone before it can answer. */
+  const navigate = (expression: string) =>
+    run(expression).catch((error) => expect(String(error)).toContain("Inspected target navigated"))
   const shows = (expression: string, value: unknown) =>
     expect.poll(() => run(expression), { timeout: 60_000 }).toEqual(value)
   await shows("typeof tab", "object")
-  return { page, run, session, shows }
+  return { navigate, page, run, session, shows }
 }
 
 type Tab = Awaited<ReturnType<typeof control>>
@@ -60,7 +63,7 @@ const beginJob = async (tab: Tab) => {
 }
 
 const goElsewhere = async (tab: Tab) => {
-  await tab.run("location.href = '/elsewhere'")
+  await tab.navigate("location.href = '/elsewhere'")
   await tab.shows("document.body.textContent", "Elsewhere")
 }
 
@@ -96,11 +99,11 @@ const goBack = (options: { host?: string; query?: string }, isCached = true) =>
     await tab.run("tab.count().then(() => tab.add(1))")
     // A page that holds a lock is not cached.
     if (!isCached) await tab.run("new Promise((held) => navigator.locks.request('x', () => new Promise(() => held())))")
-    await tab.run("location.search += '&next'")
+    await tab.navigate("location.search += '&next'")
     await tab.shows("location.search.includes('next') && typeof tab", "object")
     await tab.run("tab.add(2).then(() => tab.start('a'))")
     await tab.shows("tab.total()", 3)
-    await tab.run("history.back()")
+    await tab.navigate("history.back()")
     await tab.shows("[location.search.includes('next'), tab.isRestored]", [false, isCached])
     await tab.run("tab.finish(), tab.add(4)")
     await tab.shows("Promise.all([tab.total(), tab.status('a')])", [7, "done"])
