@@ -79,12 +79,9 @@ export class RecoveredParts {
     return this.takeByName(stepName(step))
   }
 
-  /**
-   * Removes and returns a step from before the restart. A `branch` step is a branch whose result failed validation. A
-   * `target` step is a handler whose transition was never written.
-   */
-  takeResult(kind: "branch" | "target", generation: WorkId | undefined): CompletedStep | undefined {
-    return this.started.size === 0 ? undefined : this.takeByName(`${kind} ${workIdName(generation)}`)
+  /** Removes and returns a branch whose result failed validation before the restart. */
+  takeRejectedBranch(generation: WorkId | undefined): CompletedStep | undefined {
+    return this.started.size === 0 ? undefined : this.takeByName(`branch ${workIdName(generation)}`)
   }
 
   findByName(name: string): CompletedStep | undefined {

@@ -323,7 +323,7 @@ export class VisitParts implements PartJournal {
       const { cells, part } = taken ? withSignal({ ...branchPart, undo: false }, this.signals) : { part: branchPart }
       const parts = taken && branchPart.undo ? [part, { ...branchPart, ...this.newKey() }] : [part]
       const { n, seq } = parts.at(-1)!
-      this.replace(this.recovered?.takeResult("branch", generation))
+      this.replace(this.recovered?.takeRejectedBranch(generation))
       // Delete the branch's `unfinished` undo record in the same write as its result. A crash between two writes would
       // leave two compensations for the same work.
       const unfinishedStep = this.takeUnfinished(generation)
@@ -372,35 +372,25 @@ export class VisitParts implements PartJournal {
       if (recoveredStep === undefined)
         return this.writer.write({ parts: this.withItem(step, this.toPart(step, step.storedAs)) })
       owned.run.steps.finish(recoveredStep)
-      if (step.undo.kind === "unfinished") this.moveTargetToEnd(step.generation)
       return Effect.void
     })
   }
 
-  /**
-   * An earlier process may have completed this handler and crashed before the transition. If so, moves the completed
-   * step to the end of the undo list. A rollback then undoes the completed step before this process's attempt.
-   */
-  private moveTargetToEnd(generation: WorkId | undefined): void {
-    const target = this.recovered?.takeResult("target", generation)
-    if (target !== undefined) this.move(target, target.frame, generation)
-  }
-
   moveUnfinished(branch: Named, frame: Frame): void {
-    for (const step of this.recovered?.unfinishedOf(branch) ?? none) this.move(step, frame, step.generation)
+    for (const step of this.recovered?.unfinishedOf(branch) ?? none) this.move(step, frame)
   }
 
   /**
    * Moves a step recovered after a restart to the end of the undo list, so that it is undone first. `frame` is the
    * attempt or branch that now contains the step.
    */
-  private move(step: CompletedStep, frame: Frame | undefined, generation: WorkId | undefined): void {
+  private move(step: CompletedStep, frame: Frame): void {
     const { steps } = this.owned.run
     this.recovered!.forget(step)
     steps.finish(step)
     // The cast is safe because `recoverPart` passed this value to `steps.begin` as a `CompletedBranch`.
     const produced = step.produced as CompletedBranch
-    this.recovered!.addStarted(steps.begin(step.undo, produced, frame, generation, step.storedAs))
+    this.recovered!.addStarted(steps.begin(step.undo, produced, frame, step.generation, step.storedAs))
   }
 
   /**
