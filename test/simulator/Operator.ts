@@ -273,7 +273,9 @@ export class Operator {
           : act === "undoChild"
             ? Durable.undoAgain(definition, run.id)
             : Durable.resolve(definition, run.id, "Refunded by hand")
-      const named = money.named(order, report).filter(({ id }) => id.startsWith(`${run.input?.path}/`))
+      // Another call of the same child has the same path, but undoes its own payments.
+      const children = report.children.filter((other) => other === child || other.run.input?.path !== run.input?.path)
+      const named = money.named(order, { ...report, children }).filter(({ id }) => id.startsWith(`${run.input?.path}/`))
       const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(call))
       business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)

@@ -30,7 +30,7 @@ export class Unloading {
     const before = this.attempts.get(name)
     this.attempts.set(name, { attempt, key: run.idempotencyKey })
     // Without an undo, work is repeated under the same key if its error would lose its class in the journal.
-    const keepsErrors = world.life.work !== undefined || !world.life.durable
+    const keepsErrors = world.life.work !== undefined || !(world.life.durable || world.life.anyFailure)
     const isNewKey = before !== undefined && before.key !== run.idempotencyKey
     if (!keepsErrors && !isNewKey && step.catch) return
     if (this.caught.has(name.slice(0, name.lastIndexOf("/"))) && (isNewKey || !step.async))

@@ -1,5 +1,5 @@
 /** Works out which payments should exist, from the transitions that the workflow's handlers have chosen. */
-import { allSteps, type Step } from "../life/Life.ts"
+import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { framesOf, orderOf, stepOf, visitOf } from "../program/businessIds.ts"
 import type { Decision } from "../program/Diary.ts"
 import type { Business } from "../program/Program.ts"
@@ -77,6 +77,12 @@ export class Wishes {
       .every(({ part, visit }) => this.latest.get(visit)?.paid.includes(part))
   }
 
+  /** Whether the root's `rollback` option leaves a step's completed branches paid when its catch continues the run. */
+  keepsCaughtBranches(id: string): boolean {
+    const step = this.currentRelease().steps.find((step) => step.id === id)
+    return this.business.world.life.rollback !== undefined && step?.catch !== undefined && hasBranches(step)
+  }
+
   /** Whether the run may have entered a final state or exit after completing the payment. */
   mayBeFinal(order: Order, { at, id }: Payment): boolean {
     const later = this.business.diary.decisions.filter((decision) => decision.at >= at)
@@ -84,7 +90,11 @@ export class Wishes {
     return frames.some(({ path }, level) => {
       const isCompleted = frames
         .slice(level)
-        .every(({ part, visit }) => later.some((decision) => decision.visit === visit && decision.paid.includes(part)))
+        .every(({ part, step, visit }) =>
+          later.some(
+            (decision) => decision.visit === visit && (decision.paid.includes(part) || this.keepsCaughtBranches(step))
+          )
+        )
       return isCompleted && later.some((decision) => decision.path === path && this.entersFinal(order, decision))
     })
   }
