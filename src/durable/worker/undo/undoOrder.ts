@@ -2,7 +2,7 @@
  * Makes sure that a result is undone before an unfinished attempt with the same idempotency key.
  *
  * Suppose that a charge succeeds, but the run blocks or restarts before the transition is written. If the repeated charge
- * fails, both compensations are called. Only `unfinished` has to cope with a charge that is already refunded.
+ * fails, both compensations are called. `unfinished` goes last, because it expects that there may be nothing to undo.
  */
 import type { CompletedStep } from "../../../core/engine/model.ts"
 import { workIdName } from "../steps/RecoveredParts.ts"
