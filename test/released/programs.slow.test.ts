@@ -14,7 +14,7 @@ import { compareTypeParameters, readTypeParameters } from "./typeParameters.ts"
 
 const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
 
-const lastRelease = "d7b8d037"
+const lastRelease = "37ad4918"
 
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
 const releases = isLong ? all : ["447b08d", lastRelease]
