@@ -109,6 +109,18 @@ const oldPrimaryBehaviours = {
   "still writes": () => Effect.void
 } satisfies Record<string, (old: Server, address: Address) => Effect.Effect<unknown, unknown>>
 
+/**
+ * The workers leave an old primary at different moments. If it still writes, the last worker could take over the runs
+ * that the first has left there, so which steps are repeated would depend on timing.
+ */
+const preventTakeovers = (old: Server) =>
+  query(
+    old.url,
+    "create function skip_row() returns trigger language plpgsql as 'begin return null; end'",
+    `create trigger keep_owner before update on sluice.sluice_run
+      for each row when (old.owner is distinct from new.owner) execute function skip_row()`
+  )
+
 type Route = "directly" | "through a pooler on each server" | "through one pooler"
 
 const failOver = Effect.fnUntraced(function* (
@@ -140,6 +152,7 @@ const failOver = Effect.fnUntraced(function* (
     )
   }
   yield* shop.lastMoment
+  if (isBehind && behaviour === "still writes") yield* preventTakeovers(primary)
   yield* oldPrimaryBehaviours[behaviour](primary, address)
   // The address may change before the replica accepts writes.
   address.pointTo(after.url)
