@@ -173,6 +173,31 @@ describe("failover to a replica", () => {
       `replicated runs finish after a replica replaces the primary server (setup: connected ${route}, replica ${isBehind ? "was behind" : "has everything"}, old primary ${fate})`,
       () => failOver(route, fate, isBehind)
     )
+
+  long.it.live("a worker that takes over a run on the old primary repeats its step with the same idempotency key", () =>
+    Effect.gen(function* () {
+      const primary = yield* started(() => startServer())
+      const address = yield* started(() => startAddress(primary.url))
+      const partner = new Partner()
+      partner.hold("pack order")
+      const switchingWorker = yield* worker(partner, address.url, { lease })
+      yield* switchingWorker.run(start("order"))
+      yield* partner.begun("pack order")
+      const replica = yield* started(() => startServer({ follows: primary.url }))
+      // This worker never switches. It has its own partner, so that we can tell which worker made a call.
+      const stalePartner = new Partner()
+      yield* worker(stalePartner, primary.url, { lease })
+
+      yield* Effect.promise(replica.promote)
+      address.pointTo(replica.url)
+      yield* stalePartner.begun("pack order")
+      partner.releaseAll()
+      yield* switchingWorker.run(insist(go("order")))
+
+      expect(yield* switchingWorker.run(insist(outcome("order")))).toBe(outcomeOf("order"))
+      expect(stalePartner.keysOf("pack order")).toEqual(partner.keysOf("pack order"))
+    })
+  )
 })
 
 if (isLong)

@@ -64,6 +64,10 @@ export class Partner {
     this.release(...this.gates.keys())
   }
 
+  keysOf(step: string): ReadonlySet<string> {
+    return new Set(this.keys.get(step))
+  }
+
   count(step: string): number {
     return this.keys.get(step)?.length ?? 0
   }
