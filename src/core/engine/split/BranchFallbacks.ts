@@ -7,6 +7,7 @@ import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { isUsable, tapEffect } from "../handlerResult.ts"
 import type { JournalWaits, PartJournal, Visit } from "../model.ts"
 import type { EffectfulWork } from "../policies.ts"
+import { branchRecord } from "../storedNames.ts"
 import { runWithBranchPolicies } from "./branchPolicies.ts"
 import type { Branch } from "./branchSources.ts"
 import type { UnfinishedAttempts } from "./UnfinishedAttempts.ts"
@@ -67,7 +68,7 @@ export class BranchFallbacks {
     const caughtValues = new Set<unknown>()
     const trackedWork: EffectfulWork = (visit) => tapEffect(work(visit), (value) => void caughtValues.delete(value))
     const result = runWithBranchPolicies(branch, visit, trackedWork, unfinished, (value) => caughtValues.add(value))
-    return Effect.uninterruptibleMask((restore) =>
+    const stored = Effect.uninterruptibleMask((restore) =>
       Effect.tap(restore(result), (value) =>
         caughtValues.has(value) && isUsable(value)
           ? this.parts.writeFallback(
@@ -78,5 +79,12 @@ export class BranchFallbacks {
           : Effect.void
       )
     )
+    // The catch's result is stored or had no side effects, so its failure would only make each checkpoint longer. A child's
+    // failure must stay, because a restart would otherwise call a new child.
+    return kind.callsChild
+      ? stored
+      : tapEffect(stored, () => {
+          for (const index of kind.policies.keys()) this.waits.notes.forget(branchRecord(named.name, "work", index + 1))
+        })
   }
 }

@@ -1,0 +1,53 @@
+/**
+ * Finds the policy that was handling a stored failure, after a deploy has added, removed or reordered policies.
+ *
+ * A failure is stored under its policy's position. If a new `.timeout` moved a `.catch` away from its failure, the
+ * refunded charge would be made again.
+ */
+import { Cause } from "effect"
+import { tagOf } from "../../../core/engine/handlerResult.ts"
+import type { Run } from "../../../core/engine/model.ts"
+import type { CheckpointData, Layers } from "../../../core/engine/parking/checkpointData.ts"
+import { isWrappingPolicy } from "../../../core/engine/policies.ts"
+import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import { branchRecord, parsePolicyRecord, statePolicyRecord } from "../../../core/engine/storedNames.ts"
+import type { Policy } from "../../../core/graph/HandlerSpec.ts"
+
+/** Returns the name under which the current code looks for the failure that `checkpoint` has under `record`. */
+export const toCurrentRecord = (
+  record: string,
+  cause: Cause.Cause<unknown>,
+  { layers = {} }: CheckpointData,
+  { machine, node }: Pick<Run, "machine" | "node">
+): string => {
+  const parsed = parsePolicyRecord(record)
+  if (parsed === undefined) return record
+  const { branch, layer } = parsed
+  if (branch !== undefined) {
+    const policies = branchSpec(machine.specs.get(node.name)?.work, branch)?.policies.filter(isWrappingPolicy) ?? []
+    const catches = catchesOf(cause, policies)
+    // A failure that has passed through all of a branch's policies has the position after the last.
+    const candidates = catches.includes(policies.length) ? catches : [...catches, policies.length + 1]
+    return branchRecord(branch, "work", nearest(candidates, layer))
+  }
+  const retry = Object.keys(layers).find((name) => layers[name] === layer)
+  const current =
+    node.layers.get(retry ?? "") ?? nearest(catchesOf(cause, node.policies), shift(layer, layers, node.layers))
+  return statePolicyRecord(current)
+}
+
+/** Returns the positions of the catches that would handle `cause`. */
+const catchesOf = (cause: Cause.Cause<unknown>, policies: ReadonlyArray<Policy>): ReadonlyArray<number> =>
+  policies.flatMap((policy, index) => {
+    const hasCase = policy._tag === "catchTags" && Object.hasOwn(policy.cases, tagOf(Cause.squash(cause)))
+    return Cause.hasFails(cause) && (hasCase || policy._tag === "catch") ? index + 1 : []
+  })
+
+const nearest = (candidates: ReadonlyArray<number>, layer: number): number =>
+  candidates.toSorted((a, b) => Math.abs(a - layer) - Math.abs(b - layer))[0] ?? layer
+
+/** Corrects a position for added and removed timeouts and retries, which are the policies that a checkpoint names. */
+const shift = (layer: number, stored: Readonly<Record<string, number>>, current: Layers): number => {
+  const rank = layer - Object.values(stored).filter((named) => named < layer).length
+  return [...current.values()].sort((a, b) => a - b).reduce((moved, named) => moved + Number(named <= moved), rank)
+}
