@@ -6,6 +6,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import type { Handler } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
@@ -189,6 +190,33 @@ it.effect.each(["beside the work", "of a wait"])(
       assert.deepStrictEqual(yield* booked, ["tick 1", "tick 2", "tick 3"])
       assert.notInclude((yield* column("select visit from sluice_once")).join(), ".2")
     }).pipe(withLedger)
+)
+
+// A new run with the same id is at the same step as the stalled process, so only its identity tells them apart.
+it.live.each(["deleted", "replaced"])("a stalled process does not commit its SQL if its run has been %s", (change) =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const [frozen, ended] = [newHalt(), Latch.makeUnsafe()]
+    const [journal, lease] = [make(memory), yield* Scope.make()]
+    const process = (journal: Journal, Work: Handler<typeof Till, "Work", "Count", never, SqlClient.SqlClient>) =>
+      Layer.build(Layer.provide(Durable.layer(Till.implement({ Work, Count }), immediateShutdown), layerOf(journal)))
+    const stalled = Till.task("Work", (context) =>
+      frozen.halt.pipe(Effect.andThen(Effect.orDie(work(context))), Effect.ensuring(ended.open))
+    )
+    const own: Journal["own"] = (changed) => Scope.provide(journal.own(changed), lease)
+    const start = Durable.start(Till, undefined, { id: "t" })
+    yield* Effect.provide(start, yield* process({ ...journal, own }, stalled))
+    yield* frozen.reached
+    yield* Scope.close(lease, Exit.void)
+
+    const second = yield* process(make(memory), endless)
+    yield* Effect.provide(Effect.andThen(Durable.cancel(Till, "t"), Effect.exit(Durable.wait(Till, "t"))), second)
+    assert.strictEqual(yield* journal.remove([...memory.runs.keys()]), 1)
+    if (change === "replaced") yield* Effect.provide(start, second)
+    yield* frozen.resume
+    yield* ended.await
+    assert.deepStrictEqual(yield* booked, [])
+  }).pipe(withLedger)
 )
 
 class Desk extends Workflow.define("Desk")
