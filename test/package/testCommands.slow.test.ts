@@ -51,3 +51,18 @@ it("`npm test` and `npm run test:system` together run each test file once, and e
   const shared = all.filter((file) => importsOf(join(root, file)).some((name) => name.endsWith("/shares.ts")))
   expect([...(await filesOf("local")), ...(await filesOf("system"))].sort()).toEqual([...all, ...shared].sort())
 })
+
+it("`npm run test:long` selects the files that have long cases or use older compilers, and no others", async () => {
+  const files = (await execute(process.execPath, [".ci/long-files.ts"], { cwd: root })).split("\n")
+  expect(files).toContain("test/environments/runtimes.long.test.ts")
+  expect(files).toContain("test/operate/page/browser.system.test.ts")
+  expect(files).toContain("test/types/errors.test.ts")
+  expect(files).not.toContain("test/laws/laws.shared.test.ts")
+})
+
+it("only two helpers read the long tests' variables, because `test:long` selects files by their imports", () => {
+  const readers = globSync("test/**/*.{ts,mjs}", { cwd: root }).filter((file) =>
+    /env\.SLUICE_(LONG|COMPILERS)/.test(readFileSync(join(root, file), "utf8"))
+  )
+  expect(readers.sort()).toEqual(["test/support/long.ts", "test/types/project.ts"])
+})

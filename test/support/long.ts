@@ -1,4 +1,4 @@
-/** Declares tests that only `npm run test:long` runs. The other test commands run just one case of each slow kind. */
+/** Declares tests that only `test:long` or `test:search` runs. The other commands run just one case of each slow kind. */
 import { describe, it } from "@effect/vitest"
 
 export const isLong: boolean = process.env.SLUICE_LONG === "true"

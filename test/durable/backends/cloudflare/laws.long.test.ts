@@ -1,17 +1,17 @@
 /**
  * Runs the scenarios of `test/laws` inside a Durable Object in workerd. Each scenario is played once, rather than at
- * every possible moment.
+ * every possible moment. `SLUICE_CASES` limits the number of scenarios.
  */
 import { join } from "node:path"
 import { Array } from "effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { cellsIn, isPossible, shuffled } from "../../../laws/cells.ts"
-import { seeds } from "../../../support/seeds.ts"
+import { numberOf, seeds } from "../../../support/seeds.ts"
 import { startWorkerd } from "../../../support/workerd.ts"
 import type { Job, Report } from "./lawsWorker.ts"
 
 const seed = String(seeds[0])
-const cells = shuffled(cellsIn("SQLite").filter(isPossible), seed)
+const cells = shuffled(cellsIn("SQLite").filter(isPossible), seed).slice(0, numberOf("SLUICE_CASES"))
 
 const workerd = await startWorkerd({
   entry: join(import.meta.dirname, "lawsWorker.ts"),
