@@ -1,7 +1,7 @@
 /** A pause stops a run between attempts, and changes neither its attempts, its timeouts nor its list of items. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
-import { Join } from "sluice"
+import { Effect, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { type Bank, boot, chargeOf, everySecond, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
@@ -34,6 +34,48 @@ it.live("a pause stops a quick poll", () =>
     expect([(yield* orderAfter("1 minute")).status, polls]).toEqual(["paused", 2])
     yield* Durable.resume(Order, "o")
     expect([(yield* orderAfter("1 minute")).status, polls]).toEqual(["done", 5])
+  })
+)
+
+it.live("a pause does not use up the time limit of a quick poll's schedule", () =>
+  play(function* ({ bank }) {
+    let polls = 0
+    const schedule = Schedule.upTo(Schedule.spaced(200), { duration: "3 seconds" })
+    const Ship = Order.poll("Ship", ({ pending, to }) => (++polls < 7 ? pending : to.Shipped()), { schedule })
+    yield* boot(Durable.layer(Order.implement({ Charge: chargeOf(bank), Ship })))
+    yield* Durable.start(Order, "ada", { id: "o" })
+    yield* Effect.delay(Durable.pause(Order, "o"), 300)
+    yield* Effect.delay(Durable.resume(Order, "o"), "1 minute")
+    expect((yield* orderAfter("1 minute")).status).toBe("done")
+  })
+)
+
+it.live("a resumed `forEach` gets the payload's own items, so that it can compare them with `===`", () =>
+  play(function* () {
+    const members = Schema.Array(Schema.Struct({ id: Schema.String }))
+    class Group extends Workflow.durable("Group", { timeout: "1 day" })
+      .state("Send", Schema.Struct({ members }), ["Done"])
+      .exit("Done")
+      .start("Send") {}
+    const rate = Guard.sharedRate("mail", () => ({ limits: { calls: { limit: 1, window: "1 second" } } }))
+    const positions: Array<number> = []
+    const Send = Group.forEach(
+      "Send",
+      ({ payload }) => payload.members,
+      ({ item, payload }) => positions.push(payload.members.indexOf(item)),
+      { concurrency: 1, name: ({ item }) => item.id }
+    )
+      .policy((item) => item.guard(rate))
+      .journal(Schema.Int)
+      .join(Join.all, ({ to }) => to.Done())
+    const operations = Effect.all([
+      Durable.start(Group, { members: [..."abcd"].map((id) => ({ id })) }, { id: "g" }),
+      Effect.delay(Durable.pause(Group, "g"), 1500),
+      Effect.delay(Durable.resume(Group, "g"), "1 minute"),
+      Durable.wait(Group, "g")
+    ])
+    yield* Effect.provide(operations, Durable.layer(Group.implement({ Send })))
+    expect(positions).toEqual([0, 1, 2, 3])
   })
 )
 
