@@ -47,6 +47,25 @@ it.live("`while` still judges later attempts that fail with the same string as t
   })
 )
 
+it.live("a shutdown repeats no attempt whose failure is still passing through a guard", () =>
+  play(function* ({ bank }) {
+    const All = Batch.task("All", ({ run, to }) =>
+      Effect.as(
+        Effect.mapError(bank.pay("ada", run), () => new Rejected({ cause: new Error("503") })),
+        to.Done()
+      )
+    )
+      .guard((work) => Effect.tapError(work, () => Effect.sleep(2000)))
+      .retry(everySecond(1))
+      .catch(({ to }) => to.Cancelled())
+    const workers = Durable.layer(Batch.implement({ All }), abruptly)
+    bank.down.add("ada")
+    const stop = yield* boot(workers)
+    yield* Effect.all([Durable.start(Batch, [], { id: "b" }), Effect.delay(stop, 1000), boot(workers)])
+    expect([(yield* batchAfter("1 minute")).state, bank.timesOf("ada").length]).toEqual(["Cancelled", 2])
+  })
+)
+
 it.live("the end of a call of `work` does not repeat a failed item, and the join gets its stored error", () =>
   play(function* ({ bank }) {
     let causes: ReadonlyArray<unknown> = []

@@ -1,0 +1,74 @@
+/**
+ * Decides whether a run can be paused in the middle of its state. `resume` restarts the state, so the pause must not
+ * lose unstored values, let time limits expire, or leave children running that the run would have had to stop.
+ */
+import type { JournalWaits } from "../../../core/engine/model.ts"
+import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
+import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import type { Policy } from "../../../core/graph/HandlerSpec.ts"
+import { rateOf } from "../../../core/graph/rateGuards.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { isStoredFaithfully } from "./faithfulFailures.ts"
+import type { PausedList } from "./PausedList.ts"
+
+export interface StateWaits extends Pick<JournalWaits, "notes" | "waitSet"> {
+  readonly list: PausedList
+  /** Whether any of the state's work has passed through `Guard.sharedRate`. */
+  readonly usesSharedRate: boolean
+}
+
+export const timeLimitObstacle = "a timeout, timer or `within` would expire during the pause"
+
+/**
+ * Returns why the run cannot pause even once all of its work is waiting, or `undefined` if it can. The timeouts of
+ * branches are left to the caller, because they may end with the requests that are in flight.
+ */
+export const findObstacle = (owned: OwnedRun, waits: StateWaits): string | undefined => {
+  const { usesSharedRate, waitSet } = waits
+  if (owned.status === "undoing") return "it is rolling back"
+  if (hasTimeLimit(owned, usesSharedRate)) return timeLimitObstacle
+  if (waitSet.restartObstacle !== undefined) return waitSet.restartObstacle
+  if (waitsInsideGuard(owned, waits)) return "its `.guard` would start over"
+  if (usesSharedRate && waitSet.parents.size > 0) return "it has both children and a shared rate"
+  // A backlog at a shared rate can take hours, so such a run pauses even if that costs its list or an error's class.
+  if (usesSharedRate && waitSet.queuedCount > 0) return undefined
+  if ([...waitSet.waits].some(({ blocksOtherWork }) => blocksOtherWork)) return "a compensation is waiting"
+  if (waitSet.needsProcess) return "the journal could not wake one of its branches"
+  if (!waits.list.isStorable) return "its list cannot be stored, and `items` might return another one"
+  if (mayHaveToStopChildren(owned, waits)) return "it may have to stop its children, which a pause does not stop"
+  return losesError(owned, waits) ? "a branch's error would lose its class or fields in the journal" : undefined
+}
+
+/** `resume` postpones the timers that were given as durations. */
+const hasTimeLimit = ({ visit: { notes } }: OwnedRun, countsDurations: boolean): boolean =>
+  [...notes.limits].some(([layer, end]) => layer !== startLayer && Number.isFinite(end)) ||
+  Object.entries(notes.heard?.times ?? {}).some(
+    ([name, { at }]) => at !== null && (countsDurations || !notes.durations.has(name))
+  )
+
+/** A guard may hold a lock or have its own time limit. A run that is queued at a shared rate is not inside one. */
+const waitsInsideGuard = ({ run: { machine, node } }: OwnedRun, { waitSet }: StateWaits): boolean => {
+  if (waitSet.queuedCount === 0 && node.policies.some(isOpaqueGuard)) return true
+  return [...waitSet.waits].some(({ branch, isQueued }) => {
+    const policies = (branch && branchSpec(machine.specs.get(node.name)?.work, branch.name)?.policies) ?? []
+    return !isQueued && policies.findLastIndex(isOpaqueGuard) > policies.findIndex(({ _tag }) => _tag === "retry")
+  })
+}
+
+const isOpaqueGuard = (policy: Policy): boolean => policy._tag === "guard" && rateOf(policy.guard) === undefined
+
+/** A signal may end the state, and so may a child's failure. A run that blocks on that failure stops no child anyway. */
+const mayHaveToStopChildren = ({ run: { machine, node } }: OwnedRun, { waitSet }: StateWaits): boolean => {
+  const childCount = [...waitSet.waits].filter(({ run }) => run !== undefined).length
+  const work = machine.specs.get(node.name)?.work
+  const needsAll = work !== undefined && "strategy" in work && work.strategy._tag === "all"
+  const blocks = machine.blocksOnFailure && !node.mayRecover
+  return (childCount > 0 && node.policySignals.size > 0) || (childCount > 1 && needsAll && !blocks)
+}
+
+const losesError = ({ host }: OwnedRun, { notes }: StateWaits): boolean => {
+  const codec = host.code.codecs.cause
+  return [...notes.failures.all.values()].some(
+    (cause) => !isStoredFaithfully(codec, cause, codec.encodeWhole(cause), false)
+  )
+}
