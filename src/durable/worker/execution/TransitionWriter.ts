@@ -13,6 +13,7 @@ import type { FinalizedSteps } from "../owned/PendingChange.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
 import type { FinalStates } from "../steps/FinalStates.ts"
 import type { VisitParts } from "../steps/VisitParts.ts"
+import type { RunGate } from "../stopping/RunGate.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
 
 export class TransitionWriter {
@@ -22,6 +23,7 @@ export class TransitionWriter {
   private readonly finality: FinalStates
   private readonly inbox: Inbox
   private readonly waits: DurableWaits
+  private readonly gate: RunGate
 
   constructor(
     owned: OwnedRun,
@@ -29,7 +31,8 @@ export class TransitionWriter {
     parts: VisitParts,
     finality: FinalStates,
     inbox: Inbox,
-    waits: DurableWaits
+    waits: DurableWaits,
+    gate: RunGate
   ) {
     this.owned = owned
     this.writer = writer
@@ -37,6 +40,7 @@ export class TransitionWriter {
     this.finality = finality
     this.inbox = inbox
     this.waits = waits
+    this.gate = gate
   }
 
   writeTransition(transition: Transition): Effect.Effect<Transition | Parked> {
@@ -50,11 +54,22 @@ export class TransitionWriter {
       if (prerequisite !== undefined)
         return restore(Effect.flatMap(prerequisite, () => this.writeTransition(transition)))
       return node.isFinal
-        ? Effect.flatMap(restore(this.finality.stepsAtTransition), (steps) =>
-            this.commitTransition(node, transition, steps)
-          )
+        ? Effect.flatMap(restore(this.stepsToFinalize(node)), (steps) => this.commitTransition(node, transition, steps))
         : this.commitTransition(node, transition)
     })
+  }
+
+  /**
+   * A child that has to stop would never do the work of its final state, so its charge must not become permanent. A
+   * final exit has no work left. Returns `undefined` if the decision is left to the next process.
+   */
+  private stepsToFinalize({ edges }: Node): Effect.Effect<FinalizedSteps | undefined> {
+    const { finality, gate, owned } = this
+    if (edges === undefined || owned.loaded.caller === undefined) return finality.stepsAtTransition
+    // The steps of an in-memory child cannot be kept for the next process.
+    return Effect.zipWith(finality.stepsAtTransition, gate.beforeFinalState, (steps, isDecided) =>
+      isDecided || owned.run.rollback?.adoptedWorkflow !== undefined ? steps : undefined
+    )
   }
 
   /** Writes the transition from the current state to the next state or exit. Must be called uninterruptibly. */
@@ -102,6 +117,7 @@ export class TransitionWriter {
       taken,
       parts: completed,
       finalized,
+      isFinal: node.isFinal && isImmediate && finalized === undefined,
       isChosenAside: parts.isChosenAside
     }
     const recordKeys = () => {

@@ -10,6 +10,7 @@ import type { TelemetryConfig } from "../../../core/engine/telemetry/RunTelemetr
 import type { GraphSignal } from "../../../core/graph/Graph.ts"
 import type { Change, Committed, Journal, Message } from "../../journal/Journal.ts"
 import type { Ancestors } from "../stopping/Ancestors.ts"
+import type { ChildWorker } from "../stopping/parentFirst.ts"
 import type { AbandonedFunctions } from "./AbandonedFunctions.ts"
 import type { CompiledWorkflow } from "./CompiledWorkflow.ts"
 import type { EventWriter } from "./EventWriter.ts"
@@ -27,7 +28,7 @@ export interface RunInVisit {
   readonly run: { readonly id: string }
 }
 
-export interface WorkerHost {
+export interface WorkerHost extends ChildWorker {
   readonly clock: Clock.Clock
   readonly journal: Journal
   readonly code: CompiledWorkflow

@@ -5,7 +5,7 @@
  */
 import type { WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { NamedItem } from "../../../core/engine/idempotency/itemNames.ts"
-import type { JoinLog } from "../../../core/engine/model/journal.ts"
+import type { JoinLog, LateLoad } from "../../../core/engine/model/journal.ts"
 import type { Node, StoredVisit, VisitPast } from "../../../core/engine/model.ts"
 import {
   type CheckpointData,
@@ -46,6 +46,7 @@ export class CurrentVisit implements StoredVisit {
    * keeps the old timers.
    */
   readonly hasMovedTimer: boolean
+  lateLoad: LateLoad | undefined
   checkpointIfAny: Checkpoint | undefined
   nextPartNumber: number
   /** The checkpoint as it was loaded from the journal, or as it was last saved while the run was idle. */

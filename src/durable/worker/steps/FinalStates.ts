@@ -3,7 +3,8 @@
  * journal.
  *
  * That usually happens in the same write as the transition. It happens later if the transition is delayed, if an
- * operator or a migration moved the run, or if a deploy has made the state final.
+ * operator or a migration moved the run, if a deploy has made the state final, or if an ancestor may be about to undo
+ * the run.
  *
  * This class also records which of the run's children have steps that can no longer be undone.
  */
@@ -67,7 +68,7 @@ export class FinalStates {
    * Whether the run has entered the current state. After a delayed transition, this is also true if the delay ended
    * before the run was cancelled or timed out.
    */
-  get hasEntered(): boolean {
+  private get hasEntered(): boolean {
     const { loaded, stop, visit } = this.owned
     const passedDeadline =
       loaded.deadline !== undefined && loaded.deadline <= this.owned.host.now() ? [loaded.deadline] : []
@@ -76,10 +77,24 @@ export class FinalStates {
     return visit.hasBegun || (startsAt !== undefined && ends.length > 0 && startsAt <= Math.min(...ends))
   }
 
-  /** Deletes the undo records of `overdueSteps`. Called before a state's handler or a rollback starts. */
+  /** Deletes the undo records of `overdueSteps`. Called before a state's handler starts. */
   get finalizeOverdue(): Effect.Effect<void> | undefined {
     const { overdueSteps } = this
     return overdueSteps && Effect.flatMap(overdueSteps, (finalized) => this.writer.write({ finalized }))
+  }
+
+  /**
+   * Like `finalizeOverdue`, but only if the run entered its state before it had to stop. A child has to stop when an
+   * ancestor does, which may be long before its own cancellation arrives.
+   */
+  get finalizeBeforeRollback(): Effect.Effect<void> | undefined {
+    const { host, loaded, visit } = this.owned
+    const finalizing = this.hasEntered ? this.finalizeOverdue : undefined
+    if (finalizing === undefined) return undefined
+    const enteredAt = (visit.hasBegun ? undefined : visit.loaded.limits[startLayer]) ?? visit.transition.at
+    return Effect.flatMap(host.waitFor(host.ancestors.readStopTime(loaded, host)), (stoppedAt) =>
+      enteredAt < stoppedAt ? finalizing : Effect.void
+    )
   }
 
   private readSteps(seq: number, isEntering: boolean): Effect.Effect<FinalizedSteps> {

@@ -2,13 +2,13 @@
  * Looks up the ancestors of child runs, for `stopRule.ts`. A thousand children ask about one parent before each of
  * their steps, so they share one read and reuse it briefly. An ancestor that this process is executing needs no read.
  */
-import { Deferred, Effect } from "effect"
+import { Deferred, Effect, Latch } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
-import { endsRun, isExecuting, rollbackOf } from "../../journal/runStatus.ts"
-import { readLastFinalVisit, wasMovedFrom } from "../../records/entries.ts"
-import { readFingerprint } from "../../versions/fingerprint.ts"
-import { type Ancestor, type Descendant, isPauseByParent, parentKeyOf, verdictOn } from "./stopRule.ts"
+import { isSignal } from "../../journal/runStatus.ts"
+import { type Agenda, type ChildWorker, endOfWait, maxWaitMillis } from "./parentFirst.ts"
+import { type Ancestor, type Descendant, isBoundTo, parentKeyOf, stopTimeOf } from "./stopRule.ts"
+import { readAncestor } from "./storedAncestor.ts"
 
 /** How long a read is reused. A cancellation by another process can go unnoticed for this long. */
 const maxAgeMillis = 250
@@ -19,7 +19,16 @@ interface Lookup {
   readonly at: number
 }
 
-interface Host {
+export type Child = Pick<LoadedRun, "caller" | "id" | "inbox">
+
+/** An Effect is returned only if the journal has to be read, or the child has to wait. */
+type Answer<A> = A | Effect.Effect<A, JournalUnavailable>
+
+/** With `undecided`, the worker began to shut down before an ancestor had handled what was due. */
+export type Verdict = "start" | "stop" | "undecided"
+
+interface Host extends ChildWorker {
+  readonly isShuttingDown: boolean
   now(): number
   fork(effect: Effect.Effect<unknown>): void
 }
@@ -30,32 +39,107 @@ export class Ancestors {
   /** By run key, oldest first. */
   private readonly recent = new Map<number, Lookup>()
   private readonly reads = new Map<number, Deferred.Deferred<Lookup, JournalUnavailable>>()
+  /** Has a latch for each run whose descendants are waiting for it. */
+  private readonly awaited = new Map<number, Latch.Latch>()
 
   constructor(journal: Journal, findExecuting: (key: number) => Ancestor | undefined) {
     this.journal = journal
     this.findExecuting = findExecuting
   }
 
-  /** Whether an ancestor forbids `run` to start work. Returns an Effect only if the journal has to be read. */
-  mustStop(run: Descendant, host: Host): boolean | Effect.Effect<boolean, JournalUnavailable> {
-    const key = parentKeyOf(run)
-    if (key === undefined) return false
-    const decide = ({ ancestor }: Lookup): ReturnType<Ancestors["mustStop"]> => {
-      const verdict = verdictOn(run, ancestor, host.now())
-      return verdict === "inherit" ? this.mustStop(ancestor!, host) : verdict === "stop"
-    }
-    const known = this.findKnown(key, host.now())
-    if (known !== undefined) return decide(known)
-    return Effect.flatMap(this.read(key, host), (lookup) => {
-      const answer = decide(lookup)
-      return typeof answer === "boolean" ? Effect.succeed(answer) : answer
+  /**
+   * Decides whether `run` may start work. If `dueBy` is given, first waits for the ancestors to handle the signals and
+   * timers that were due by that time.
+   */
+  verdictOn(run: Child, host: Host, dueBy: number = Number.NEGATIVE_INFINITY): Answer<Verdict> {
+    if (parentKeyOf(run) === undefined) return "start"
+    let verdict: Verdict = "start"
+    let waiting: Effect.Effect<unknown> | undefined
+    const walking = this.walk(run, host, (child, parent, key) => {
+      const [{ agenda }, now] = [parent, host.now()]
+      if (stopTimeOf(child, parent, now) !== undefined) verdict = "stop"
+      else if (agenda !== undefined && Number.isFinite(dueBy)) {
+        const dueAt = agenda.dueAt(child.id)
+        if (dueAt > dueBy || hasSignalSinceLoad(run, agenda)) return true
+        const millis = endOfWait(agenda, dueAt, host) - now
+        if (host.isShuttingDown) verdict = "undecided"
+        else if (millis > 0) waiting ??= this.awaitChange(key, millis)
+      }
+      return verdict !== "stop"
     })
+    const conclude = (): Answer<Verdict> =>
+      verdict !== "start" || waiting === undefined
+        ? verdict
+        : Effect.flatMap(waiting, () => toEffect(this.verdictOn(run, host, dueBy)))
+    return walking === undefined ? conclude() : Effect.flatMap(walking, () => toEffect(conclude()))
+  }
+
+  /** Reads since when an ancestor has forbidden `run` to start work. Returns `Infinity` if none does. */
+  readStopTime(run: Descendant, host: Host): Effect.Effect<number, JournalUnavailable> {
+    return Effect.suspend(() => {
+      let earliest = Infinity
+      const findEarliest = (child: Descendant, parent: Ancestor): boolean => {
+        earliest = Math.min(earliest, stopTimeOf(child, parent, host.now()) ?? Infinity)
+        return true
+      }
+      return Effect.map(this.walk(run, host, findEarliest, true) ?? Effect.void, () => earliest)
+    })
+  }
+
+  /** Calls `visit` for each ancestor that `run` is bound to, nearest first, until it returns false. */
+  private walk(
+    run: Descendant,
+    host: Host,
+    visit: (child: Descendant, parent: Ancestor, key: number) => boolean,
+    needsNewRead = false
+  ): Effect.Effect<void, JournalUnavailable> | undefined {
+    const key = parentKeyOf(run)
+    if (key === undefined) return undefined
+    const next = ({ ancestor }: Lookup): Effect.Effect<void, JournalUnavailable> | undefined =>
+      ancestor !== undefined && isBoundTo(run, ancestor) && visit(run, ancestor, key)
+        ? this.walk(ancestor, host, visit, needsNewRead)
+        : undefined
+    if (needsNewRead) this.recent.delete(key)
+    const known = this.findKnown(key, host.now())
+    if (known !== undefined) return next(known)
+    // This process may have loaded the ancestor during the read.
+    return Effect.flatMap(this.read(key, host), (read) => next(this.findKnown(key, host.now()) ?? read) ?? Effect.void)
   }
 
   /** Call this after sending a run a command or changing its status, so that its descendants here notice immediately. */
   forget(key: number): void {
     this.recent.delete(key)
     this.reads.delete(key)
+    this.notifyChanged(key)
+  }
+
+  /** Call this when a run has gone back to the journal to wait. Its descendants need to read it only if it was due. */
+  onParked(key: number): void {
+    const lookup = this.recent.get(key)
+    if (lookup?.ancestor !== undefined)
+      this.recent.set(key, { ...lookup, ancestor: { ...lookup.ancestor, agenda: undefined } })
+    if (this.reads.has(key) || this.awaited.has(key)) this.forget(key)
+  }
+
+  /** Call this when a run may have handled a signal or timer, so that the descendants that wait for it look again. */
+  notifyChanged(key: number): void {
+    const latch = this.awaited.get(key)
+    this.awaited.delete(key)
+    latch?.openUnsafe()
+  }
+
+  notifyShutdown(): void {
+    for (const key of [...this.awaited.keys()]) this.notifyChanged(key)
+  }
+
+  /** A change by another process is not announced, so this also ends when the last read has become too old. */
+  private awaitChange(key: number, millis: number): Effect.Effect<unknown> {
+    const latch = this.awaited.get(key) ?? Latch.makeUnsafe()
+    this.awaited.set(key, latch)
+    const orElse = () => Effect.sync(() => this.awaited.get(key) === latch && this.notifyChanged(key))
+    const waiting = Effect.timeoutOrElse(latch.await, { duration: Math.min(millis, maxAgeMillis), orElse })
+    // Yield, because the run that opened the latch is still in the middle of its change.
+    return Effect.andThen(waiting, Effect.yieldNow)
   }
 
   private findKnown(key: number, now: number): Lookup | undefined {
@@ -83,7 +167,8 @@ export class Ancestors {
   private startRead(key: number, host: Host): Deferred.Deferred<Lookup, JournalUnavailable> {
     const result = Deferred.makeUnsafe<Lookup, JournalUnavailable>()
     this.reads.set(key, result)
-    const reading = Effect.flatMap(Effect.exit(readAncestor(this.journal, key)), (exit) => {
+    const isStarting = host.now() < host.startedAt + maxWaitMillis
+    const reading = Effect.flatMap(Effect.exit(readAncestor(this.journal, key, isStarting)), (exit) => {
       // `forget` was called meanwhile, so the answer may be out of date.
       if (this.reads.get(key) !== result) return this.read(key, host)
       this.reads.delete(key)
@@ -94,35 +179,11 @@ export class Ancestors {
   }
 }
 
+const toEffect = (answer: Answer<Verdict>): Effect.Effect<Verdict, JournalUnavailable> =>
+  typeof answer === "string" ? Effect.succeed(answer) : answer
+
 const isFresh = ({ at }: Lookup, now: number): boolean => Math.abs(now - at) < maxAgeMillis
 
-const readAncestor = Effect.fnUntraced(function* (
-  journal: Journal,
-  key: number
-): Effect.fn.Return<Ancestor | undefined, JournalUnavailable> {
-  // Read the inbox first, because a run consumes a cancellation only after its status shows the rollback.
-  const inbox = yield* journal.inbox([key])
-  const [run] = yield* journal.list({}, key + 1, 1, true)
-  if (run?.key !== key) return undefined
-  const { caller, deadline, id, status, waitsFor, wakeAt } = run
-  const canTimeOut = status === "blocked" ? wakeAt !== undefined : status !== "paused"
-  return {
-    id,
-    caller,
-    status,
-    deadline: canTimeOut ? deadline : undefined,
-    isCancelled: inbox.some(endsRun),
-    isRollingBack: rollbackOf(run) !== undefined || (yield* wasMovedToRollback(journal, run)),
-    isPausedByParent: inbox.some(isPauseByParent),
-    firstUndoableSeq: readLastFinalVisit(run),
-    protectedChildren: isExecuting(run) ? waitsFor : []
-  }
-})
-
-const wasMovedToRollback = (journal: Journal, run: LoadedRun): Effect.Effect<boolean, JournalUnavailable> =>
-  wasMovedFrom(run, run.visit.seq - 1)
-    ? Effect.map(
-        readFingerprint(journal, run.workflow, run.version),
-        (fingerprint) => fingerprint?.places[run.visit.place]?.rollback === true
-      )
-    : Effect.succeed(false)
+/** A parent's handler may have sent that signal, and may be waiting for the reply. */
+const hasSignalSinceLoad = ({ inbox }: Child, { loadedAt }: Agenda): boolean =>
+  typeof loadedAt === "number" && inbox.some((message) => isSignal(message) && message.at >= loadedAt)

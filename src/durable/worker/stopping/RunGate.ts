@@ -8,31 +8,56 @@
 import { Effect, Latch } from "effect"
 import type { StartGate } from "../../../core/engine/model.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
-import type { Descendant } from "./stopRule.ts"
-
-type Host = Pick<WorkerHost, "ancestors" | "fork" | "now">
+import type { Child, Verdict } from "./Ancestors.ts"
 
 export class RunGate implements StartGate {
-  private readonly host: Host
-  private readonly run: Descendant
+  private readonly host: WorkerHost
+  private readonly run: Child
   private readonly unload: () => void
   isPausedByParent = false
 
   /** `unload` interrupts the run and hands it back to the journal, unless it is stopping already. */
-  constructor(host: Host, run: Descendant, unload: () => void) {
+  constructor(host: WorkerHost, run: Child, unload: () => void) {
     this.host = host
     this.run = run
     this.unload = unload
   }
 
   beforeStart(): Effect.Effect<void> | undefined {
-    const mustStop = this.isPausedByParent || this.host.ancestors.mustStop(this.run, this.host)
-    if (typeof mustStop === "boolean") return mustStop ? this.stop : undefined
+    return this.stopUnlessAllowed(this.ask())
+  }
+
+  /** Also lets the ancestors catch up first. Within a step, that wait would use up the step's timeouts. */
+  beforeStep(): Effect.Effect<void> | undefined {
+    return this.run.caller === undefined ? undefined : this.stopUnlessAllowed(this.ask(this.host.now()))
+  }
+
+  /**
+   * Asked before the run enters a final state. Succeeds with false if a shutdown comes before the ancestors have caught
+   * up. The run may then enter the state, but must leave it to the next process to make its steps permanent.
+   */
+  get beforeFinalState(): Effect.Effect<boolean> {
+    const conclude = (verdict: Verdict): Effect.Effect<boolean> =>
+      Effect.as(verdict === "stop" ? this.stop : Effect.void, verdict === "start")
+    return Effect.suspend(() => {
+      const verdict = this.ask(this.host.now())
+      return typeof verdict === "string" ? conclude(verdict) : Effect.flatMap(verdict, conclude)
+    })
+  }
+
+  private ask(dueBy?: number): Verdict | Effect.Effect<Verdict> {
+    const verdict = this.isPausedByParent ? "stop" : this.host.ancestors.verdictOn(this.run, this.host, dueBy)
+    if (typeof verdict === "string") return verdict
     // During an outage, the run cannot learn of its own cancellation either. Waiting would use up its timeouts.
-    return Effect.flatMap(
-      Effect.orElseSucceed(mustStop, () => false),
-      (mustStop) => (mustStop || this.isPausedByParent ? this.stop : Effect.void)
+    return Effect.map(
+      Effect.orElseSucceed(verdict, (): Verdict => "start"),
+      (verdict) => (this.isPausedByParent ? "stop" : verdict)
     )
+  }
+
+  private stopUnlessAllowed(verdict: Verdict | Effect.Effect<Verdict>): Effect.Effect<void> | undefined {
+    if (typeof verdict === "string") return verdict === "start" ? undefined : this.stop
+    return Effect.flatMap(verdict, (verdict) => (verdict === "start" ? Effect.void : this.stop))
   }
 
   /**

@@ -4,6 +4,7 @@
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { parseCheckpoint, startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork } from "../../journal/runStatus.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
@@ -12,28 +13,40 @@ import { isPauseByParent } from "./stopRule.ts"
 /** Between these limits, a child is held for as long as it has been due, so the interval doubles with each check. */
 const [minHoldMillis, maxHoldMillis] = [1000, 60_000]
 
+/** A child that has waited this long for its parent checks whether it was cancelled or signalled meanwhile. */
+const maxInboxAgeMillis = 100
+
 /**
  * Calls `begin` for a claimed run, unless an ancestor forbids it to start work. Returns `undefined` if it has called
  * `begin` already.
  */
 export const beginUnlessHeld = (
-  host: Pick<WorkerHost, "ancestors" | "fork" | "journal" | "now" | "waitFor" | "wake">,
+  host: WorkerHost,
   run: LoadedRun,
-  begin: () => void
+  begin: (run: LoadedRun) => void
 ): Effect.Effect<void> | undefined => {
   const now = host.now()
-  const mustStop =
-    run.status === "running" && isAboutToWork(run, now) && !hasToQueue(run, now) && host.ancestors.mustStop(run, host)
-  if (mustStop === false) return void begin()
+  const mayWork = run.status === "running" && isAboutToWork(run, now) && !hasToQueue(run, now)
+  if (!mayWork || run.caller === undefined) return void begin(run)
+  // A child that reached its point of no return first has nothing to gain by waiting: it would only fail to ship.
+  const isFinal = host.code.machine.nodes.get(run.visit.place)?.isFinal
+  const dueBy = isFinal ? Math.min(now, parseCheckpoint(run.notes).limits[startLayer] ?? run.visit.at) : now
+  const asking = host.ancestors.verdictOn(run, host, dueBy)
+  if (asking === "start") return void begin(run)
   return Effect.gen(function* () {
-    if (mustStop !== true && !(yield* host.waitFor(mustStop))) return begin()
-    const holdMillis = Math.min(Math.max(now - run.since, minHoldMillis), maxHoldMillis)
+    const verdict = typeof asking === "string" ? asking : yield* host.waitFor(asking)
+    if (verdict === "start")
+      return begin(host.now() - now < maxInboxAgeMillis ? run : yield* host.waitFor(withNewMessages(host.journal, run)))
+    const holdMillis = verdict === "stop" ? Math.min(Math.max(now - run.since, minHoldMillis), maxHoldMillis) : 0
     // Unlike a write, `putOff` keeps the crash count, which tells the rollback to wait for a request in flight.
     yield* host.waitFor(host.journal.putOff([run.key], Math.min(host.now() + holdMillis, run.deadline ?? Infinity)))
     yield* host.waitFor(repeatMissedCommand(host.journal, run))
     host.wake()
   })
 }
+
+const withNewMessages = (journal: Journal, run: LoadedRun): Effect.Effect<LoadedRun, JournalUnavailable> =>
+  Effect.map(journal.inbox([run.key]), (inbox) => ({ ...run, inbox }))
 
 /** A command that arrived while this process owned the run has not woken it, so it is sent again. */
 const repeatMissedCommand = (

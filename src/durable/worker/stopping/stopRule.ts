@@ -6,6 +6,7 @@ import { isEnded, type RunStatus } from "../../../core/base/status.ts"
 import { parseCallingVisit } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import { elsewhere, type LoadedRun, type Message } from "../../journal/Journal.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
+import type { Agenda } from "./parentFirst.ts"
 
 export type Descendant = Pick<LoadedRun, "caller" | "id">
 
@@ -19,23 +20,33 @@ export interface Ancestor extends Descendant {
   /** Whether its rollback has begun, or an operator has moved it to an exit that rolls back. */
   readonly isRollingBack: boolean
   readonly isPausedByParent: boolean
+  /** When the run was cancelled or moved to an exit that rolls back, if that is known. */
+  readonly stoppedAt: number | undefined
+  /**
+   * If the run is about to undo this child, for example as the loser of a race, returns when it gave the child up.
+   * That is `Infinity` if an older release did not record the time.
+   */
+  gaveUpAt(childId: string): number | undefined
+  /** `undefined` if there is no point in waiting for the run, for example because it is paused. */
+  readonly agenda: Agenda | undefined
   /** The earliest step that a rollback would undo. Those before it are final. */
   readonly firstUndoableSeq: number
   /** The ids of the children that the run still waits for after it was stopped, because the calls are uninterruptible. */
   readonly protectedChildren: ReadonlyArray<string>
 }
 
-/** With `inherit`, the child has to stop only if its parent has to, because of a more distant ancestor. */
-export const verdictOn = (
-  child: Descendant,
-  parent: Ancestor | undefined,
-  now: number
-): "start" | "stop" | "inherit" => {
-  if (parent === undefined || isEnded(parent.status)) return "start"
-  if (parent.firstUndoableSeq > 0 && parseCallingVisit(child.id) < parent.firstUndoableSeq) return "start"
-  if (parent.protectedChildren.includes(child.id)) return "start"
-  const hasTimedOut = parent.deadline !== undefined && parent.deadline <= now
-  return parent.isCancelled || hasTimedOut || parent.isRollingBack || parent.isPausedByParent ? "stop" : "inherit"
+/** Whether the child's fate is tied to its parent's, and through the parent to those of more distant ancestors. */
+export const isBoundTo = (child: Descendant, parent: Ancestor): boolean =>
+  !isEnded(parent.status) &&
+  !(parent.firstUndoableSeq > 0 && parseCallingVisit(child.id) < parent.firstUndoableSeq) &&
+  !parent.protectedChildren.includes(child.id)
+
+/** Returns since when the parent forbids its child to start work, or `undefined` if it does not. */
+export const stopTimeOf = (child: Descendant, parent: Ancestor, now: number): number | undefined => {
+  const { deadline = Infinity, isCancelled, isPausedByParent, isRollingBack, stoppedAt = now } = parent
+  const gaveUpAt = parent.gaveUpAt(child.id)
+  const mustStop = isCancelled || deadline <= now || isRollingBack || isPausedByParent || gaveUpAt !== undefined
+  return mustStop ? Math.min(stoppedAt, deadline, gaveUpAt ?? now, now) : undefined
 }
 
 /** Returns the journal key of a run's parent, unless it has none in the same journal. */

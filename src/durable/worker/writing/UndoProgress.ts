@@ -8,7 +8,7 @@
 import { Cause } from "effect"
 import { Generations, type Named, type WorkId } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Over, Part, PartKey } from "../../journal/Journal.ts"
-import { parseUndoRecord } from "../../records/parts.ts"
+import { parseUndoRecord, undoingParts } from "../../records/parts.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { PartialChange } from "../owned/PendingChange.ts"
 
@@ -28,6 +28,7 @@ export class UndoProgress {
    */
   value: (Over & { readonly key: PartKey }) | undefined
   private failures: ReadonlyArray<ChildFailure> = none
+  private cachedChildCalls: Map<string, number> | undefined
 
   constructor(owned: OwnedRun) {
     this.owned = owned
@@ -37,6 +38,23 @@ export class UndoProgress {
   clear(): void {
     this.value = undefined
     this.failures = none
+    this.cachedChildCalls = undefined
+  }
+
+  /** The row numbers of the calls that the current state has begun to undo, by the child's id. */
+  get childCalls(): Map<string, number> {
+    const { loaded, seq } = this.owned
+    this.cachedChildCalls ??= new Map(
+      undoingParts(loaded).flatMap((part) => (part.kind === "run" && part.seq === seq ? [[part.name, part.n]] : []))
+    )
+    return this.cachedChildCalls
+  }
+
+  /** See `Ancestor.gaveUpAt`. */
+  gaveUpAt(childId: string): number | undefined {
+    const { value } = this
+    const n = value && this.childCalls.get(childId)
+    return n !== undefined && value?.parts.includes(n) ? (value.stoppedAt ?? Infinity) : undefined
   }
 
   /** How often the state's handler and each branch were undone before the restart, or `undefined` if nothing was. */
@@ -94,7 +112,13 @@ export class UndoProgress {
     this.failures = this.failures.filter((failure) => !isTaken(failure))
     const fields = value ?? { parts: [], from: owned.run.seq, cause: host.code.codecs.cause.encode(Cause.empty) }
     return this.replace(
-      { parts: fields.parts, from: fields.from, undone: value?.undone, cause: fields.cause },
+      {
+        parts: fields.parts,
+        from: fields.from,
+        undone: value?.undone,
+        stoppedAt: value?.stoppedAt,
+        cause: fields.cause
+      },
       failures
     )
   }

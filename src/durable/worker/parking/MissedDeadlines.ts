@@ -1,0 +1,138 @@
+/**
+ * Compares a deadline with the time when the work ended, rather than the time when the run was loaded.
+ *
+ * Suppose a call has a timeout of 30 seconds, its child ships after four, and the parent is loaded a minute later. If
+ * the timeout fired now, the customer would get both the parcel and a refund. So the state is first replayed up to the
+ * deadline: the branches that had ended by then report their results, and all others are held back. If that decides
+ * the join, the work was in time. Otherwise the deadline fires, and nothing new has started.
+ */
+import { Effect, Iterable, Latch } from "effect"
+import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import type { DeadlineReplay, LateLoad } from "../../../core/engine/model/journal.ts"
+import { workLayer } from "../../../core/engine/parking/checkpointData.ts"
+import { branchRecord } from "../../../core/engine/storedNames.ts"
+import { isDurableChildCall } from "../../encoding/childSteps.ts"
+import type { Part } from "../../journal/Journal.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import type { VisitParts } from "../steps/VisitParts.ts"
+import { branchDeadlines, earliestDeadline, isRace } from "../stopping/parentFirst.ts"
+import { type ChildEnds, readChildEnds } from "./childEnds.ts"
+import type { DurableWaits } from "./DurableWaits.ts"
+
+export class MissedDeadlines implements LateLoad {
+  private readonly owned: OwnedRun
+  private readonly waits: DurableWaits
+  private readonly children: ChildEnds
+  /** A process stores a branch's value only while it enforces the deadlines, so these branches were in time. */
+  private readonly storedBranches: ReadonlySet<string>
+  /** The deadlines up to which the state is being replayed. */
+  private readonly replays = new Set<{ at: number }>()
+  private readonly held = new Set<{ readonly endedAt: number; readonly released: Latch.Latch }>()
+  private isRetried = false
+
+  /** Sets `visit.lateLoad`. Returns `undefined` if the run was not loaded after a deadline of its current state. */
+  static read(owned: OwnedRun, parts: VisitParts, waits: DurableWaits): Effect.Effect<void> | undefined {
+    const { host, loaded, run, seq, visit } = owned
+    const mayHaveEnded = parts.doneBranches.length > 0 || run.node.childWorkflows.length > 0
+    if (seq !== loaded.visit.seq || !mayHaveEnded || owned.resumed === undefined) return undefined
+    const { heard, isPostponed, limits = [] } = visit.checkpointIfAny ?? {}
+    if (isPostponed || visit.migrated?.movedFrom !== undefined) return undefined
+    const deadlineOf = branchDeadlines(visit.loaded)
+    const mayHaveMissed =
+      (run.node.timers.length > 0 && heard === undefined) ||
+      earliestDeadline(limits, heard) <= host.now() ||
+      loaded.parts.some((part) => isDurableChildCall(part) && deadlineOf(part.name) <= host.now())
+    if (!mayHaveMissed) return undefined
+    return Effect.map(readChildEnds(owned), (children) => {
+      visit.lateLoad = new MissedDeadlines(owned, waits, children, new Set(parts.doneBranches))
+    })
+  }
+
+  private constructor(owned: OwnedRun, waits: DurableWaits, children: ChildEnds, storedBranches: ReadonlySet<string>) {
+    this.owned = owned
+    this.waits = waits
+    this.children = children
+    this.storedBranches = storedBranches
+  }
+
+  childEndOf({ name }: Named): ReturnType<LateLoad["childEndOf"]> {
+    return this.isRetried ? undefined : this.children.get(name)
+  }
+
+  branchesEndedBy(at: number): Set<string | undefined> {
+    return new Set([...this.children].flatMap(([name, { branchAt }]) => (branchAt <= at ? [name] : [])))
+  }
+
+  onStateRetry(): void {
+    this.isRetried = true
+    this.waits.waitSet.notifyChanged()
+  }
+
+  holdBack(branch: Named): Effect.Effect<void> | undefined {
+    if (this.replays.size === 0 || this.storedBranches.has(branch.name)) return undefined
+    const held = { endedAt: this.children.get(branch.name)?.branchAt ?? Infinity, released: Latch.makeUnsafe() }
+    if (held.endedAt <= this.replayedUntil) return undefined
+    this.held.add(held)
+    const wait = { branch, blocksOtherWork: false, needsProcess: true }
+    return Effect.onExitPrimitive(
+      this.waits.waitSet.during(wait, held.released.await),
+      () => void this.held.delete(held)
+    )
+  }
+
+  hasReleasedUntil(at: number): boolean {
+    return at <= this.replayedUntil && !Iterable.some(this.held, ({ endedAt }) => endedAt <= at)
+  }
+
+  replayUntil(at: number): DeadlineReplay | undefined {
+    if (!this.mayHaveEndedBy(at)) return undefined
+    const { waitSet } = this.waits
+    const replay = { at }
+    this.replays.add(replay)
+    return {
+      whenMissed: waitSet.waitUntil(() => this.isStuckAt(replay.at) && this.hasReleasedUntil(replay.at)),
+      advance: (to) => {
+        replay.at = to
+        if (to === Infinity) this.replays.delete(replay)
+        for (const { endedAt, released } of this.held) if (endedAt <= this.replayedUntil) released.openUnsafe()
+        waitSet.notifyChanged()
+      }
+    }
+  }
+
+  private get replayedUntil(): number {
+    return Math.min(...[...this.replays].map(({ at }) => at))
+  }
+
+  /** Whether the work needs something that happened after `at`. Undoing the losers of a decided join does not count. */
+  private isStuckAt(at: number): boolean {
+    const { waitSet } = this.waits
+    if (this.isRetried) return true
+    const isOpen = Iterable.some(waitSet.splits, ({ isUndecided }) => isUndecided)
+    if (!isOpen || waitSet.signals === undefined || this.joinDeadline <= at) return false
+    return ![...waitSet.waits].some(({ blocksOtherWork }) => blocksOtherWork)
+  }
+
+  private get joinDeadline(): number {
+    return this.owned.visit.notes.limits.get(workLayer) ?? Infinity
+  }
+
+  /** Only a replay can tell for certain, but it would list the items again, which we avoid if the answer is clearly no. */
+  private mayHaveEndedBy(at: number): boolean {
+    const { host, loaded, run } = this.owned
+    // Signals have their own order with timers, and holding their branches back would block the queue.
+    if (this.isRetried || run.node.waitsFor.size > 0) return false
+    const ended = [...this.children.values()].filter(({ branchAt }) => branchAt <= at)
+    const hasNewValues = this.storedBranches.size > 0 && (loaded.recoveries > 0 || !this.waits.notes.wasIdle)
+    if (this.joinDeadline <= at) return ended.length + this.storedBranches.size > 0
+    if (ended.length === 0 && !hasNewValues) return false
+    const work = host.code.graph.places.find(({ name }) => name === run.state)?.work
+    if (isRace(work ?? {}) || ended.some(({ hasFailed }) => hasFailed)) return true
+    const isOpenBranch = ({ kind, name }: Part): boolean =>
+      kind === "unfinished" &&
+      name !== "" &&
+      !this.children.has(name) &&
+      !this.waits.notes.failures.all.has(branchRecord(name, "work", 0))
+    return ended.length === this.children.size && !loaded.parts.some(isOpenBranch)
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Finds out when a state's children ended, for a run that is loaded after one of the state's deadlines. The "ended"
+ * messages would not do, because a run consumes them whenever it parks.
+ */
+import { Effect } from "effect"
+import { isEnded } from "../../../core/base/status.ts"
+import { parseCallingGeneration, parseCallingVisit } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import { isDurableChildCall } from "../../encoding/childSteps.ts"
+import type { LoadedRun, Part } from "../../journal/Journal.ts"
+import { readFinalCalls } from "../../records/finalCalls.ts"
+import { undoingParts, workflowOf } from "../../records/parts.ts"
+import { readGeneration } from "../../versions/completedParts.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { hasFinalSteps } from "../steps/FinalStates.ts"
+import { branchDeadlines } from "../stopping/parentFirst.ts"
+
+export interface ChildEnd {
+  /** When the child ended, in epoch milliseconds. `Infinity` if it has not, or if its branch may call another child. */
+  readonly at: number
+  /** When the child's branch ended, which is earlier if its own timeout expired first. */
+  readonly branchAt: number
+  readonly hasFailed: boolean
+  /** Whether the child has steps that cannot be undone. */
+  readonly isFinal: boolean
+}
+
+/** By the name of the branch, or `undefined` for a state's own call. */
+export type ChildEnds = ReadonlyMap<string | undefined, ChildEnd>
+
+const maxConcurrentReads = 16
+
+export const readChildEnds = Effect.fnUntraced(function* (owned: OwnedRun): Effect.fn.Return<ChildEnds> {
+  const { host, loaded, run, seq, visit } = owned
+  const { generations } = run.keys
+  const calls = loaded.parts.filter(isDurableChildCall)
+  const [calledIds, undoing] = [new Set(calls.map(({ name }) => name)), new Set(undoingParts(loaded))]
+  const ends = new Map<string | undefined, ChildEnd>()
+  // A run deletes the record of a call once it has seen the child reach a `final` exit, so that child was in time.
+  for (const id of readFinalCalls(loaded)) {
+    const generation = parseCallingGeneration(id)
+    if (parseCallingVisit(id) === seq && !calledIds.has(id) && generations.isInEffect(generation))
+      ends.set(generation.branch?.name, { at: -Infinity, branchAt: -Infinity, hasFailed: false, isFinal: true })
+  }
+  const deadlineOf = branchDeadlines(visit.loaded)
+  const record = (call: Part, child: LoadedRun | undefined): void => {
+    const branch = readGeneration(call).branch?.name
+    const spec = branch === undefined ? undefined : branchSpec(run.machine.specs.get(run.state)?.work, branch)
+    const mayRepeat = spec?.policies.some(({ _tag }) => _tag === "retry")
+    const hasFailed = child?.status === "failed" || child?.status === "cancelled"
+    const at = child !== undefined && isEnded(child.status) && !(hasFailed && mayRepeat) ? child.since : Infinity
+    const deadline = deadlineOf(call.name)
+    ends.set(branch, {
+      at,
+      branchAt: at <= deadline ? at : mayRepeat ? Infinity : deadline,
+      hasFailed: hasFailed || at > deadline,
+      isFinal: child !== undefined && hasFinalSteps(child)
+    })
+  }
+  yield* Effect.forEach(
+    calls.filter((call) => !undoing.has(call) && generations.isInEffect(readGeneration(call))),
+    (call) =>
+      Effect.map(host.waitFor(host.journal.find(workflowOf(call), call.name, true)), (child) => record(call, child)),
+    { concurrency: maxConcurrentReads, discard: true }
+  )
+  return ends
+})
