@@ -227,3 +227,31 @@ it.effect(
       assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
     })
 )
+
+it.effect("`undoAgain` refunds an in-memory child's debit from the parent's journal", () =>
+  Effect.gen(function* () {
+    class Payroll extends Workflow.define("Payroll")
+      .failure(Schema.Unknown)
+      .state("Pay", Schema.Void, ["Paid"])
+      .exit("Paid", Schema.Void, { final: true })
+      .start("Pay") {}
+    const payroll = Payroll.implement({
+      Pay: Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Paid(), Refused: ({ to }) => to.Paid() })
+    })
+    let isDown = true
+    const Send = Durable.once(() => (isDown ? Effect.fail("down") : Effect.asVoid(book(100))))
+    const transfer = transferOf(Transfer.task("Debit", debit).compensate({ Send }).catch(stop))
+    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
+      Effect.gen(function* () {
+        yield* Effect.exit(Payroll.run(undefined, { id }))
+        isDown = false
+        yield* Effect.andThen(Durable.undoAgain(Payroll, id), Effect.sleep("1 hour"))
+      }).pipe(
+        Effect.provide(
+          Layer.provide(Durable.layer(payroll), [Layer.provide(Workflow.layer(transfer), database), journal])
+        )
+      )
+    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
+  })
+)
