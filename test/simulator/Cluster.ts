@@ -189,6 +189,7 @@ export class Cluster {
     const die = () => {
       process.isAlive = false
       process.losses.push({ from: this.network.unwrittenSince, to: Number.POSITIVE_INFINITY })
+      if (act !== "stop" || hard) world.forget()
       world.log(`worker ${slot} has ended`)
     }
     worker.services = undefined

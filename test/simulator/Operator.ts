@@ -82,7 +82,6 @@ export class Operator {
     if (business.world.isOver.isOpen()) return Effect.void
     business.world.log(`-- ${act.act} ${act.change ?? ""} ${act.of ?? ""}`)
     business.world.isDisturbed ||= ["kill", "stop", "deploy", "cutOff", "outage"].includes(act.act)
-    business.world.mayStartOver ||= !/^(stop|start|tip|move|halt|cancel|cancelChild|pause)$/.test(act.act)
     switch (act.act) {
       case "kill":
       case "stop":
@@ -280,6 +279,7 @@ export class Operator {
       business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
       if (!isAccepted || act !== "retryChild") return
+      business.world.freshStarts++
       order.alone.push(run.id)
       yield* Effect.delay(this.retryOrFork(order, report, { act: "retry" }), down)
     })
@@ -323,6 +323,7 @@ export class Operator {
     const { auditor, business, cluster } = this.parts
     return Effect.gen(function* () {
       order.isUnblocked = true
+      business.world.freshStarts++
       for (const { definition, run } of report.children.filter(({ run }) => run.status === "blocked")) {
         const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(Durable.retry(definition, run.id, {})))
         business.world.log(`retry ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
@@ -342,6 +343,7 @@ export class Operator {
     if (status !== "blocked" || !reason.includes("at signal 'Tip'")) return this.unblock(order, report, callOptions)
     const tip = business.diary.lastTips.get(order.id)!
     order.isUnblocked = true
+    business.world.freshStarts++
     return Effect.map(
       cluster.call(`skip ${tip} of ${order.id}`, callOptions, (Order) =>
         Durable.retry(Order, order.runId, { skipSignal: true })
@@ -364,6 +366,7 @@ export class Operator {
       const runId = act === "fork" ? `${order.runId}-fork` : order.runId
       const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
       const actions = yield* auditor.actions(runId)
+      business.world.forget()
       const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
         // The journal only records actions by a named operator. If the response is lost, that record shows whether the
         // call took effect.

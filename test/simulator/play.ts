@@ -5,6 +5,7 @@ import { Cluster } from "./Cluster.ts"
 import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
 import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
+import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
 import { judgeDeadline } from "./oracle/deadlines.ts"
 import { judgeLimits } from "./oracle/limits.ts"
@@ -12,6 +13,7 @@ import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
+import { Pauses } from "./oracle/Pauses.ts"
 import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
 import { Stops } from "./oracle/Stops.ts"
@@ -27,7 +29,9 @@ import { Durable } from "./program/untyped.ts"
 import { withoutJournal } from "./program/withoutJournal.ts"
 import { Bank } from "./world/Bank.ts"
 import { Books } from "./world/Books.ts"
+import type { CaseCounts } from "./world/Cases.ts"
 import { endedStatuses, Network } from "./world/Network.ts"
+import { StoredRuns } from "./world/StoredRuns.ts"
 import type { Storages } from "./world/storages.ts"
 import { type Process, type Violation, World } from "./world/World.ts"
 
@@ -45,6 +49,7 @@ export interface Outcome {
    * out, so that builds can be compared.
    */
   readonly ledger: ReadonlyArray<string>
+  readonly cases: CaseCounts
   readonly trace: ReadonlyArray<string>
 }
 
@@ -82,32 +87,41 @@ const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<
       ),
       ...last.map(({ run }) => `${run.id} is ${endedStatuses.has(run.status) ? run.status : "open"}`)
     ],
+    cases: world.cases.counts,
     trace: [...world.trace]
   }
 }
 
-export const play = async (life: Life, storages: Storages): Promise<Outcome> => {
+/** With `settles`, even a scenario without `forward` ends by cancelling its open runs and making their refunds. */
+export const play = async (life: Life, storages: Storages, { settles = false } = {}): Promise<Outcome> => {
   const world = new World(life)
   const bank = new Bank(world)
   const network = new Network(world, await Effect.runPromise(storages(life)))
+  const runs = new StoredRuns(world, network)
   const business = {
     world,
     bank,
     books: new Books(bank),
     table: new Table(life),
     diary: new Diary(),
-    stops: new Stops(world, network),
-    unloading: new Unloading(world, network),
+    runs,
+    stops: new Stops(world, network, runs),
+    pauses: new Pauses(world, network, runs, bank),
+    unloading: new Unloading(world, network, runs),
     api: life.noJournal ? withoutJournal() : Durable
   }
   const cluster = new Cluster(business, network)
   const auditor = new Auditor(business, cluster, network)
   const orders = Array.from({ length: life.orders ?? 1 }, (_, index) => new Order(`o-${index + 1}`))
   const money = new Money(business, () => cluster.release, orders)
+  const customers = new Customers(business, money)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
   const post = life.letters && new Post(world, network)
   /** The reports from each time the runs became idle. */
   const idleReports: Array<ReadonlyArray<Report>> = []
+
+  /** The outcome before a scenario without `forward` was settled, which leaves no run blocked. */
+  let unsettled: Outcome | undefined
 
   const counts = new Map<string, number>()
   world.time.hasPromises = allSteps(life.steps).some(({ async }) => async)
@@ -123,7 +137,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   }
 
   const waitUntilIdle = Effect.gen(function* () {
-    const maxTooSlow = 20 + (life.forward ? timesTooSlow(world) : 0)
+    const maxTooSlow = 20 + (life.forward || unsettled ? timesTooSlow(world) : 0)
     for (
       let [quiet, until] = [0, world.now + maxBusyMillis];
       quiet < idleAfterMillis && world.now < until && timesTooSlow(world) < maxTooSlow;
@@ -148,10 +162,13 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
         world.log(
           `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
         )
+      const isSettled =
+        report.run.status === "done" || (endedStatuses.has(report.run.status) && report.toUndo.length === 0)
+      if (life.durable && isSettled) customers.judge(order)
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run, !lacksSlot(world, report, all))
       judgeList(business, cluster.release, order, report.run)
-      judgeCalls(world, report)
+      judgeCalls(business, order, report)
       judgeProgress(world, order, report, all)
       if (life.forward) judgeFailure(world, order, report)
     }
@@ -187,7 +204,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
     yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
     for (const [index, report] of (yield* repeatAction("undoAgain", owes)).entries()) {
-      judgeCancelled(world, report)
+      if (life.forward) judgeCancelled(world, report)
       money.judgeSettled(orders[index]!, report)
     }
   })
@@ -205,7 +222,9 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
       yield* operator.act(act)
       yield* Effect.andThen(waitUntilIdle, judge)
     }
-    if (life.forward) yield* settle
+    if (!life.forward) unsettled = outcomeOf(world, bank, idleReports)
+    if (life.forward || (settles && !life.noJournal)) yield* settle
+    business.pauses.count()
     if (post) yield* post.judge
     yield* cluster.end
     const job = yield* auditor.job
@@ -215,7 +234,7 @@ export const play = async (life: Life, storages: Storages): Promise<Outcome> => 
   const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), maxTurns)
   if (exit === undefined) world.violate("spins", "no time passes")
   else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
-  const outcome = outcomeOf(world, bank, idleReports)
+  const outcome = { ...outcomeOf(world, bank, idleReports), ...(unsettled && { blocked: unsettled.blocked }) }
   world.isOver.openUnsafe()
   await world.time.run(cluster.end)
   business.books.close()

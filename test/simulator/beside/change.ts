@@ -2,7 +2,7 @@
 import type { Outcome } from "../play.ts"
 import type { Violation } from "../world/World.ts"
 
-export type Result = Omit<Outcome, "trace">
+export type Result = Omit<Outcome, "cases" | "trace">
 
 export const kinds = [
   "mended",

@@ -74,6 +74,8 @@ export interface Step {
   /** Gives an `allSettled` or `within` join a condition: two successes, or the success of the second branch. */
   readonly until?: "two" | "second"
   readonly joinPays?: true
+  /** Whether the join function takes four seconds. */
+  readonly slowJoin?: true
   readonly journal?: true
   readonly concurrency?: number
   /** The retry policy of each branch. */
@@ -182,7 +184,7 @@ export interface Act {
   readonly stillDown?: true
 }
 
-export type Moment = "begin" | "pay" | "answer" | "refund" | "write" | "written"
+export type Moment = "begin" | "pay" | "answer" | "refund" | "join" | "write" | "written"
 
 /**
  * An action that is triggered the `nth` time a step reaches the point `on`, optionally `after` some milliseconds.
@@ -288,6 +290,15 @@ export interface Life {
 /** Returns the given steps and, recursively, the steps of their child workflows. */
 export const allSteps = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   steps.flatMap((step) => [step, ...allSteps(step.child?.steps ?? [])])
+
+/** Returns a step as the first release defines it. */
+export const stepIn = ({ steps }: Life, id: string): Step | undefined => allSteps(steps).find((step) => step.id === id)
+
+/** Whether the step sends a parcel. The ledger records a parcel as a payment that has no compensation. */
+export const isShipment = ({ id }: Step): boolean => id.endsWith("z")
+
+/** Whether the join may go on without some of its branches. */
+export const isRace = ({ join, until }: Step): boolean => join === "any" || join === "within" || until !== undefined
 
 export const hasBranches = ({ kind }: Step): boolean => kind === "split" || kind === "forEach"
 

@@ -9,6 +9,7 @@ import { withJoinConditions } from "./joinConditions.ts"
 import type { Job, Life } from "./Life.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
+import { withShop } from "./shops.ts"
 import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
 
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
@@ -69,9 +70,17 @@ export const firstSeedWithBacklog = 2_000_000
 export const firstSeedWithUntil = 1_000_000_000
 
 /** Only seeds from here on use shipments and poison runs, or replace their crashes with clean shutdowns. */
-export const firstSeedWithStops = 1_100_000_000
+const firstSeedWithStops = 1_100_000_000
+
+/** Only seeds from here on may become one of the small programs of shops.ts. */
+export const firstSeedWithShops = 1_700_000_000
 
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithStops(seed, choices)
+  return seed < firstSeedWithShops ? life : withShop(life, new Dice(seed ^ 0x3c3c3c3c, choices.without ?? []))
+}
+
+const generateWithStops = (seed: number, choices: Choices): Life => {
   const life = generateWithUntil(seed, choices)
   if (seed < firstSeedWithStops) return life
   const dice = new Dice(seed ^ 0x0f0f0f0f, choices.without ?? [])

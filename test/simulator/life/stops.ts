@@ -4,7 +4,7 @@
  */
 import type { Dice } from "./Dice.ts"
 import { mapSteps } from "./durable.ts"
-import { type Act, allSteps, type Event, type Life, type Step } from "./Life.ts"
+import { type Act, allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
 
 /** Ends each child with a shipment, which cannot be undone, and cancels the order while the carrier is failing. */
 export const withShipping = (life: Life, dice: Dice): Life => {
@@ -17,7 +17,7 @@ export const withShipping = (life: Life, dice: Dice): Life => {
   const steps = mapSteps(life.steps, (step) =>
     step.child ? { ...step, child: { ...step.child, steps: [...step.child.steps, shipment(step)] } } : step
   )
-  const step = dice.pick(allSteps(steps).filter(({ id }) => id.endsWith("z")))?.id
+  const step = dice.pick(allSteps(steps).filter(isShipment))?.id
   if (step === undefined) return life
   const downtime: Event = { act: dice.pick(["stop", "kill"]), step, down: 10_000 }
   const cancel: Event = { act: "cancel", step, after: dice.pick([50, 500, 3000]) }

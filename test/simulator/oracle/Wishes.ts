@@ -107,18 +107,20 @@ export class Wishes {
     for (const [visit, { at }] of this.latest) if (orderOf(visit) === order.id && at <= until) this.latest.delete(visit)
   }
 
-  private entersFinal(order: Order, { at, next, path }: Decision): boolean {
+  private entersFinal(order: Order, decision: Decision): boolean {
+    const { at, next, path } = decision
     if (next === undefined) return this.parentStepOf(path)?.child?.finalExit === true
     const isRoot = path === order.id
     const place = this.step(next.step.id) ?? stepFrom(this.currentRelease().steps, next.step.id)
     if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
-    if (!isRoot || place?.id !== next.step.id) return true
+    if (place?.id !== next.step.id) return true
+    const entry = Math.max(at, next.step.date ? dateOf(next.step) : 0)
+    if (!isRoot) return !this.business.stops.forbids(decision, entry)
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(
       (sent) => sent.signal === "Halt" && sent.answer === "accepted" && sent.attempt === attempt
     )
     const stops = [attempt.cancelledAt, ...halts.map(({ payload }) => this.business.diary.heard.get(payload))]
-    const entry = Math.max(at, next.step.date ? dateOf(next.step) : 0)
     // A retry may resume the run at the point where it was waiting for the date.
     return attempt !== order.attempt || stops.every((stop) => stop === undefined || stop >= entry)
   }

@@ -37,7 +37,7 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
   // An item without a stored result that has left its list is not repeated, and neither are its store changes.
   const hasLostItems = (visit: string) =>
     world.warnings.some(
-      (text) =>
+      ({ text }) =>
         text.startsWith(`Run '${order.id}' `) && text.includes(`'${stepOf(visit)}' had items in an earlier attempt`)
     )
   for (const [visit, paid] of last)

@@ -55,7 +55,7 @@ const judgeApprovals = (
       world.violate("approved, and still waiting", payload)
     const isDropped =
       release.steps.every(({ id }) => id !== step.id) &&
-      world.warnings.some((text) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
+      world.warnings.some(({ text }) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
     if (endedStatuses.has(run.status) && run.state !== undefined && !isDropped && !isShown(run, signal, payload))
       world.violate("signal accepted, and shown nowhere", payload)
   }

@@ -18,7 +18,7 @@ export const whyBlocked = (report: Report): string | undefined => {
 
 /** Counts the warnings that a step did not finish within the timeout of `Durable.work`. */
 export const timesTooSlow = ({ warnings }: World): number =>
-  warnings.filter((text) => text.includes("did not end within the `timeout` of `work`")).length
+  warnings.filter(({ text }) => text.includes("did not end within the `timeout` of `work`")).length
 
 /** Each call of `Durable.work` repeats the branches that are not stored, so all of them must get a turn in one call. */
 const mayOutlastEveryCall = (step: Step): boolean =>

@@ -10,6 +10,8 @@ export interface Decision {
   readonly visit: string
   readonly path: string
   readonly at: number
+  readonly runId: string
+  readonly by: Process
   /** The branches or items (`x` for a plain task) that the handler believes are paid. */
   readonly paid: ReadonlyArray<string>
   /** Undefined if the transition leads to an exit. */
@@ -18,6 +20,7 @@ export interface Decision {
 
 /** The start of a handler call. */
 export interface Beginning {
+  readonly runId: string
   readonly visit: string
   readonly path: string
   readonly at: number

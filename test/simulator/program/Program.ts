@@ -2,11 +2,13 @@
 import { Effect, Exit, Fiber } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
+import type { Pauses } from "../oracle/Pauses.ts"
 import { Slots } from "../oracle/Slots.ts"
 import type { Stops } from "../oracle/Stops.ts"
 import type { Unloading } from "../oracle/Unloading.ts"
 import type { Bank, Request } from "../world/Bank.ts"
 import type { Books } from "../world/Books.ts"
+import type { StoredRuns } from "../world/StoredRuns.ts"
 import type { Process, World } from "../world/World.ts"
 import { visitOf } from "./businessIds.ts"
 import type { Diary } from "./Diary.ts"
@@ -22,7 +24,9 @@ export interface Business {
   readonly books: Books
   readonly table: Table
   readonly diary: Diary
+  readonly runs: StoredRuns
   readonly stops: Stops
+  readonly pauses: Pauses
   readonly unloading: Unloading
   /** The functions that start, signal and read runs. */
   readonly api: typeof Durable
@@ -110,7 +114,8 @@ export class Program {
     judgePrices(world, this.release, context)
     // A `Durable.once` step is already under way while it waits for a database connection.
     if (step.kind !== "once") this.business.stops.judgeStart(context.run.id, visit, this.process)
-    diary.begin({ visit, path: context.payload.path, at: world.now })
+    if (step.kind !== "once" && !step.child) this.business.pauses.judgeRequest(context.run.id, visit, this.process)
+    diary.begin({ runId: context.run.id, visit, path: context.payload.path, at: world.now })
     if (step.sharedRate) diary.turns.push({ at: world.now, by: this.process })
     world.step = step.id
     world.onMoment("begin", step.id, this.process)

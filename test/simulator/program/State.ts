@@ -80,6 +80,8 @@ export class State {
         visit,
         path,
         at: world.now,
+        runId: context.run.id,
+        by: program.process,
         paid,
         next: next && { step: next, visit: visitOf(path, next.id, looped) }
       })

@@ -23,7 +23,8 @@ export const billing = ({ business, process }: Program, { missed, overlap, slow 
   const bill = Bill.implement({
     *Bill({ payload, run, to }) {
       const id = billOf(payload)
-      const recordActivity = () => process.isOut || diary.beginnings.push({ visit: id, path: "bills", at: world.now })
+      const recordActivity = () =>
+        process.isOut || diary.beginnings.push({ runId: run.id, visit: id, path: "bills", at: world.now })
       recordActivity()
       // Skip the delay under `Durable.work`, because no call would be long enough to finish the bill.
       if (slow && !world.life.work) yield* Effect.sleep("25 seconds")

@@ -9,6 +9,7 @@ import { retries, undoOf, visitIn } from "./Program.ts"
 import type { State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
 import { parts, readsTable, readsUnpaid } from "./Table.ts"
+import { withinMillis } from "./timeLimits.ts"
 import { type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
 
 type PartOf = (context: Context) => string
@@ -20,7 +21,7 @@ const rules = {
   all: Join.all,
   any: Join.any,
   allSettled: Join.allSettled,
-  within: Join.allSettled({ within: "6 seconds" })
+  within: Join.allSettled({ within: withinMillis })
 }
 
 const conditions = {
@@ -68,7 +69,7 @@ const branch = (state: State, partOf: PartOf): unknown => {
     const line = yield* state.addLine(context)
     if (line !== undefined) diary.ofBranches.set(id, [...(diary.ofBranches.get(id) ?? []), line])
     const account = item?.account ?? (yield* state.account(context))
-    const receipt = yield program.charge(step, { id, key: run.idempotencyKey, account })
+    const receipt = yield program.charge(step, { id, key: run.idempotencyKey, runId: run.id, account })
     return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }
   })
 }
@@ -178,6 +179,10 @@ export const branches = (state: State): Handler => {
   }
   const join = program.function(step, function* (context) {
     const paid = paidParts(state, context)
+    if (step.slowJoin) {
+      program.business.world.onMoment("join", step.id, program.process)
+      yield { request: Effect.sleep("4 seconds") }
+    }
     if (!joinPays(step)) return state.transition(context, "paid", paid)
     const id = `${visitIn(context, step)}/join`
     yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })

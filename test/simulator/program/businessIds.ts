@@ -3,6 +3,7 @@
  * `o-1/S2:/0/S2a:/x` is the payment of step S2a, in the child called by item 0 of step S2, in order o-1. The steps that
  * have looped back are listed after the colon, so each loop iteration has its own ids.
  */
+import { type Life, type Step, stepIn } from "../life/Life.ts"
 
 /** One workflow nesting level of a business id. */
 export interface Frame {
@@ -37,3 +38,6 @@ export const framesOf = (id: string): ReadonlyArray<Frame> => {
     }
   })
 }
+
+/** Returns the step that calls the workflow with this path, or `undefined` for the order itself. */
+export const callerOf = (life: Life, path: string): Step | undefined => stepIn(life, framesOf(path).at(-1)?.step ?? "")

@@ -1,12 +1,13 @@
 /** Wraps a state's work in its policies, and builds the signal handlers that all states of the order share. */
 import { Effect } from "effect"
-import { hasBranches, needsApproval } from "../life/Life.ts"
+import { allSteps, hasBranches, needsApproval } from "../life/Life.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
+import { timeoutOf } from "./timeLimits.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
 type Work = Effect.Effect<unknown, unknown>
@@ -61,22 +62,23 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     program.pay({
       id: `${visitIn(context, step)}/${part}`,
       key: `${context.run.idempotencyKey}/${part}`,
+      runId: context.run.id,
+      followsUndo: part === "voucher" && allSteps([step]).some(({ undo }) => undo),
       account: part
     })
 
   let handler = step.undoFirst ? compensated(state, work) : work
-  if (step.timeout === "attempt" && isLimited)
-    handler = handler.timeout(step.child || step.kind === "poll" ? "14 seconds" : "5 seconds")
+  if (step.timeout === "attempt" && isLimited) handler = handler.timeout(timeoutOf(step))
   if (step.sharedRate && !hasBranches(step)) handler = handler.guard(sharedRate(program))
   if (step.guard && isLimited) handler = handler.guard(guards[step.guard])
   if (step.retry) handler = handler.retry(retries[step.retry])
-  if (step.timeout === "all" && isLimited) handler = handler.timeout(step.kind === "poll" ? "20 seconds" : "10 seconds")
+  if (step.timeout === "all" && isLimited) handler = handler.timeout(timeoutOf(step))
   if (!step.undoFirst) handler = compensated(state, handler)
   if (step.catch)
     handler = handler.catch(
       program.function(step, function* (context) {
         program.business.unloading.recordCatch(context, visitIn(context, step))
-        if (step.voucher && !step.undo) yield send(context, "voucher")
+        if (step.voucher) yield send(context, "voucher")
         return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
       })
     )

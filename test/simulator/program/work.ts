@@ -24,7 +24,11 @@ const paying = (
     program.business.unloading.judgeAttempt(step, context, id)
     yield* state.addLine(context)
     const account = yield* state.account(context)
-    return then(context, part, yield program.charge(step, { id, key: context.run.idempotencyKey, account }))
+    return then(
+      context,
+      part,
+      yield program.charge(step, { id, key: context.run.idempotencyKey, runId: context.run.id, account })
+    )
   })
 }
 
@@ -64,7 +68,12 @@ const wait = (state: State): Handler => {
   const deadline = new Date(deadlineOf(step))
   const expire = (context: Context) => {
     if (program.counts({}, context))
-      diary.expired.push({ visit: visitIn(context, step), path: context.payload.path, at: world.now })
+      diary.expired.push({
+        runId: context.run.id,
+        visit: visitIn(context, step),
+        path: context.payload.path,
+        at: world.now
+      })
     return refuse(context)
   }
   if (!step.sinceFirst) return waiting.after(deadline, expire)
@@ -110,7 +119,7 @@ const once = (state: State): Handler => {
     yield* program.business.bank.simulateLatency(id, "pay")
     yield* enter({
       line,
-      debit: { id, key: context.run.idempotencyKey, account: "books", undo },
+      debit: { id, key: context.run.idempotencyKey, runId: context.run.id, account: "books", undo },
       at: program.business.world.now
     })
     const transition = state.transition(context, "paid", ["x"])

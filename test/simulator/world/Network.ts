@@ -5,7 +5,7 @@
 
 import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
-import type { Created, Delivery, LoadedRun, NewRun } from "../../../src/durable/journal/Journal.ts"
+import type { Created, Delivery, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
 import { clientSlot, type Journal, type Storage } from "./storages.ts"
 import type { Process, World } from "./World.ts"
 
@@ -22,9 +22,10 @@ interface Membership {
 
 /** Learns what the journal has stored, at the moment of storing. */
 interface JournalObserver {
-  loaded?(key: number, run: LoadedRun | NewRun): void
-  changed?(change: Change): void
-  cancelled?(runId: string): void
+  loaded?(key: number, run: LoadedRun | NewRun, by: Process | undefined): void
+  changed?(change: Change, by: Process | undefined): void
+  sent?(message: Message, by: Process | undefined): void
+  withdrawn?(run: number, n: number): void
 }
 
 const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
@@ -43,8 +44,9 @@ export class Network {
   private readonly ending = Latch.makeUnsafe()
   readonly observers: Array<JournalObserver> = []
   private reads = 0
-  /** Until when a slow read, or a transaction that locks the database, may keep a process from reading the journal. */
-  private slowUntil = Number.NEGATIVE_INFINITY
+  /** The periods in which the journal was slow, locked or unreachable, for one process or for all. */
+  private readonly delays: Array<{ readonly from: number; readonly to: number; readonly only: Process | undefined }> =
+    []
   private outage = { from: 0, to: Number.NEGATIVE_INFINITY }
 
   constructor(world: World, storage: Storage) {
@@ -68,7 +70,7 @@ export class Network {
         // Every journal member is an Effect that needs no services, a function that returns one, or a record of such
         // members.
         const call = Effect.map((member as Method)(...args), (result) => {
-          this.report(name, args[0], result)
+          this.report(name, args, result, process)
           return result
         })
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
@@ -88,20 +90,26 @@ export class Network {
   }
 
   /** Whether a process may be unaware of a recent write, because it could not read the journal in time. */
-  mayDelayNews({ isCutOff }: Process): boolean {
-    return isCutOff || this.isRecovering || this.world.now < this.slowUntil + 1000
+  mayDelayNews(process: Process, at = this.world.now): boolean {
+    return this.delays.some(({ from, only = process, to }) => only === process && from <= at && at < to)
+  }
+
+  /** A process needs up to a second more to catch up. */
+  private delayNews(millis: number, only?: Process): void {
+    this.delays.push({ from: this.world.now, to: this.world.now + millis + 1000, only })
   }
 
   /** The casts follow the signature of the journal's method `name`. */
-  private report(name: string, argument: unknown, result: unknown): void {
+  private report(name: string, [argument, n]: ReadonlyArray<unknown>, result: unknown, by: Process | undefined): void {
     const isWritten = name === "revise" ? result : name === "commit" && (result === "Written" || result === "Due")
     const sent = name === "send" ? (result as Delivery) : undefined
     for (const observer of this.observers) {
-      if (name === "create" && (result as Created).isNew) observer.loaded?.((result as Created).key, argument as NewRun)
-      if (name === "take") for (const run of result as ReadonlyArray<LoadedRun>) observer.loaded?.(run.key, run)
-      if (isWritten) observer.changed?.(argument as Change)
-      if (sent?._tag === "Sent" && /cancel|terminate/.test(sent.message.kind))
-        observer.cancelled?.((argument as NewRun).id)
+      if (name === "create" && (result as Created).isNew)
+        observer.loaded?.((result as Created).key, argument as NewRun, by)
+      if (name === "take") for (const run of result as ReadonlyArray<LoadedRun>) observer.loaded?.(run.key, run, by)
+      if (isWritten) observer.changed?.(argument as Change, by)
+      if (sent?._tag === "Sent") observer.sent?.(sent.message, by)
+      if (name === "withdraw" && result) observer.withdrawn?.(argument as number, n as number)
     }
   }
 
@@ -126,6 +134,8 @@ export class Network {
     return Effect.gen({ self: this }, function* () {
       const { now } = this.world
       this.outage = { from: this.unwrittenSince, to: Math.max(this.outage.to, now + millis) }
+      this.delayNews(millis + 1000)
+      this.world.forget(millis + 2000)
       yield* Effect.sleep(millis)
       this.notify()
     })
@@ -140,6 +150,8 @@ export class Network {
       const member = this.members.get(process)
       if (member === undefined || process.isCutOff) return
       process.isCutOff = true
+      this.delayNews(2 * leaseMillis, process)
+      this.world.forget(2 * leaseMillis)
       process.losses.push({ from: this.unwrittenSince, to: this.world.now + 2 * leaseMillis })
       yield* Effect.sleep(leaseMillis)
       process.isOut = true
@@ -177,7 +189,7 @@ export class Network {
       database.isExclusive ? time.query(effect) : this.query(effect)
     const held = Effect.gen({ self: this }, function* () {
       const fiber = yield* query(Effect.tap(Effect.forkDetach(whole), () => Deferred.await(called)))
-      if (database.isExclusive) this.slowUntil = Math.max(this.slowUntil, this.world.now + 700)
+      if (database.isExclusive) this.delayNews(700)
       yield* Effect.sleep(700)
       if (database.isExclusive) this.world.unlockTimes.push(this.world.now)
       const ending = Effect.andThen(Deferred.succeed(mayEnd, undefined), Fiber.join(fiber))
@@ -232,7 +244,7 @@ export class Network {
     if (process === undefined || process.isBooking) return Effect.void
     if (slowReads && process.slot !== clientSlot && this.reads < 20 * slowReads && ++this.reads % slowReads === 0) {
       this.world.log("the answer to a read is slow")
-      this.slowUntil = this.world.now + 8000
+      this.delayNews(8000)
       return Effect.sleep(8000)
     }
     return lag ? Effect.sleep(lag / 5) : Effect.void

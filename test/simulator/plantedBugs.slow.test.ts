@@ -1,0 +1,153 @@
+/** Plants bugs in scenarios that otherwise pass, to show that no excuse of an oracle hides them. */
+import { Effect } from "effect"
+import { afterEach, expect, it, vi } from "vitest"
+import { Auditor } from "./Auditor.ts"
+import type { Life, Step } from "./life/Life.ts"
+import { Unloading } from "./oracle/Unloading.ts"
+import { play } from "./play.ts"
+import { type Business, Program } from "./program/Program.ts"
+import { Bank } from "./world/Bank.ts"
+import { withStorages } from "./world/storages.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+const { begin } = Program.prototype
+const { report } = Auditor.prototype
+const { judgeAttempt } = Unloading.prototype
+
+const violatedLaw = async (life: Life) =>
+  (await withStorages((storages) => play(life, storages, { settles: true }))).violation?.law
+
+/** Calls `bug` some time after each start of a handler in `visit`. Its second argument starts that handler again. */
+const after = (visit: string, millis: number, bug: (business: Business, beginAgain: () => void) => void) => () =>
+  vi.spyOn(Program.prototype, "begin").mockImplementation(function (this: Program, ...args) {
+    const begun = begin.apply(this, args)
+    const misbehave = Effect.sync(() => bug(this.business, () => begin.apply(this, args)))
+    if (begun === visit) this.business.world.fork(Effect.delay(misbehave, millis))
+    return begun
+  })
+
+const payAgain = ({ bank }: Business) => bank.book({ ...bank.payments.at(-1)!, key: `copy ${bank.payments.length}` })
+
+const refund = ({ bank }: Business, index: number, key = "planted", isSure = true) =>
+  bank.reverse({ of: "o-1", payment: bank.payments.at(index)!.key, key, isSure })
+
+const dropRefunds = () => vi.spyOn(Bank.prototype, "reverse").mockImplementation(() => {})
+
+const charge: Step = { id: "S0", undo: true, byKey: true }
+
+const shop = (shipment: Partial<Step>): Life => ({
+  forward: "cancel",
+  durable: true,
+  steps: [
+    {
+      id: "S0",
+      timeout: "all",
+      child: {
+        steps: [
+          { ...charge, id: "S0a" },
+          { id: "S0z", ...shipment }
+        ]
+      }
+    },
+    { id: "S1" }
+  ]
+})
+
+it.each<[string, Life, () => unknown, string]>([
+  [
+    "a refund for a child that shipped in time",
+    shop({}),
+    after("o-1/S1:", 0, (business) => refund(business, 0)),
+    "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a lost refund of a child that was cancelled before its final state",
+    { ...shop({ final: true, date: true }), events: [{ act: "cancel", step: "S0a", after: 3000 }] },
+    dropRefunds,
+    "a customer gets neither the parcel nor a refund"
+  ],
+  [
+    "a request of a paused run",
+    { steps: [{ id: "S0", retry: "long" }], faults: [{ step: "S0" }], events: [{ act: "pause", step: "S0" }] },
+    after("o-1/S0:", 7000, (_, beginAgain) => beginAgain()),
+    "a request after a pause"
+  ],
+  [
+    "a start 100 ms after a cancellation in the same process",
+    { steps: [charge], events: [{ act: "cancel", step: "S0", after: 50, local: true }] },
+    after("o-1/S0:", 150, (_, beginAgain) => beginAgain()),
+    "work starts after a stop"
+  ],
+  [
+    "a `toUndo` that lists only one round of a loop",
+    {
+      steps: [{ ...charge, back: "S0" }, { id: "S1" }],
+      faults: [{ step: "S1" }, { step: "S0", refund: true, times: 99 }]
+    },
+    () =>
+      vi.spyOn(Auditor.prototype, "report").mockImplementation(function (this: Auditor, order) {
+        return Effect.map(report.call(this, order), (whole) => whole && { ...whole, toUndo: whole.toUndo.slice(1) })
+      }),
+    "rolled back, and a payment stays"
+  ],
+  [
+    "a refund that `undoAgain` loses",
+    { steps: [charge, { id: "S1" }], faults: [{ step: "S1" }, { step: "S0", refund: true, times: 99 }] },
+    dropRefunds,
+    "rolled back, and a payment stays"
+  ],
+  [
+    "a duplicate in another round than the one that a warning is about",
+    { steps: [{ id: "S0", back: "S0" }] },
+    after("o-1/S0:S0", 150, (business) => {
+      business.world.warnings.push({ at: 0, text: "Run 'o-1' repeats work under a new idempotency key: state 'S0' " })
+      payAgain(business)
+    }),
+    "paid twice"
+  ],
+  [
+    "a duplicate that is refunded later",
+    { steps: [{ ...charge, retry: "short" }] },
+    after("o-1/S0:", 150, (business) => {
+      payAgain(business)
+      refund(business, -1)
+    }),
+    "paid twice for a while"
+  ],
+  [
+    "a loop of charges and refunds after a kill",
+    { steps: [charge, { id: "S1" }], faults: [{ step: "S1" }], events: [{ act: "kill", step: "S0" }] },
+    after("o-1/S1:", 5000, (business) => {
+      const { by, id } = business.bank.payments[0]!
+      for (const key of ["second", "third"]) {
+        business.bank.book({ account: "first", by, id, key })
+        refund(business, -1)
+      }
+    }),
+    "more payments than the policies allow"
+  ],
+  [
+    "a refund by both compensations of a step that is not async",
+    { steps: [{ id: "S0", undo: true, unfinished: true }, { id: "S1" }], faults: [{ step: "S1" }] },
+    after("o-1/S1:", 150, (business) => refund(business, 0, "unfinished", false)),
+    "refunded twice"
+  ],
+  [
+    "attempts that start over long after a kill",
+    {
+      steps: [charge, { id: "S1", retry: "long" }],
+      faults: [{ step: "S1", times: 2 }],
+      events: [{ act: "kill", step: "S0" }]
+    },
+    () =>
+      vi.spyOn(Unloading.prototype, "judgeAttempt").mockImplementation(function (this: Unloading, step, context, id) {
+        judgeAttempt.call(this, step, { ...context, run: context.run, attempt: context.attempt % 3 }, id)
+      }),
+    "attempts start over"
+  ]
+])("the simulator notices %s", async (_, life, plant, law) => {
+  expect(await violatedLaw(life)).toBeUndefined()
+  plant()
+  expect(await violatedLaw(life)).toBe(law)
+})

@@ -1,0 +1,132 @@
+/**
+ * Follows the writes that reach the journal. The checks in oracle/ thus know when a run was stopped or ended, whether or
+ * not any worker has noticed it.
+ */
+import type { Change, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
+import { sentByParent } from "../../../src/durable/journal/storedNames.ts"
+import { endedStatuses, type Network } from "./Network.ts"
+import type { Process, World } from "./World.ts"
+
+/** A write to the journal. `by` is undefined if no simulated process made it. */
+export interface Write {
+  readonly at: number
+  readonly by: Process | undefined
+}
+
+export interface StoredMessage extends Write, Pick<Message, "kind" | "n" | "name"> {
+  /** When the run consumed the message, or its sender withdrew it. */
+  removedAt?: number
+}
+
+export interface StoredRun {
+  readonly id: string
+  /** The prefix of the run's business ids. */
+  readonly path: string
+  readonly parent: StoredRun | undefined
+  readonly createdAt: number
+  /** When the parent entered the state that called this run. */
+  readonly calledSince: number
+  readonly statuses: Array<Write & { readonly status: string }>
+  readonly messages: Array<StoredMessage>
+  /** When a process last created or took the run. */
+  loaded?: Write
+  status: string
+  deadline: number | undefined
+  /** When the run entered its current state. */
+  enteredAt: number
+  /** When the run was last continued after it had ended. Earlier stops no longer apply. */
+  reopenedAt: number
+  /** Whether an operator retried this child while its parent had ended. The parent has no call to it then. */
+  isAlone: boolean
+}
+
+export const isPauseByParent = ({ kind, name }: StoredMessage): boolean => kind === "pause" && name === sentByParent
+
+/** Returns the run, followed by the ancestors that have a call to it. */
+export const lineOf = (run: StoredRun | undefined): ReadonlyArray<StoredRun> =>
+  run === undefined ? [] : [run, ...(run.isAlone ? [] : lineOf(run.parent))]
+
+/** Whether the run became blocked or ended within a period, so that only a retry could continue it. */
+export const wasBlockedOrEnded = ({ statuses }: StoredRun, from: number, to: number): boolean =>
+  statuses.some(({ at, status }) => from <= at && at <= to && (status === "blocked" || endedStatuses.has(status)))
+
+export class StoredRuns {
+  private readonly world: World
+  private readonly runs = new Map<number, StoredRun>()
+
+  constructor(world: World, network: Network) {
+    this.world = world
+    network.observers.push({
+      loaded: (key, run, by) => {
+        this.add(key, run)
+        this.runs.get(key)!.loaded = { at: world.now, by }
+      },
+      changed: (change, by) => this.apply(change, by),
+      sent: ({ kind, n, name, run }, by) => this.runs.get(run)?.messages.push({ kind, n, name, at: world.now, by }),
+      withdrawn: (run, n) => this.remove(run, [n])
+    })
+  }
+
+  get all(): ReadonlyArray<StoredRun> {
+    return [...this.runs.values()]
+  }
+
+  get(key: number): StoredRun | undefined {
+    return this.runs.get(key)
+  }
+
+  find(runId: string): StoredRun | undefined {
+    return this.all.find(({ id }) => id === runId)
+  }
+
+  /** Like `find`, but an in-memory child yields its durable parent, with whose id its own id begins. */
+  executing(runId: string): StoredRun | undefined {
+    return this.find(runId) ?? this.all.find(({ id }) => /^\/S[^:]*$/.test(runId.replace(id, "")))
+  }
+
+  /** Returns all children that the parent called in the same step as `run`, including `run`. */
+  calledWith(run: StoredRun): ReadonlyArray<StoredRun> {
+    return this.all.filter(({ calledSince, parent }) => parent === run.parent && calledSince === run.calledSince)
+  }
+
+  private add(key: number, { caller, deadline, id, input }: LoadedRun | NewRun): void {
+    if (this.runs.has(key)) return
+    const { now } = this.world
+    const parent = this.runs.get(caller ?? -1)
+    this.runs.set(key, {
+      id,
+      path: /"path":"(.*?)"/.exec(input)?.[1] ?? id,
+      parent,
+      createdAt: now,
+      calledSince: parent?.enteredAt ?? now,
+      statuses: [],
+      messages: [],
+      status: "running",
+      deadline,
+      enteredAt: now,
+      reopenedAt: Number.NEGATIVE_INFINITY,
+      isAlone: false
+    })
+  }
+
+  private apply({ deadline, next, run: key, standing, taken = [] }: Change, by: Process | undefined): void {
+    const { now } = this.world
+    const run = this.runs.get(key)
+    if (run === undefined) return
+    this.remove(key, taken)
+    run.deadline = deadline ?? run.deadline
+    if (next !== undefined) run.enteredAt = next.at
+    if (standing === undefined || standing.status === run.status) return
+    if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) {
+      run.reopenedAt = now
+      run.isAlone = endedStatuses.has(run.parent?.status ?? "")
+    }
+    run.status = standing.status
+    run.statuses.push({ status: run.status, at: now, by })
+  }
+
+  private remove(key: number, numbers: ReadonlyArray<number>): void {
+    for (const message of this.runs.get(key)?.messages ?? [])
+      if (numbers.includes(message.n)) message.removedAt ??= this.world.now
+  }
+}
