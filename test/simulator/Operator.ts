@@ -235,8 +235,8 @@ export class Operator {
         Durable.cancel(Order, runId, { compensate: false })
       )
       if (answer !== "accepted" && answer !== "unknown") return
-      order.isTerminated = this.parts.business.world.life.forward !== undefined
-      if (order.isTerminated) return
+      attempt.isTerminated = true
+      if (this.parts.business.world.life.forward) return
       for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
         const report = yield* Effect.delay(auditor.report(order), "3 seconds")
         if (report?.run.status === "cancelled") yield* this.retryOrFork(order, report, { act: "retry" })

@@ -18,6 +18,8 @@ export interface Attempt {
   cancelledAt?: number
   /** Whether a request to cancel the run or one of its children may have taken effect. */
   mayBeCancelled?: true
+  /** Whether an operator has cancelled the run without compensation. */
+  isTerminated?: true
 }
 
 export class Order {
@@ -43,8 +45,6 @@ export class Order {
    * guarantees to callers still hold.
    */
   isUnblocked = false
-  /** Whether an operator has cancelled a run with `onFailure: "block"` without compensation. */
-  isTerminated = false
 
   constructor(id: string) {
     this.id = id
