@@ -10,6 +10,7 @@ import type { OnceResults } from "../once/OnceResults.ts"
 import type { OnceHost } from "../once/rowRetention.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
+import { MissedDeadlines } from "../parking/MissedDeadlines.ts"
 import type { VisitParts } from "../steps/VisitParts.ts"
 import type { RunStream } from "../stream/RunStream.ts"
 import { StoredEvents } from "../writing/StoredEvents.ts"
@@ -80,6 +81,10 @@ export class DurableJournal implements RunJournal, OnceHost {
 
   undoing(...work: Parameters<RunJournal["undoing"]>): Effect.Effect<void> | undefined {
     return this.rollback.undoing(...work)
+  }
+
+  checkDeadlines(): Effect.Effect<void> | undefined {
+    return MissedDeadlines.read(this.owned, this.parts, this.waits)
   }
 
   beginJoin(attempt: number, rule: RuleName): JoinRecorder | undefined {

@@ -3,63 +3,68 @@ import { parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
-import { type Agenda, branchDeadlines, earliestDeadline, isRace } from "../stopping/parentFirst.ts"
+import { type Agenda, isRace } from "../stopping/parentFirst.ts"
+import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 
-/** A restarted race has counted its finished children once it is idle, or after this long if a branch keeps working. */
+/** A restarted join has counted its finished branches once it is idle, or after this long if a branch keeps working. */
 const maxRecountMillis = 1000
+
+interface StoredTimes {
+  /** The deadline of each child's branch, for the children that existed when the run was loaded. */
+  readonly children: ReadonlyMap<string, number>
+  /** When a branch ended that may have decided the join while the run was unloaded. */
+  readonly decidingEnd: number
+}
 
 export class LoadedAgenda implements Agenda {
   private readonly owned: OwnedRun
   private readonly waits: DurableWaits
   readonly workflow: string
+  readonly version: number
   readonly loadedAt: number
-  /** The run forgets an expired timeout before its `.catch` undoes the children, so we keep the time here. */
-  private readonly stateDeadline: number
-  private storedDeadlines: ReadonlyMap<string, number> | undefined
-  private lastRaceEnd: number | undefined
+  /** The run forgets an expired timeout before its `.catch` undoes the children, so we keep the times here. */
+  private readonly limitTimes: ReadonlyArray<number>
+  private storedTimes: StoredTimes | undefined
 
   constructor(owned: OwnedRun, waits: DurableWaits) {
     this.owned = owned
     this.waits = waits
     this.workflow = owned.loaded.workflow
+    this.version = owned.loaded.version
     this.loadedAt = owned.host.now()
-    const limits = owned.visit.checkpointIfAny?.limits
-    this.stateDeadline = limits?.size ? earliestDeadline(limits, undefined) : Infinity
+    this.limitTimes = limitTimes(owned.visit.checkpointIfAny?.limits)
   }
 
-  dueAt(childId: string): number {
-    const { loaded, run, seq, visit } = this.owned
-    // A state that began in this process has missed nothing.
-    if (seq !== loaded.visit.seq) return Infinity
+  get signalTimes(): ReadonlyArray<number> {
+    const { node, signalsIfAny, turns } = this.owned.run
+    if (this.hasMovedOn || node.policySignals.size === 0) return []
+    const signals = [...turns.flatMap(({ signal }) => signal ?? []), ...(signalsIfAny?.mailbox.all ?? [])]
+    return signals.flatMap(({ at, name }) => (node.policySignals.has(name) ? at : []))
+  }
+
+  otherTimes(childId: string): ReadonlyArray<number> {
+    if (this.hasMovedOn) return []
+    const { host, run, visit } = this.owned
     const heard = visit.checkpointIfAny?.heard
-    const { policySignals, timers } = run.node
-    const handled = run.turns.find(({ signal }) => signal && policySignals.has(signal.name))?.signal
-    return Math.min(
-      (handled ?? run.signalsIfAny?.mailbox.peek(policySignals))?.at ?? Infinity,
-      timers.length > 0 && heard === undefined ? visit.transition.at : earliestDeadline([], heard),
-      this.deadlineOf(childId),
-      this.uncountedEnd
-    )
+    const timers = run.node.timers.length > 0 && heard === undefined ? [visit.transition.at] : timerTimes(heard)
+    this.storedTimes ??= readStoredTimes(this.owned)
+    const branchDeadline = this.storedTimes.children.get(childId)
+    if (branchDeadline === undefined) return timers
+    const hasRecounted = this.waits.hasBeenIdle || host.now() >= this.loadedAt + maxRecountMillis
+    return [...timers, ...this.limitTimes, branchDeadline, hasRecounted ? Infinity : this.storedTimes.decidingEnd]
   }
 
-  /** Only the children that existed when the run was loaded can have missed a deadline. */
-  private deadlineOf(childId: string): number {
-    if (this.storedDeadlines === undefined) {
-      const { notes, parts } = this.owned.loaded
-      const deadlineOf = branchDeadlines(parseCheckpoint(notes))
-      this.storedDeadlines = new Map(parts.filter(isDurableChildCall).map(({ name }) => [name, deadlineOf(name)]))
-    }
-    const branchDeadline = this.storedDeadlines.get(childId)
-    return branchDeadline === undefined ? Infinity : Math.min(branchDeadline, this.stateDeadline)
+  /** A state that began in this process has missed nothing. */
+  private get hasMovedOn(): boolean {
+    return this.owned.seq !== this.owned.loaded.visit.seq
   }
+}
 
-  /** When a child ended that may have won a race while the run was unloaded. */
-  private get uncountedEnd(): number {
-    const { host, loaded, run } = this.owned
-    if (this.waits.hasBeenIdle || host.now() >= this.loadedAt + maxRecountMillis) return Infinity
-    this.lastRaceEnd ??= isRace(host.code.graph.places.find(({ name }) => name === run.state)?.work ?? {})
-      ? (loaded.inbox.findLast(({ kind }) => kind === "ended")?.at ?? Infinity)
-      : Infinity
-    return this.lastRaceEnd
-  }
+const readStoredTimes = ({ host, loaded, run }: OwnedRun): StoredTimes => {
+  const branches = new BranchDeadlines(parseCheckpoint(loaded.notes))
+  const children = new Map(loaded.parts.filter(isDurableChildCall).map(({ name }) => [name, branches.ofChild(name)]))
+  const work = host.code.graph.places.find(({ name }) => name === run.state)?.work
+  if (work?.strategy?._tag === "all") return { children, decidingEnd: branches.earliest() }
+  const lastEnd = loaded.inbox.findLast(({ kind, name }) => kind === "ended" || run.node.waitsFor.has(name))
+  return { children, decidingEnd: work && lastEnd && isRace(work) ? lastEnd.at : Infinity }
 }

@@ -61,14 +61,16 @@ export class TransitionWriter {
 
   /**
    * A child that has to stop would never do the work of its final state, so its charge must not become permanent. A
-   * final exit has no work left. Returns `undefined` if the decision is left to the next process.
+   * final exit has no work left. Returns `undefined` if the run must be unloaded without a decision.
    */
   private stepsToFinalize({ edges }: Node): Effect.Effect<FinalizedSteps | undefined> {
     const { finality, gate, owned } = this
     if (edges === undefined || owned.loaded.caller === undefined) return finality.stepsAtTransition
-    // The steps of an in-memory child cannot be kept for the next process.
-    return Effect.zipWith(finality.stepsAtTransition, gate.beforeFinalState, (steps, isDecided) =>
-      isDecided || owned.run.rollback?.adoptedWorkflow !== undefined ? steps : undefined
+    // The steps of an in-memory child cannot be kept that long.
+    return Effect.zipWith(
+      finality.stepsAtTransition,
+      gate.beforeFinalState(owned.firstUndoableSeq > 0),
+      (steps, isDecided) => (isDecided || owned.run.rollback?.adoptedWorkflow !== undefined ? steps : undefined)
     )
   }
 
@@ -88,7 +90,7 @@ export class TransitionWriter {
       at,
       deadline: owned.loaded.deadline,
       isPaused,
-      isShuttingDown: host.isShuttingDown || this.waits.hasLostSlot
+      isShuttingDown: host.isShuttingDown || this.waits.hasLostSlot || (node.isFinal && stepsToFinalize === undefined)
     })
     const { text, value } = owned.encoder.encodePayload(transition)
     const next = { place, payload: text, at, version: graph.version }

@@ -15,7 +15,8 @@ import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import type { Part } from "../../journal/Journal.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { VisitParts } from "../steps/VisitParts.ts"
-import { branchDeadlines, earliestDeadline, isRace } from "../stopping/parentFirst.ts"
+import { isRace } from "../stopping/parentFirst.ts"
+import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 import { type ChildEnds, readChildEnds } from "./childEnds.ts"
 import type { DurableWaits } from "./DurableWaits.ts"
 
@@ -35,13 +36,13 @@ export class MissedDeadlines implements LateLoad {
     const { host, loaded, run, seq, visit } = owned
     const mayHaveEnded = parts.doneBranches.length > 0 || run.node.childWorkflows.length > 0
     if (seq !== loaded.visit.seq || !mayHaveEnded || owned.resumed === undefined) return undefined
-    const { heard, isPostponed, limits = [] } = visit.checkpointIfAny ?? {}
+    const { heard, isPostponed, limits } = visit.checkpointIfAny ?? {}
     if (isPostponed || visit.migrated?.movedFrom !== undefined) return undefined
-    const deadlineOf = branchDeadlines(visit.loaded)
+    const branches = new BranchDeadlines(visit.loaded)
     const mayHaveMissed =
       (run.node.timers.length > 0 && heard === undefined) ||
-      earliestDeadline(limits, heard) <= host.now() ||
-      loaded.parts.some((part) => isDurableChildCall(part) && deadlineOf(part.name) <= host.now())
+      Math.min(...limitTimes(limits), ...timerTimes(heard)) <= host.now() ||
+      loaded.parts.some((part) => isDurableChildCall(part) && branches.ofChild(part.name) <= host.now())
     if (!mayHaveMissed) return undefined
     return Effect.map(readChildEnds(owned), (children) => {
       visit.lateLoad = new MissedDeadlines(owned, waits, children, new Set(parts.doneBranches))

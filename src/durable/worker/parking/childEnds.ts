@@ -5,7 +5,7 @@
 import { Effect } from "effect"
 import { isEnded } from "../../../core/base/status.ts"
 import { parseCallingGeneration, parseCallingVisit } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import { type BranchSpec, branchSpec, isCall } from "../../../core/engine/split/branchSpecs.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import type { LoadedRun, Part } from "../../journal/Journal.ts"
 import { readFinalCalls } from "../../records/finalCalls.ts"
@@ -13,7 +13,7 @@ import { undoingParts, workflowOf } from "../../records/parts.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import { hasFinalSteps } from "../steps/FinalStates.ts"
-import { branchDeadlines } from "../stopping/parentFirst.ts"
+import { BranchDeadlines } from "../stopping/storedDeadlines.ts"
 
 export interface ChildEnd {
   /** When the child ended, in epoch milliseconds. `Infinity` if it has not, or if its branch may call another child. */
@@ -42,14 +42,21 @@ export const readChildEnds = Effect.fnUntraced(function* (owned: OwnedRun): Effe
     if (parseCallingVisit(id) === seq && !calledIds.has(id) && generations.isInEffect(generation))
       ends.set(generation.branch?.name, { at: -Infinity, branchAt: -Infinity, hasFailed: false, isFinal: true })
   }
-  const deadlineOf = branchDeadlines(visit.loaded)
+  const branches = new BranchDeadlines(visit.loaded)
+  const specOf = (branch: string): BranchSpec | undefined => branchSpec(run.machine.specs.get(run.state)?.work, branch)
+  const isRetried = (branch: string): boolean => specOf(branch)?.policies.some(({ _tag }) => _tag === "retry") === true
+  // A branch that has timed out stays ended after its child was undone.
+  for (const [branch, branchAt] of branches.byBranch) {
+    const each = specOf(branch)?.each
+    if (each !== undefined && isCall(each) && !isRetried(branch) && !ends.has(branch))
+      ends.set(branch, { at: Infinity, branchAt, hasFailed: true, isFinal: false })
+  }
   const record = (call: Part, child: LoadedRun | undefined): void => {
     const branch = readGeneration(call).branch?.name
-    const spec = branch === undefined ? undefined : branchSpec(run.machine.specs.get(run.state)?.work, branch)
-    const mayRepeat = spec?.policies.some(({ _tag }) => _tag === "retry")
+    const mayRepeat = branch !== undefined && isRetried(branch)
     const hasFailed = child?.status === "failed" || child?.status === "cancelled"
     const at = child !== undefined && isEnded(child.status) && !(hasFailed && mayRepeat) ? child.since : Infinity
-    const deadline = deadlineOf(call.name)
+    const deadline = branches.ofChild(call.name)
     ends.set(branch, {
       at,
       branchAt: at <= deadline ? at : mayRepeat ? Infinity : deadline,

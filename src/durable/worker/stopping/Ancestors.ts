@@ -4,9 +4,8 @@
  */
 import { Deferred, Effect, Latch } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Journal, LoadedRun } from "../../journal/Journal.ts"
-import { isSignal } from "../../journal/runStatus.ts"
-import { type Agenda, type ChildWorker, endOfWait, maxWaitMillis } from "./parentFirst.ts"
+import type { Journal, LoadedRun, Message } from "../../journal/Journal.ts"
+import { type ChildWorker, maxWaitMillis, type StepRequest, waitForParent } from "./parentFirst.ts"
 import { type Ancestor, type Descendant, isBoundTo, parentKeyOf, stopTimeOf } from "./stopRule.ts"
 import { readAncestor } from "./storedAncestor.ts"
 
@@ -19,17 +18,15 @@ interface Lookup {
   readonly at: number
 }
 
-export type Child = Pick<LoadedRun, "caller" | "id" | "inbox">
+type Child = Pick<LoadedRun, "caller" | "id" | "key">
 
 /** An Effect is returned only if the journal has to be read, or the child has to wait. */
 type Answer<A> = A | Effect.Effect<A, JournalUnavailable>
 
-/** With `undecided`, the worker began to shut down before an ancestor had handled what was due. */
+/** With `undecided`, an ancestor has something to handle first, and the child waits for that in the journal. */
 export type Verdict = "start" | "stop" | "undecided"
 
 interface Host extends ChildWorker {
-  readonly isShuttingDown: boolean
-  now(): number
   fork(effect: Effect.Effect<unknown>): void
 }
 
@@ -41,36 +38,42 @@ export class Ancestors {
   private readonly reads = new Map<number, Deferred.Deferred<Lookup, JournalUnavailable>>()
   /** Has a latch for each run whose descendants are waiting for it. */
   private readonly awaited = new Map<number, Latch.Latch>()
+  /** The requests of the children that are waiting, by run key. */
+  private readonly requests = new Map<number, StepRequest>()
 
   constructor(journal: Journal, findExecuting: (key: number) => Ancestor | undefined) {
     this.journal = journal
     this.findExecuting = findExecuting
   }
 
-  /**
-   * Decides whether `run` may start work. If `dueBy` is given, first waits for the ancestors to handle the signals and
-   * timers that were due by that time.
-   */
-  verdictOn(run: Child, host: Host, dueBy: number = Number.NEGATIVE_INFINITY): Answer<Verdict> {
-    if (parentKeyOf(run) === undefined) return "start"
+  /** Decides whether `run` may start work. With a `request`, first waits for the ancestors to catch up. */
+  verdictOn(run: Child, host: Host, request?: StepRequest): Answer<Verdict> {
+    const answer = parentKeyOf(run) === undefined ? "start" : this.decide(run, host, request)
+    if (typeof answer === "string" || request === undefined) return answer
+    return Effect.acquireUseRelease(
+      Effect.sync(() => this.requests.set(run.key, request)),
+      () => answer,
+      () => Effect.sync(() => this.requests.delete(run.key))
+    )
+  }
+
+  private decide(run: Child, host: Host, request: StepRequest | undefined): Answer<Verdict> {
     let verdict: Verdict = "start"
     let waiting: Effect.Effect<unknown> | undefined
     const walking = this.walk(run, host, (child, parent, key) => {
-      const [{ agenda }, now] = [parent, host.now()]
-      if (stopTimeOf(child, parent, now) !== undefined) verdict = "stop"
-      else if (agenda !== undefined && Number.isFinite(dueBy)) {
-        const dueAt = agenda.dueAt(child.id)
-        if (dueAt > dueBy || hasSignalSinceLoad(run, agenda)) return true
-        const millis = endOfWait(agenda, dueAt, host) - now
-        if (host.isShuttingDown) verdict = "undecided"
-        else if (millis > 0) waiting ??= this.awaitChange(key, millis)
+      if (stopTimeOf(child, parent, host.now()) !== undefined) verdict = "stop"
+      else if (parent.agenda !== undefined && request !== undefined) {
+        const deadline = Math.min(request.deadline ?? Infinity, parent.deadline ?? Infinity)
+        const wait = waitForParent(parent.agenda, child.id, { ...request, deadline }, host)
+        if (wait === "inJournal") verdict = "undecided"
+        else if (wait > 0) waiting ??= this.awaitChange(key, wait)
       }
       return verdict !== "stop"
     })
     const conclude = (): Answer<Verdict> =>
       verdict !== "start" || waiting === undefined
         ? verdict
-        : Effect.flatMap(waiting, () => toEffect(this.verdictOn(run, host, dueBy)))
+        : Effect.flatMap(waiting, () => toEffect(this.decide(run, host, request)))
     return walking === undefined ? conclude() : Effect.flatMap(walking, () => toEffect(conclude()))
   }
 
@@ -128,7 +131,14 @@ export class Ancestors {
     latch?.openUnsafe()
   }
 
-  notifyShutdown(): void {
+  onSignal({ at, run }: Message): void {
+    const request = this.requests.get(run)
+    if (request === undefined) return
+    request.signalledAt = at
+    this.notifyAll()
+  }
+
+  notifyAll(): void {
     for (const key of [...this.awaited.keys()]) this.notifyChanged(key)
   }
 
@@ -183,7 +193,3 @@ const toEffect = (answer: Answer<Verdict>): Effect.Effect<Verdict, JournalUnavai
   typeof answer === "string" ? Effect.succeed(answer) : answer
 
 const isFresh = ({ at }: Lookup, now: number): boolean => Math.abs(now - at) < maxAgeMillis
-
-/** A parent's handler may have sent that signal, and may be waiting for the reply. */
-const hasSignalSinceLoad = ({ inbox }: Child, { loadedAt }: Agenda): boolean =>
-  typeof loadedAt === "number" && inbox.some((message) => isSignal(message) && message.at >= loadedAt)

@@ -7,17 +7,20 @@
  */
 import { Effect, Latch } from "effect"
 import type { StartGate } from "../../../core/engine/model.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+import { isSignal } from "../../journal/runStatus.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
-import type { Child, Verdict } from "./Ancestors.ts"
+import type { Verdict } from "./Ancestors.ts"
+import type { StepRequest } from "./parentFirst.ts"
 
 export class RunGate implements StartGate {
   private readonly host: WorkerHost
-  private readonly run: Child
+  private readonly run: LoadedRun
   private readonly unload: () => void
   isPausedByParent = false
 
   /** `unload` interrupts the run and hands it back to the journal, unless it is stopping already. */
-  constructor(host: WorkerHost, run: Child, unload: () => void) {
+  constructor(host: WorkerHost, run: LoadedRun, unload: () => void) {
     this.host = host
     this.run = run
     this.unload = unload
@@ -29,24 +32,29 @@ export class RunGate implements StartGate {
 
   /** Also lets the ancestors catch up first. Within a step, that wait would use up the step's timeouts. */
   beforeStep(): Effect.Effect<void> | undefined {
-    return this.run.caller === undefined ? undefined : this.stopUnlessAllowed(this.ask(this.host.now()))
+    return this.run.caller === undefined ? undefined : this.stopUnlessAllowed(this.ask(this.request))
   }
 
   /**
-   * Asked before the run enters a final state. Succeeds with false if a shutdown comes before the ancestors have caught
-   * up. The run may then enter the state, but must leave it to the next process to make its steps permanent.
+   * Asked before the run enters a final state. Succeeds with false if the run has to wait for an ancestor in the
+   * journal. It may then enter the state, but makes its steps permanent only when it is loaded again.
    */
-  get beforeFinalState(): Effect.Effect<boolean> {
+  beforeFinalState(hasFinalSteps: boolean): Effect.Effect<boolean> {
     const conclude = (verdict: Verdict): Effect.Effect<boolean> =>
       Effect.as(verdict === "stop" ? this.stop : Effect.void, verdict === "start")
     return Effect.suspend(() => {
-      const verdict = this.ask(this.host.now())
+      const verdict = this.ask(hasFinalSteps ? undefined : this.request)
       return typeof verdict === "string" ? conclude(verdict) : Effect.flatMap(verdict, conclude)
     })
   }
 
-  private ask(dueBy?: number): Verdict | Effect.Effect<Verdict> {
-    const verdict = this.isPausedByParent ? "stop" : this.host.ancestors.verdictOn(this.run, this.host, dueBy)
+  private get request(): StepRequest {
+    const { deadline, inbox } = this.run
+    return { askedAt: this.host.now(), deadline, signalledAt: inbox.findLast(isSignal)?.at }
+  }
+
+  private ask(request?: StepRequest): Verdict | Effect.Effect<Verdict> {
+    const verdict = this.isPausedByParent ? "stop" : this.host.ancestors.verdictOn(this.run, this.host, request)
     if (typeof verdict === "string") return verdict
     // During an outage, the run cannot learn of its own cancellation either. Waiting would use up its timeouts.
     return Effect.map(

@@ -6,9 +6,12 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { parseCheckpoint, startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
-import { endsRun, hasToQueue, isAboutToWork } from "../../journal/runStatus.ts"
+import { endsRun, hasToQueue, isAboutToWork, isSignal } from "../../journal/runStatus.ts"
+import { readLastFinalVisit } from "../../records/entries.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
+import type { StepRequest } from "./parentFirst.ts"
 import { isPauseByParent } from "./stopRule.ts"
+import { timerTimes } from "./storedDeadlines.ts"
 
 /** Between these limits, a child is held for as long as it has been due, so the interval doubles with each check. */
 const [minHoldMillis, maxHoldMillis] = [1000, 60_000]
@@ -28,21 +31,34 @@ export const beginUnlessHeld = (
   const now = host.now()
   const mayWork = run.status === "running" && isAboutToWork(run, now) && !hasToQueue(run, now)
   if (!mayWork || run.caller === undefined) return void begin(run)
-  // A child that reached its point of no return first has nothing to gain by waiting: it would only fail to ship.
-  const isFinal = host.code.machine.nodes.get(run.visit.place)?.isFinal
-  const dueBy = isFinal ? Math.min(now, parseCheckpoint(run.notes).limits[startLayer] ?? run.visit.at) : now
-  const asking = host.ancestors.verdictOn(run, host, dueBy)
+  const asking = host.ancestors.verdictOn(run, host, stepRequestOf(host, run))
   if (asking === "start") return void begin(run)
   return Effect.gen(function* () {
     const verdict = typeof asking === "string" ? asking : yield* host.waitFor(asking)
     if (verdict === "start")
       return begin(host.now() - now < maxInboxAgeMillis ? run : yield* host.waitFor(withNewMessages(host.journal, run)))
-    const holdMillis = verdict === "stop" ? Math.min(Math.max(now - run.since, minHoldMillis), maxHoldMillis) : 0
+    const minMillis = verdict === "undecided" && host.isShuttingDown ? 0 : minHoldMillis
+    const holdMillis = Math.min(Math.max(verdict === "stop" ? now - run.since : 0, minMillis), maxHoldMillis)
     // Unlike a write, `putOff` keeps the crash count, which tells the rollback to wait for a request in flight.
     yield* host.waitFor(host.journal.putOff([run.key], Math.min(host.now() + holdMillis, run.deadline ?? Infinity)))
     yield* host.waitFor(repeatMissedCommand(host.journal, run))
     host.wake()
   })
+}
+
+const stepRequestOf = (host: WorkerHost, run: LoadedRun): StepRequest => {
+  const { begun, heard, limits, wasInterrupted } = parseCheckpoint(run.notes)
+  const [startsAt, signalledAt] = [limits[startLayer], run.inbox.findLast(isSignal)?.at]
+  const isFinal = host.code.machine.nodes.get(run.visit.place)?.isFinal || readLastFinalVisit(run) > 0
+  const wokenAt = Math.min(...Object.values(limits), ...timerTimes(heard), startsAt ?? signalledAt ?? Infinity)
+  return {
+    askedAt: host.now(),
+    deadline: run.deadline,
+    finalStepDueAt: isFinal ? (wokenAt <= host.now() ? wokenAt : run.visit.at) : undefined,
+    // `begun` is only stored when a run waits.
+    wasInterrupted: wasInterrupted ?? (run.notes !== undefined && begun === 0 && startsAt === undefined),
+    signalledAt
+  }
 }
 
 const withNewMessages = (journal: Journal, run: LoadedRun): Effect.Effect<LoadedRun, JournalUnavailable> =>

@@ -5,10 +5,7 @@
  * process finds both runs due. If it started them together, the child would ship while the parent was cancelling it.
  * So the child waits. The wait is limited, because the parent may have no process, or its handler may need the child.
  */
-import { parseCallingGeneration } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import { type CheckpointData, startLayer } from "../../../core/engine/parking/checkpointData.ts"
-import { branchOfTimeoutRecord } from "../../../core/engine/storedNames.ts"
-import type { Invocation } from "../host/Invocation.ts"
+import { type Invocation, lastStepStart } from "../host/Invocation.ts"
 
 /** The longest wait for a parent whose workflow this process executes. */
 export const maxWaitMillis = 30_000
@@ -22,54 +19,75 @@ const onTimeMillis = 1000
 /** What a run has yet to handle. Times are in epoch milliseconds. */
 export interface Agenda {
   readonly workflow: string
+  readonly version: number
   /** When this process loaded the run. A run that is `elsewhere` belongs to another process, which may have died. */
   readonly loadedAt: number | "elsewhere" | "unloaded"
-  /** The time of the earliest signal, timer or deadline that could make the run give up this child, or `Infinity`. */
-  dueAt(childId: string): number
+  /** When the signals were sent that the run's state listens for. */
+  readonly signalTimes: ReadonlyArray<number>
+  /** The times of everything else that could make the run give up this child, such as its timers. */
+  otherTimes(childId: string): ReadonlyArray<number>
+}
+
+/** A child that wants to start a step. */
+export interface StepRequest {
+  readonly askedAt: number
+  /** When the child times out. */
+  readonly deadline: number | undefined
+  /** If the child has passed its point of no return, when its step became due. */
+  readonly finalStepDueAt?: number | undefined
+  /** Whether the step was interrupted before, and so may need all the time that a call of `work` has. */
+  readonly wasInterrupted?: boolean
+  /** When the child's latest signal was sent. */
+  signalledAt: number | undefined
 }
 
 export interface ChildWorker {
   /** When the worker began to execute runs. */
   readonly startedAt: number
+  readonly isShuttingDown: boolean
   readonly invocation: Invocation | undefined
-  /** Which worker of this process could load a run of the workflow now. */
-  workerFor(workflow: string): "available" | "none" | "needsOurSlot"
+  now(): number
+  /** Whether this process has a worker that could load the run now. */
+  workerFor(run: Pick<Agenda, "version" | "workflow">): "available" | "full" | "needsOurSlot" | "none"
 }
 
-/** Returns until when a child waits for a parent that has been due since `dueAt`. That time may have passed. */
-export const endOfWait = ({ loadedAt, workflow }: Agenda, dueAt: number, worker: ChildWorker): number => {
-  const { invocation, startedAt } = worker
-  const parentWorker = worker.workerFor(workflow)
-  const isLoadedHere = typeof loadedAt === "number"
+/** Returns for how many more milliseconds, if any, the child waits in memory, or that it waits in the journal. */
+export const waitForParent = (
+  agenda: Agenda,
+  childId: string,
+  request: StepRequest,
+  worker: ChildWorker
+): number | "inJournal" => {
+  const { loadedAt, signalTimes } = agenda
+  const { askedAt, deadline = Infinity, finalStepDueAt = Infinity, signalledAt = -Infinity } = request
+  const times = [...signalTimes, ...agenda.otherTimes(childId)]
+  const overdue = times.filter((at) => at <= askedAt)
+  // If an event after its point of no return stopped the child, it would keep the money and ship nothing.
+  if (overdue.length === 0 || overdue.some((at) => at > finalStepDueAt)) return 0
+  // The parent's handler may have sent that signal, and may be waiting for the reply.
+  if (typeof loadedAt === "number" && signalledAt >= loadedAt) return 0
+  if (worker.isShuttingDown) return "inJournal"
+  const [dueAt, parentWorker] = [Math.min(...overdue), worker.workerFor(agenda)]
   const isBehind =
     loadedAt === "unloaded"
       ? parentWorker !== "needsOurSlot"
-      : dueAt <= startedAt || (isLoadedHere && dueAt < loadedAt - onTimeMillis)
-  if (!isBehind) return Number.NEGATIVE_INFINITY
-  const since = isLoadedHere ? loadedAt : Math.max(startedAt, dueAt)
-  const end = since + (parentWorker === "none" ? maxWaitForOthersMillis : maxWaitMillis)
-  // Steps start only in the first half of a call to `work`, and the parent may be due in every call.
-  return invocation === undefined ? end : Math.min(end, invocation.began + invocation.timeout / 4)
-}
-
-/** Returns the earliest of a state's timeouts, its join's deadline and its timers. */
-export const earliestDeadline = (
-  limits: Iterable<readonly [layer: string | number, end: number]>,
-  timers: CheckpointData["heard"]
-): number =>
-  Math.min(
-    ...[...limits].flatMap(([layer, end]) => (Number(layer) === startLayer ? [] : end)),
-    ...Object.values(timers?.times ?? {}).flatMap(({ at }) => at ?? [])
-  )
-
-/** Returns a function that finds the earliest stored timeout of the branch that called a child. */
-export const branchDeadlines = ({ positions = {} }: CheckpointData): ((childId: string) => number) => {
-  const ends = new Map<string | undefined, number>()
-  for (const [record, { until }] of Object.entries(positions)) {
-    const branch = branchOfTimeoutRecord(record)
-    if (branch !== undefined) ends.set(branch, Math.min(until, ends.get(branch) ?? until))
+      : dueAt <= worker.startedAt || (loadedAt !== "elsewhere" && dueAt < loadedAt - onTimeMillis)
+  if (!isBehind) return 0
+  const since = typeof loadedAt === "number" ? loadedAt : Math.max(worker.startedAt, dueAt)
+  const nextDeadline = Math.min(deadline, ...times.filter((at) => at > askedAt))
+  const maxMillis = parentWorker === "none" ? maxWaitForOthersMillis : maxWaitMillis
+  const end = since + Math.min(maxMillis, Math.max(onTimeMillis, (nextDeadline - since) / 4))
+  const [{ invocation }, now] = [worker, worker.now()]
+  if (end <= now) return 0
+  if (invocation === undefined) return loadedAt === "unloaded" && parentWorker === "full" ? "inJournal" : end - now
+  // A signal is handled only once, so the child can afford to wait for a later call of `work`.
+  if (signalTimes.length > 0 && parentWorker !== "none") {
+    const millis = Math.min(end, since + invocation.timeout / 4) - now
+    return millis <= 0 && typeof loadedAt !== "number" ? "inJournal" : millis
   }
-  return (id) => (ends.size === 0 ? Infinity : (ends.get(parseCallingGeneration(id).branch?.name) ?? Infinity))
+  // A timer may be due in every call, so the child must get its turn in this one.
+  const share = request.wasInterrupted && signalTimes.length === 0 ? 1 / 25 : 1 / 2
+  return Math.min(end, since + share * (lastStepStart(invocation) - since)) - now
 }
 
 /** Whether one branch's success can decide a join while others are still working. */

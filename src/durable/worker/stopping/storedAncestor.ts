@@ -8,8 +8,9 @@ import { readLastFinalVisit, wasMovedFrom } from "../../records/entries.ts"
 import { readHandlers } from "../../records/journalNotes.ts"
 import { currentUndoRecord, undoingParts } from "../../records/parts.ts"
 import { readFingerprint } from "../../versions/fingerprint.ts"
-import { type Agenda, branchDeadlines, earliestDeadline, isRace } from "./parentFirst.ts"
+import { type Agenda, isRace } from "./parentFirst.ts"
 import { type Ancestor, isPauseByParent } from "./stopRule.ts"
+import { BranchDeadlines, limitTimes, timerTimes } from "./storedDeadlines.ts"
 
 /** `isStarting` is true while the worker is so new that the run may still be recovering from downtime. */
 export const readAncestor = Effect.fnUntraced(function* (
@@ -61,17 +62,30 @@ const readAgenda = Effect.fnUntraced(function* (
   if ((status !== "running" && status !== "waiting") || !(isUnloaded || isStarting)) return undefined
   const checkpoint = parseCheckpoint(run.notes)
   const lastEnd = isUnloaded ? inbox.findLast(({ kind }) => kind === "ended") : undefined
+  const branches = new BranchDeadlines(checkpoint)
+  const firstBranchDeadline = branches.earliest(run.since)
   // Only a waiting run has stored the signals that it listens for, and is sure to have stored its timers.
-  const needsHandler = lastEnd !== undefined || (status === "running" && (isStarting || inbox.some(isSignal)))
+  const needsHandler =
+    lastEnd !== undefined ||
+    firstBranchDeadline < Infinity ||
+    (status === "running" && (isStarting || inbox.some(isSignal)))
   const handler = needsHandler ? (yield* readHandlers(journal, workflow))(visit.place) : undefined
-  const signalNames = status === "waiting" ? waitsFor : (handler?.hears ?? [])
+  const signalNames =
+    status === "waiting" ? waitsFor : [...(handler?.hears ?? []), ...Object.values(handler?.branchSignals ?? {})]
   const hasUnstoredTimer = checkpoint.heard === undefined && handler?.policies.some(({ kind }) => kind === "after")
-  const dueAt = Math.min(
-    earliestDeadline(Object.entries(checkpoint.limits), checkpoint.heard),
-    inbox.find((message) => isSignal(message) && signalNames.includes(message.name))?.at ?? Infinity,
-    hasUnstoredTimer ? visit.at : Infinity,
-    lastEnd && handler && isRace(handler) ? lastEnd.at : Infinity
-  )
-  const deadlineOf = branchDeadlines(checkpoint)
-  return { workflow, loadedAt: isUnloaded ? "unloaded" : "elsewhere", dueAt: (id) => Math.min(dueAt, deadlineOf(id)) }
+  const stateTimes = [
+    ...limitTimes(Object.entries(checkpoint.limits)),
+    ...(hasUnstoredTimer ? [visit.at] : timerTimes(checkpoint.heard)),
+    ...(lastEnd && handler && isRace(handler) ? [lastEnd.at] : []),
+    ...(handler?.strategy?._tag === "all" ? [firstBranchDeadline] : [])
+  ]
+  return {
+    workflow,
+    version: run.version,
+    loadedAt: isUnloaded ? "unloaded" : "elsewhere",
+    signalTimes: inbox.flatMap((message) =>
+      isSignal(message) && signalNames.includes(message.name) ? message.at : []
+    ),
+    otherTimes: (childId) => [...stateTimes, branches.ofChild(childId)]
+  }
 })

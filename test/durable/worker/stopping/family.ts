@@ -9,14 +9,17 @@ import { abruptly, type Bank, boot, play } from "./business.ts"
 const Line = Schema.Struct({
   name: Schema.String,
   waitSeconds: Schema.Finite,
-  via: Schema.Literals(["Ship", "ShipFinal", "ShipToFinalExit"])
+  via: Schema.Literals(["Commit", "Listen", "Ship", "ShipFinal", "ShipToFinalExit"])
 })
 type Line = typeof Line.Type
 
 export const line = (name: string, waitSeconds = 0, via: Line["via"] = "Ship"): Line => ({ name, waitSeconds, via })
 
 export class Sale extends Workflow.durable("Sale", { timeout: "30 minutes" })
-  .state("Charge", Line, ["Ship", "ShipFinal", "ShipToFinalExit"])
+  .signal("Ping", Schema.Void, { reply: Schema.String })
+  .state("Charge", Line, ["Commit", "Listen", "Ship", "ShipFinal", "ShipToFinalExit"])
+  .state("Commit", Schema.String, ["Ship"], { final: true })
+  .state("Listen", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Shipped"])
   .state("ShipFinal", Schema.String, ["Shipped"], { final: true })
   .state("ShipToFinalExit", Schema.String, ["Closed"])
@@ -29,6 +32,11 @@ export const salesOf = (bank: Bank) => {
     Charge: Sale.task("Charge", ({ payload: { name, via, waitSeconds }, run, to }) =>
       Effect.as(bank.pay(name, run), waitSeconds === 0 ? to[via](name) : to[via].after(waitSeconds * 1000, name))
     ).undo(bank.refund),
+    Commit: ({ payload, to }) => to.Ship.after(20_000, payload),
+    Listen: Sale.wait("Listen", { Ping: ({ payload, to }) => to.Ship(payload).reply("pong") }).after(
+      20_000,
+      ({ stay }) => stay()
+    ),
     Ship: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Shipped()),
     ShipFinal: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Shipped()),
     ShipToFinalExit: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Closed())

@@ -125,6 +125,18 @@ it.live("a batch goes on with its next item after an overdue reminder", () =>
   })
 )
 
+it.live("a second restart, during the refund of an item that timed out, keeps the item that was in time", () =>
+  playFamily(function* ({ bank }) {
+    const sales = eachSale().policy((sale) => sale.timeout(15_000).catch(() => null))
+    const carts = cartsOf(Cart.implement({ Buy: sales.join(Join.all, done).timeout(20_000).catch(giveUp) }))
+    bank.slow.set("refund", 5000)
+    yield* Effect.andThen(Durable.start(Cart, [line("a", 10), line("b", 999)], { id: "c" }), boot(salesOf(bank)))
+    yield* Effect.all([untilSecond(8), yield* boot(carts), untilSecond(60)])
+    yield* Effect.all([untilSecond(62), yield* boot(carts), untilSecond(90), boot(carts)])
+    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
+  })
+)
+
 it.live("a retry calls no new child after the deadline", () =>
   playFamily(function* ({ bank }) {
     bank.down.add("report")

@@ -1,7 +1,7 @@
 /** A parent handles its due signals and timers before its children start more work, and no child starves. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Struct } from "effect"
-import { Join } from "sluice"
+import { Effect, Layer, Struct } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot } from "./business.ts"
 import {
@@ -11,6 +11,7 @@ import {
   cartsOf,
   done,
   eachSale,
+  giveUp,
   impatientCarts,
   line,
   oneSale,
@@ -35,6 +36,28 @@ describe.each(outages)("a parent gives up, and its child becomes due later, both
       yield* serveExcept(world, impatientCarts[by], outage, [8, 60])
       if (by.includes("signal")) yield* Effect.andThen(untilSecond(20), sendCancel)
       expect([yield* resultOf(world.bank), world.bank.timesOf("parcel a")]).toEqual([["GaveUp"], []])
+    })
+  )
+
+  it.live("a signal that wins a race goes first", () =>
+    playFamily(function* (world) {
+      const branches = Cart.split("Buy", {
+        sale: Workflow.call(Sale, () => line("a", 30, "ShipFinal")),
+        cancel: Workflow.signal("Cancel")
+      })
+      yield* Durable.start(Cart, [], { id: "c" })
+      yield* serveExcept(world, Cart.implement({ Buy: branches.join(Join.any, giveUp) }), outage, [8, 60])
+      yield* Effect.andThen(untilSecond(20), sendCancel)
+      expect(yield* resultOf(world.bank)).toEqual(["GaveUp"])
+    })
+  )
+
+  it.live("a sibling's timeout that fails the join goes first", () =>
+    playFamily(function* (world) {
+      const sales = eachSale().policy((sale) => sale.timeout(({ item }) => (item.name === "a" ? 20_000 : 999_000)))
+      yield* Durable.start(Cart, [line("a", 99), line("b", 30)], { id: "c" })
+      yield* serveExcept(world, Cart.implement({ Buy: sales.join(Join.all, done).catch(giveUp) }), outage, [8, 60])
+      expect(yield* resultOf(world.bank)).toEqual(["GaveUp"])
     })
   )
 
@@ -69,6 +92,20 @@ it.live("a child waits for a parent whose worker is full", () =>
       sendCancel
     ])
     expect(yield* resultOf(bank)).toEqual(["GaveUp"])
+  })
+)
+
+it.live("no child ships while a backlog of cancelled parents takes several calls of `work`", () =>
+  playFamily(function* ({ bank }) {
+    const Buy = oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(1000), to.GaveUp()) })
+    const both = Layer.provide(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 }), salesOf(bank))
+    const ids = [..."abcdefghijkl"]
+    yield* Effect.forEach(ids, (id) => Durable.start(Cart, [line(id, 30)], { id }))
+    yield* Durable.work(both)
+    yield* Effect.forEach(ids, (id) => Durable.signal(Cart, id, { signal: "Cancel" }))
+    for (const second of [60, 120, 180, 240])
+      yield* Effect.andThen(untilSecond(second), Durable.work(both, { timeout: 10_000 }))
+    expect(bank.statement.toSorted()).toEqual(ids.flatMap((id) => [`+${id}`, `-${id}`]).sort())
   })
 )
 
@@ -112,6 +149,54 @@ describe("children that must go on", () => {
       yield* Effect.all([untilSecond(10), sendCancel, untilSecond(70)])
       yield* Effect.andThen(Durable.cancel(Sale, yield* saleOf("b")), untilSecond(100))
       expect([world.bank.timesOf("parcel a"), world.bank.timesOf("parcel b")]).toEqual([[90_000], []])
+    })
+  )
+
+  it.live.each([line("a", 20, "ShipFinal"), line("a", 0, "Commit")])(
+    "a child whose charge became final before the Cancel ships, despite an earlier reminder ($via)",
+    (sale) =>
+      playFamily(function* (world) {
+        const Buy = oneSale.after(10_000, ({ stay }) => stay()).on({ Cancel: giveUp })
+        yield* Durable.start(Cart, [sale], { id: "c" })
+        yield* serveExcept(world, Cart.implement({ Buy }), "a shutdown", [8, 60])
+        yield* Effect.andThen(untilSecond(30), sendCancel)
+        expect((yield* resultOf(world.bank)).slice(1)).toEqual(["a", "parcel a"])
+      })
+  )
+
+  it.live("a slow reminder leaves the child time to meet the parent's timeout", () =>
+    playFamily(function* (world) {
+      const Buy = oneSale
+        .after(10_000, ({ stay }) => Effect.as(Effect.sleep(25_000), stay()))
+        .timeout(80_000)
+        .catch(giveUp)
+      yield* Durable.start(Cart, [line("a", 20)], { id: "c" })
+      yield* serveExcept(world, Cart.implement({ Buy }), "a crash", [8, 60])
+      expect(yield* resultOf(world.bank)).toEqual(["Done", "a", "parcel a"])
+    })
+  )
+
+  it.live.each(outages)("a waiting child answers its parent's handler promptly (after %s)", (outage) =>
+    playFamily(function* (world) {
+      const pinging = Effect.flatMap(Effect.delay(saleOf("a"), 50), (id) =>
+        Durable.signal(Sale, id, { signal: "Ping" })
+      )
+      const Buy = allSales.on({ Cancel: ({ stay }) => Effect.as(Effect.orDie(pinging), stay()) })
+      yield* Durable.start(Cart, [line("a", 0, "Listen")], { id: "c" })
+      yield* serveExcept(world, Cart.implement({ Buy }), outage, [8, 60])
+      yield* Effect.all([untilSecond(10), sendCancel, untilSecond(62)])
+      expect(world.bank.statement).toEqual(["+a", "+parcel a"])
+    })
+  )
+
+  it.live("a step that needs most of a call of `work` ends, although a slow reminder is due in each", () =>
+    playFamily(function* ({ bank }) {
+      const Buy = oneSale.after(5000, ({ stay }) => Effect.as(Effect.sleep(3000), stay.after(5000)))
+      const working = Durable.work(bothOf(bank, Cart.implement({ Buy })), { timeout: 10_000 })
+      bank.slow.set("parcel a", 7000)
+      yield* Durable.start(Cart, [line("a", 20)], { id: "c" })
+      for (const second of [0, 60, 120]) yield* Effect.andThen(untilSecond(second), working)
+      expect(bank.statement).toEqual(["+a", "+parcel a"])
     })
   )
 
