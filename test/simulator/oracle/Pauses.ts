@@ -13,6 +13,9 @@ import { newsMillis } from "./Stops.ts"
 /** An order is taken to be waiting once the bank has served no request of it for this long. */
 const minWaitMillis = 2000
 
+/** The engine cannot see the waits of an in-memory child, but warns of any pause that takes five seconds. */
+const warningDelayMillis = 5000 + newsMillis
+
 export class Pauses {
   private readonly world: World
   private readonly network: Network
@@ -32,7 +35,12 @@ export class Pauses {
     const root = line.at(-1)
     const pausedAt = root && root.parent === undefined ? pausedSince(root) : undefined
     if (root === undefined || pausedAt === undefined) return
-    const excuse = line.length > 1 ? this.excuseOfChild(root, pausedAt, by) : this.excuse(root, pausedAt, by)
+    const isInMemory = line[0]!.id !== runId
+    const excuse =
+      (line.length > 1 ? this.excuseOfChild(root, pausedAt, by) : this.excuse(root, pausedAt, by)) ||
+      (isInMemory &&
+        world.now <= pausedAt + warningDelayMillis &&
+        "the warning about an in-memory child is not due yet")
     if (world.cases.admit("Pauses, requests after a pause", excuse))
       world.violate("a request after a pause", `${visit}, although ${root.id} was paused at ${pausedAt}`)
   }
