@@ -200,7 +200,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     yield* Effect.andThen(waitUntilIdle, judge)
     if (life.forward === "retry")
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
-        judgeRetried(world, report)
+        judgeRetried(world, runs, report)
     yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
     for (const [index, report] of (yield* repeatAction("undoAgain", owes)).entries()) {

@@ -30,6 +30,10 @@ export interface StoredRun {
   readonly messages: Array<StoredMessage>
   /** When a process last created or took the run. */
   loaded?: Write
+  /** When the run's last wait was due to end. */
+  dueAt?: number | undefined
+  /** Whether the run has made steps permanent. */
+  hasFinalSteps?: boolean | undefined
   status: string
   deadline: number | undefined
   /** When the run entered its current state. */
@@ -109,12 +113,14 @@ export class StoredRuns {
     })
   }
 
-  private apply({ deadline, next, run: key, standing, taken = [] }: Change, by: Process | undefined): void {
+  private apply({ deadline, isFinal, next, run: key, standing, taken = [] }: Change, by: Process | undefined): void {
     const { now } = this.world
     const run = this.runs.get(key)
     if (run === undefined) return
     this.remove(key, taken)
     run.deadline = deadline ?? run.deadline
+    run.dueAt = standing?.wakeAt ?? run.dueAt
+    run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
     if (next !== undefined) run.enteredAt = next.at
     if (standing === undefined || standing.status === run.status) return
     if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) {
