@@ -1,5 +1,7 @@
 /**
- * Looks up the ancestors of child runs, for `stopRule.ts`. A thousand children ask about one parent before each of
+ * Looks up the ancestors of child runs, and applies `stopRule.ts` and `parentFirst.ts` to them.
+ *
+ * A thousand children ask about one parent before each of
  * their steps, so they share one read and reuse it briefly. An ancestor that this process is executing needs no read.
  */
 import { Deferred, Effect, Latch } from "effect"
@@ -116,7 +118,10 @@ export class Ancestors {
     this.notifyChanged(key)
   }
 
-  /** Call this when a run has gone back to the journal to wait. Its descendants need to read it only if it was due. */
+  /**
+   * Call this when a run has gone back to the journal to wait. It has handled what was due, so its cached agenda must
+   * not delay a child. The rest of the lookup still holds, and saves a read unless a descendant is asking right now.
+   */
   onParked(key: number): void {
     const lookup = this.recent.get(key)
     if (lookup?.ancestor !== undefined)

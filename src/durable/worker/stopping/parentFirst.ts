@@ -47,7 +47,10 @@ export interface ChildWorker {
   readonly isShuttingDown: boolean
   readonly invocation: Invocation | undefined
   now(): number
-  /** Whether this process has a worker that could load the run now. */
+  /**
+   * Whether this process has a worker that could load the run now. With `needsOurSlot`, the run shares the child's
+   * worker, which is full. A child that waited would then keep its own parent from being loaded.
+   */
   workerFor(run: Pick<Agenda, "version" | "workflow">): "available" | "full" | "needsOurSlot" | "none"
 }
 
@@ -85,7 +88,8 @@ export const waitForParent = (
     const millis = Math.min(end, since + invocation.timeout / 4) - now
     return millis <= 0 && typeof loadedAt !== "number" ? "inJournal" : millis
   }
-  // A timer may be due in every call, so the child must get its turn in this one.
+  // A timer may be due in every call, so the child must get its turn in this one. It waits for half of the time in
+  // which steps may start. A step that was cut off before waits only long enough for a quick handler.
   const share = request.wasInterrupted && signalTimes.length === 0 ? 1 / 25 : 1 / 2
   return Math.min(end, since + share * (lastStepStart(invocation) - since)) - now
 }
