@@ -1,9 +1,11 @@
 /** Small labels that describe a run in the dashboard: its status, delays and tags. */
 import { String } from "effect"
+import { count } from "../../core/base/displayText.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
 import { describePendingRetry } from "../../durable/client/pendingRetry.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Content, type Html, html, truncate } from "./html.ts"
 import type { DashboardWorkflow } from "./Site.ts"
 
@@ -40,12 +42,14 @@ export const drawStatusPhrase = (workflow: DashboardWorkflow, run: Run<AnyDefini
 export const describeDelay = ({ attempt, queuedFor, retrying, stalled }: Run<AnyDefinition>): string | undefined => {
   if (stalled !== undefined) return truncate(stalled)
   if (queuedFor !== undefined) return `waiting for ${queuedFor}`
-  if (retrying === undefined) return attempt > 1 ? `attempt ${attempt}` : undefined
-  // `attempt` does not count the retries of a branch or a compensation.
-  return attempt === retrying.failedAttempts + 1
-    ? `attempt ${attempt}, last error: ${retrying.error}`
-    : describePendingRetry(retrying)
+  if (retrying !== undefined) return describePendingRetry(retrying)
+  // Like a pending retry, this counts only the attempts that have ended. Those of a poll have not failed.
+  return attempt > 1 ? count(attempt - 1, "earlier attempt") : undefined
 }
+
+/** Whether the run's wake time is its timeout, as opposed to a time at which its work continues. */
+export const endsOnWaking = ({ deadline, status, wakeAt }: LoadedRun): boolean =>
+  wakeAt !== undefined && (status === "blocked" || (status !== "undoing" && wakeAt === deadline))
 
 /**
  * Quotes values with leading or trailing spaces, because a browser would otherwise show `"acme "` and `"acme"`

@@ -64,7 +64,7 @@ it.effect.each([
     expect(run.retrying).toEqual({ failedAttempts: 6, error: "TypeError" })
     expect(formatRunLine(stored, run)).toContain("6 failed attempts, last error: TypeError")
     // The cast only forgets the definition, as the dashboard does.
-    expect(describeDelay(run as never)).toMatch(/^(attempt 7|6 failed attempts), last error: TypeError$/)
+    expect(describeDelay(run as never)).toBe("6 failed attempts, last error: TypeError")
     expect(JSON.stringify(stored)).not.toContain("Ada")
   })
 )
