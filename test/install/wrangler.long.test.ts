@@ -121,7 +121,7 @@ it.each(["deploy --dry-run", "deploy --dry-run --minify"])(
   async (command) => {
     const output = await node("smallest", join(cwd, wrangler), ...command.split(" "))
     const size = Number(/gzip: ([\d.]+) KiB/.exec(output)?.[1])
-    const documented = Number(new RegExp(`${command}\` \\| (\\d+) KiB`).exec(read("docs/performance.md"))?.[1])
+    const documented = Number(new RegExp(`${command}\` \\| (\\d+) KiB`).exec(read("docs/benchmarks.md"))?.[1])
     expect(Math.abs(size / documented - 1), output).toBeLessThan(0.15)
   }
 )
