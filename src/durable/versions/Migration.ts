@@ -7,8 +7,11 @@ import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Ta
 
 /** A migration of runs from version `From` to version `To`. `R` lists the services that its compensations need. */
 export interface Migration<out Name extends string, out From extends number, out To extends number, out R> {
+  /** The old definition, as plain data. */
   readonly from: Graph & { readonly name: Name; readonly version: From }
+  /** The new definition, as plain data. */
   readonly to: Graph & { readonly name: Name; readonly version: To }
+  /** The functions that convert an old run's data. */
   readonly cases: Conversions<R>
 }
 

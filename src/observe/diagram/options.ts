@@ -5,6 +5,7 @@ import type { RunEvent } from "../../core/types/Event.ts"
 
 /** A definition or a workflow to draw. A workflow's diagram also describes each state's handler. */
 export interface Drawable {
+  /** The definition as plain data. */
   readonly graph: Graph
 }
 

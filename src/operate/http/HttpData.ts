@@ -7,6 +7,7 @@ import type { AnyVisit, VisitUnread } from "../../durable/client/DurableRun.ts"
 
 /** The body of a request to start a run. `input` is omitted if the start state has no payload. */
 export interface StartRequest<Input> {
+  /** The payload of the start state. */
   readonly input: Input
   /** The run's id, at most 100 characters. Repeated requests with the same id start only one run. Default: a new id. */
   readonly id?: string
@@ -31,6 +32,7 @@ export type ListQuery<D extends AnyDefinition> = ListFilter<D> & {
   readonly [N in keyof Tags<D> & string as `tag.${N}`]?: Tags<D>[N]
 }
 
+/** The query parameters that select the runs of a list. */
 interface ListFilter<D extends AnyDefinition> {
   /** Only list runs that have one of these statuses. */
   readonly status?: ReadonlyArray<RunStatus>
@@ -46,6 +48,7 @@ interface ListFilter<D extends AnyDefinition> {
 
 /** A page of runs. */
 export interface RunPage<D extends AnyDefinition> {
+  /** The runs on this page, newest first. */
   readonly runs: ReadonlyArray<ListedRun<D>>
   /** Pass this as `after` to get the next page. Absent on the last page. */
   readonly next?: string
@@ -56,7 +59,9 @@ export interface RunPage<D extends AnyDefinition> {
  * stored run.
  */
 export interface ListedRun<D extends AnyDefinition> extends AnyRun<D> {
+  /** The run's current status. */
   readonly status: RunStatus
+  /** The run's current state or exit. */
   readonly state: PlaceName<D> | undefined
 }
 
