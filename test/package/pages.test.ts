@@ -2,6 +2,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs"
 import { dirname, join, normalize } from "node:path"
 import { describe, expect, it } from "vitest"
+import { slugify } from "../../docs/site/slugify.ts"
 
 const root = join(import.meta.dirname, "../..")
 
@@ -19,14 +20,12 @@ const linksOf = (page: string) =>
     anchor: groups!.anchor ?? ""
   }))
 
-/** Returns the anchors that GitHub generates for the headings of a page. */
+/** Returns the anchors that GitHub generates for the headings of a page. It numbers repeated ones. */
 const anchorsOf = (page: string) =>
-  [...proseOf(page).matchAll(/^#+ (?<heading>.+)$/gm)].map(({ groups }) =>
-    groups!
-      .heading!.toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, "")
-      .replaceAll(" ", "-")
-  )
+  Array.from(proseOf(page).matchAll(/^#+ (.+)$/gm), ([, heading]) => slugify(heading!)).map((slug, index, slugs) => {
+    const earlier = slugs.slice(0, index).filter((other) => other === slug).length
+    return earlier === 0 ? slug : `${slug}-${earlier}`
+  })
 
 /** Matches the paths that are included in the published package. */
 const shipped = /^(README\.md|LICENSE|package\.json|(docs|examples|src)(\/.*)?)$/
