@@ -33,14 +33,29 @@ const chargeEach = (...works: ReadonlyArray<Effect.Effect<void, unknown>>) =>
     .policy((branch) => branch.retry(everyMinute))
     .join(Join.all, ({ to }) => to.Refunded())
 
+class Payment extends Workflow.define("Payment")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Boolean, ["Paid", "Declined"])
+  .exit("Paid")
+  .exit("Declined", Schema.Void, { rollback: true })
+  .start("Pay") {}
+
+const payment = Payment.implement({
+  Pay: Payment.task("Pay", ({ payload, to }) => (payload ? to.Paid() : to.Declined())).undo(() => failing())
+})
+
 /** Looks at a run after five and a half minutes, which is halfway between its sixth and seventh attempts. */
-const observe = Effect.fnUntraced(function* (workflow: Workflow.Workflow<typeof Order, unknown, never>) {
+const observe = Effect.fnUntraced(function* (workflow: Workflow.Workflow<typeof Order, unknown, Payment>) {
   const warnings: Array<string> = []
   const logger = Logger.make(({ cause, logLevel, message }) => {
     if (logLevel === "Warn" && /retried/.test(`${message}`)) warnings.push(`${message} ${Cause.pretty(cause)}`)
   })
   const journal = make(new MemoryDatabase())
-  const services = Layer.merge(Layer.succeed(Durable.Journal, journal), Logger.layer([logger]))
+  const services = Layer.mergeAll(
+    Workflow.layer(payment),
+    Layer.succeed(Durable.Journal, journal),
+    Logger.layer([logger])
+  )
   return yield* Effect.gen(function* () {
     yield* Durable.start(Order, undefined, { id: "o" })
     for (let n = 0; n < 33; n++) yield* TestClock.adjust("10 seconds")
@@ -69,10 +84,42 @@ it.effect.each([
   })
 )
 
-it.effect("a retry with `times` is shown to operators, but logs nothing", () =>
-  Effect.map(observe(Order.implement({ Charge: charge(failing()).retry({ ...everyMinute, times: 9 }) })), (seen) => {
-    expect([seen.run.retrying?.error, seen.warnings]).toEqual(["TypeError", []])
+it.effect.each([
+  [{ ...everyMinute, times: 9 }, "TypeError", 1],
+  [{ delay: "200 millis", times: 20 }, "TypeError", 1],
+  [{ delay: "30 seconds", times: 4 }, "TypeError", 1],
+  [{ delay: "1 second", times: 4 }, undefined, 0],
+  [{ ...everyMinute, times: 3 }, undefined, 0]
+] as const)("a retry with `times` is logged too, unless it is about to give up (%#)", ([options, shown, logged]) =>
+  Effect.map(observe(Order.implement({ Charge: charge(failing()).retry(options) })), ({ run, warnings }) => {
+    expect(run.retrying?.error).toBe(shown)
+    expect(warnings).toEqual(Array(logged).fill(expect.stringContaining("TypeError: no receipt for Ada")))
   })
+)
+
+const callInMemory = (exit: "Paid" | "Declined") =>
+  Order.implement({
+    Charge: Workflow.call(Payment, () => exit === "Paid", {
+      Paid: ({ to }) => to.Refunded(),
+      Declined: ({ to }) => to.Refunded()
+    })
+  })
+
+it.effect.each([
+  Order.implement({ Charge: refund.undo(() => failing()) }),
+  Order.implement({
+    Charge: charge(failing())
+      .retry({ times: 5, delay: "1 second" })
+      .undo(() => failing())
+  }),
+  callInMemory("Paid"),
+  callInMemory("Declined")
+])("a failing undo is logged once, also in a child or after its step logged the same error (%#)", (workflow) =>
+  Effect.map(observe(workflow), ({ warnings }) =>
+    expect(warnings.filter((line) => line.startsWith("A compensation"))).toEqual([
+      expect.stringContaining("no receipt for Ada")
+    ])
+  )
 )
 
 it.effect.each([
