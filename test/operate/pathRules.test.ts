@@ -162,7 +162,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,
       stdout: "",
-      stderr: ""
+      stderr: "o: Retried the run, which was failed at 'Check'. It moves to 'Approve'.\n"
     })
     expect((await runs("list")).stdout).toContain("Approve")
   })

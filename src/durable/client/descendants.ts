@@ -1,0 +1,32 @@
+/**
+ * Finds the runs that descend from a run, at any depth. A child's id begins with its parent's origin, and so does the id
+ * of a run that a handler starts with `{ id: run.idempotencyKey }`. The link therefore survives the parent's deletion.
+ */
+import { Effect, Struct } from "effect"
+import { forEachPage } from "../journal/forEachPage.ts"
+import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import type { JournalEffect } from "../records/declareRecord.ts"
+
+const headerFields = ["caller", "id", "key", "origin", "since", "startedAt", "status", "workflow"] as const
+
+/** A run without its data, so that very many fit in memory. */
+export type RunHeader = Pick<LoadedRun, (typeof headerFields)[number]>
+
+export const toHeader = (run: LoadedRun): RunHeader => Struct.pick(run, headerFields)
+
+export const findDescendants = (journal: Journal, root: RunHeader): JournalEffect<ReadonlyArray<RunHeader>> =>
+  Effect.gen(function* () {
+    const found: Array<RunHeader> = []
+    yield* forEachPage(journal, { idPrefix: `${root.origin ?? root.id}/` }, (runs) =>
+      Effect.sync(() => void found.push(...runs.map(toHeader)))
+    )
+    found.reverse()
+    if (root.origin !== undefined) return found
+    // A run in format 1 has no random origin, so an unrelated run such as `o-1/2` may have the same prefix.
+    const familyKeys = new Set([root.key])
+    for (const { caller, key } of found) if (caller !== undefined && familyKeys.has(caller)) familyKeys.add(key)
+    return found.filter(({ key }) => familyKeys.has(key))
+  })
+
+export const descendsFromAny = ({ id }: RunHeader, origins: ReadonlySet<string>): boolean =>
+  [...id.matchAll(/\//g)].some(({ index }) => origins.has(id.slice(0, index)))
