@@ -1,83 +1,205 @@
-/**
- * Runs the code from the manual's HTTP page in Next.js and Express, with the packed package installed outside the
- * repository.
- */
+/** Compiles and runs the code of "Add Sluice to your application" with the real frameworks and PostgreSQL. */
 import { spawn } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
-import { afterAll, beforeAll, expect, inject, it, vi } from "vitest"
+import { readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { setTimeout } from "node:timers/promises"
+import pg from "pg"
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished, vi } from "vitest"
+import { type Server, startServer } from "../durable/server.ts"
+import { installApplication, writeFiles } from "../support/application.ts"
 import { blocksOf } from "../support/blocks.ts"
-import { execute, kill, whileAlive } from "../support/children.ts"
+import { execute, hasEnded, kill, whileAlive } from "../support/children.ts"
 import { freePort } from "../support/ports.ts"
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/production/http.md"), "utf8")
-const env = { ...process.env, NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" }
+const page = readFileSync(join(import.meta.dirname, "../../docs/production/frameworks.md"), "utf8")
+const files = Object.fromEntries(blocksOf("page", page).map(({ code }) => [code[0]!.slice(3), code.join("\n")]))
+
+const insertAfter = (name: string, anchor: string, code: string): Record<string, string> => {
+  expect(files[name]).toContain(anchor)
+  return { [name]: files[name]!.replace(anchor, `${anchor}\n${code}`) }
+}
+
+/** What an existing application adds to the recipes: a login, a slow connection, and further body parsers. */
+const applicationFiles = (): Record<string, string> => ({
+  "login.ts": `export const isOperator = async (cookie?: string | null) => cookie === "session=operator"`,
+  ...insertAfter("database.ts", "async connect() {", "await new Promise((resolve) => setTimeout(resolve, 500))"),
+  ...insertAfter("fastify.ts", "const app = fastify()", `app.register(import("@fastify/formbody"))`),
+  ...insertAfter(
+    "hono.ts",
+    `.basePath("/shop")`,
+    `app.post("*", async ({ req }, next) => {
+      await (req.header("content-type") === "application/json" ? req.json() : req.parseBody())
+      await next()
+    })`
+  ),
+  "enqueue.ts": `
+    import * as PostgresJournal from "sluice/durable/postgres"
+    import { open } from "sluice/promise"
+    import { Order } from "./shop.ts"
+    const orders = await open.client(Order, { journal: PostgresJournal.layer({ url: process.env.DATABASE_URL }) })
+    await orders.start({ item: "lamp" }, { id: process.argv[2]! })
+    await orders.close()`
+})
+
+const packages = `effect @effect/sql-pg zod pg @types/pg typescript @types/node hono @hono/node-server express @types/express
+  fastify @fastify/formbody @nestjs/common @nestjs/core @nestjs/platform-express next react react-dom @types/react`
+
 const next = "node_modules/next/dist/bin/next"
+const commands = {
+  Express: ["dist/express.js"],
+  Fastify: ["dist/fastify.js"],
+  NestJS: ["dist/nest.js"],
+  Hono: ["dist/hono.js"],
+  "Next.js": [next, "start", "--hostname", "127.0.0.1"]
+}
 
 let cwd: string
-beforeAll(async () => {
-  cwd = realpathSync(mkdtempSync(join(tmpdir(), "sluice-frameworks-")))
-  writeFileSync(join(cwd, "package.json"), JSON.stringify({ private: true, type: "module" }))
-  for (const { code } of blocksOf("page", page)) {
-    const name = /^\/\/ (\S+\.[jt]s)$/.exec(code[0]!)?.[1]
-    if (name === undefined) continue
-    mkdirSync(dirname(join(cwd, name)), { recursive: true })
-    writeFileSync(join(cwd, name), code.join("\n"))
-  }
-  const compilerOptions = { strict: true, noEmit: true, skipLibCheck: true, allowImportingTsExtensions: true }
-  writeFileSync(
-    join(cwd, "tsconfig.json"),
-    JSON.stringify({ compilerOptions: { ...compilerOptions, target: "esnext", types: ["node"] } })
-  )
-  const packages = "effect zod typescript @types/node next react react-dom @types/react express @hono/node-server"
-  await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
-})
-afterAll(() => rmSync(cwd, { recursive: true }))
+let postgres: Server
+let pool: pg.Pool
+let env: NodeJS.ProcessEnv
 
-/** Starts a server, passes its loopback URL to `use`, and then kills the server. */
-const serving = async (args: ReadonlyArray<string>, use: (url: string) => Promise<void>) => {
+beforeAll(async () => {
+  cwd = await installApplication([inject("packed"), ...packages.split(/\s+/)])
+  postgres = await startServer()
+  pool = new pg.Pool({ connectionString: postgres.url })
+  await pool.query("create table prices as select 'lamp' as item, 900 as cents")
+  await pool.query("create table sales (id text primary key, cents int)")
+  env = {
+    ...process.env,
+    DATABASE_URL: postgres.url,
+    NEXT_MANUAL_SIG_HANDLE: "true",
+    NEXT_TELEMETRY_DISABLED: "1",
+    NODE_ENV: "production"
+  }
+  const compilerOptions = {
+    strict: true,
+    skipLibCheck: true,
+    rewriteRelativeImportExtensions: true,
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+    target: "es2023",
+    types: ["node"]
+  }
+  writeFiles(cwd, { ...files, ...applicationFiles(), "tsconfig.json": JSON.stringify({ compilerOptions }) })
+  await execute(join(cwd, "node_modules/.bin/tsc"), ["--module", "nodenext", "--outDir", "dist"], { cwd })
+  await execute(process.execPath, [next, "build"], { cwd, env })
+})
+afterAll(async () => {
+  await pool.end()
+  await postgres.end()
+  rmSync(cwd, { recursive: true })
+})
+
+const eventually = <A>(check: () => A | Promise<A>): Promise<A> => vi.waitFor(check, { timeout: 90_000, interval: 100 })
+
+/** Starts a server that is killed at the end of the test, and returns an operator's client for it. */
+const launch = async (args: ReadonlyArray<string>, databaseUrl: string = postgres.url) => {
   const port = await freePort()
-  const url = `http://127.0.0.1:${port}`
+  const origin = `http://127.0.0.1:${port}`
   const child = spawn(process.execPath, args, {
     cwd,
-    env: { ...env, PORT: String(port) },
-    stdio: ["ignore", "ignore", "inherit"]
+    env: { ...env, DATABASE_URL: databaseUrl, PORT: String(port) },
+    stdio: ["ignore", "ignore", "pipe"]
   })
-  try {
-    const listening = vi.waitFor(() => fetch(url, { method: "HEAD" }), { timeout: 120_000, interval: 100 })
-    await whileAlive(
-      child,
-      listening.then(() => use(url))
-    )
-  } finally {
-    await kill(child)
+  onTestFinished(() => kill(child))
+  const errors: Array<string> = []
+  child.stderr.on("data", (chunk) => errors.push(String(chunk))).pipe(process.stderr)
+  const get = (path: string, accept = "*/*") =>
+    fetch(origin + path, { headers: { accept, cookie: "session=operator" } })
+  const post = (path: string, data: object, isChunked = false) => {
+    const isForm = data instanceof URLSearchParams
+    const blob = new Blob([isForm ? String(data) : JSON.stringify(data)])
+    const type = isForm ? "application/x-www-form-urlencoded" : "application/json"
+    const headers = { "content-type": type, cookie: "session=operator", origin }
+    const body = { body: isChunked ? blob.stream() : blob, duplex: "half" } as const
+    return fetch(origin + path, { method: "POST", redirect: "manual", headers, ...body })
+  }
+  return {
+    child,
+    errors,
+    origin,
+    get,
+    post,
+    ready: () =>
+      whileAlive(
+        child,
+        eventually(() => get("/"))
+      ),
+    order: async (item: string): Promise<string> => (await (await post("/shop/orders", { item })).json()).id,
+    expectRun: (id: string, run: object) =>
+      eventually(async () => expect(await (await get(`/shop/admin/orders/${id}`)).json()).toMatchObject(run))
   }
 }
 
-const post = async (url: string, body: object) => {
-  const headers = { "content-type": "application/json" }
-  const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) })
-  expect(response.ok, await response.text()).toBe(true)
-}
+const waiting = { status: "waiting", state: "Approve" }
+const accepted = (item: string) => ({ outcome: { _tag: "Accepted", payload: { item, by: "Ada" } } })
+const approval = new URLSearchParams({ do: "signal", signal: "Approval", "payload.by": "Ada" })
 
-/** Starts an order, kills the server, and then approves the order on a new server. */
-const expectAccepted = async (args: ReadonlyArray<string>, id: string) => {
-  await serving(args, async (url) => {
-    await post(`${url}/orders`, { id, input: { item: "lamp" } })
-    expect((await fetch(`${url}/orders/${id}?until=Approve&wait=45s`)).status).toBe(200)
+describe.each(Object.entries(commands))("the recipe for %s", (name, args) => {
+  it("an operator can cancel and retry runs behind the login, the path prefix and the body parsers", async () => {
+    const app = await launch(args)
+    await app.ready()
+    expect((await app.get("/shop/admin/runs")).status).toBe(200)
+    for (const isChunked of [false, true]) {
+      const id = await app.order("lamp")
+      await app.expectRun(id, waiting)
+      const path = `/shop/admin/runs/Order/${id}`
+      const cancel = new URLSearchParams({ do: "cancel" })
+      expect((await fetch(app.origin + path)).status).toBe(403)
+      expect((await fetch(app.origin + path, { method: "POST", body: cancel })).status).toBe(403)
+      const html = await (await app.get(path)).text()
+      expect(html).toContain('name="do" value="cancel"')
+      expect((await app.get(/<script[^>]* src="(.*?)"/.exec(html)![1]!)).status).toBe(200)
+      expect((await app.post(path, cancel, isChunked)).headers.get("location")).toBe(path)
+      await app.expectRun(id, { status: "cancelled" })
+
+      // A piano has no price, so the run can only finish if the retry skips the step.
+      const blocked = await app.order("piano")
+      await app.expectRun(blocked, { status: "blocked" })
+      const entry = { state: "Accepted", payload: { item: "piano", by: "Ada" } }
+      expect((await app.post(`/shop/admin/orders/${blocked}/retry`, entry, isChunked)).status).toBe(202)
+      await app.expectRun(blocked, accepted("piano"))
+    }
   })
-  await serving(args, async (url) => {
-    await post(`${url}/approvals`, { id, by: "Ada" })
-    const { outcome } = await (await fetch(`${url}/orders/${id}?wait=45s`)).json()
-    expect(outcome).toEqual({ _tag: "Accepted", payload: { item: "lamp", by: "Ada" } })
+
+  it("a restart harms neither a step in progress nor a run that is due, even while a dashboard is open", async () => {
+    const old = await launch(args)
+    await old.ready()
+    const lock = await pool.connect()
+    onTestFinished(() => lock.release(true))
+    await lock.query("begin; lock table prices")
+    const id = await old.order("lamp")
+    const waiters = "select from pg_locks where not granted and relation = 'prices'::regclass"
+    await eventually(async () => expect((await pool.query(waiters)).rowCount).toBe(1))
+    const events = await old.get("/shop/admin/runs", "text/event-stream")
+    expect(events.headers.get("content-type")).toContain("text/event-stream")
+    const drained = Promise.allSettled([events.text()])
+
+    old.child.kill("SIGTERM")
+    if (name !== "Next.js") await drained
+    // Give a faulty recipe time to disconnect or exit. A correct one does not need the pause.
+    await setTimeout(500)
+    await lock.query("commit")
+    await eventually(() => expect(hasEnded(old.child)).toBe(true))
+    expect((await pool.query("select cents from sales where id = $1", [id])).rows).toEqual([{ cents: 900 }])
+    expect(old.errors.join("")).not.toMatch(/error/i)
+
+    await execute(process.execPath, ["dist/enqueue.js", name], { cwd, env })
+    const app = await launch(args)
+    await app.ready()
+    await app.expectRun(name, waiting)
+    await app.expectRun(id, waiting)
+    await app.post(`/shop/admin/runs/Order/${id}`, approval)
+    await app.expectRun(id, accepted("lamp"))
   })
-}
+})
 
-it("the manual's Express server starts a run, and delivers a signal to it after a restart", () =>
-  expectAccepted(["express.js"], "e-1"))
-
-it("the manual's Next.js routes start a run, and deliver a signal to it after a restart", async () => {
-  await execute(process.execPath, [next, "build"], { cwd, env })
-  await expectAccepted([next, "start", "--hostname", "127.0.0.1"], "n-1")
+it("the recipe for Next.js recovers without a restart if `open` fails at first", async () => {
+  await pool.query("create database late")
+  await pool.query("create role shop login")
+  const app = await launch(commands["Next.js"], `postgres://shop@${new URL(postgres.url).host}/late`)
+  await eventually(() => expect(app.errors.join("")).toContain("The shop could not start"))
+  const response = app.get("/shop/admin/runs")
+  await pool.query("grant create on database late to shop")
+  expect((await response).status).toBe(200)
 })
