@@ -1,8 +1,10 @@
 /** Tests the packed package in a CommonJS project: under Jest with fake timers, and in NestJS with real loggers. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, inject, it } from "vitest"
+import { startServer } from "../durable/server.ts"
+import { blocksOf } from "../support/blocks.ts"
 import { execute } from "../support/children.ts"
 
 const payout = `
@@ -52,7 +54,7 @@ beforeAll(async () => {
   cwd = realpathSync(mkdtempSync(join(tmpdir(), "sluice-commonjs-")))
   for (const [name, text] of Object.entries({ "package.json": "{}", "payout.test.js": test, "main.js": main }))
     writeFileSync(join(cwd, name), text)
-  const packages = "effect zod jest @nestjs/common @nestjs/core pino winston"
+  const packages = "effect zod jest @nestjs/common @nestjs/core pino winston pg @effect/sql-pg"
   await execute("npm", ["install", "--no-audit", "--no-fund", inject("packed"), ...packages.split(" ")], { cwd })
 })
 afterAll(() => rmSync(cwd, { recursive: true }))
@@ -62,12 +64,50 @@ it("a CommonJS project can `require` the package and run workflows under Jest's 
   const args = [
     "--experimental-vm-modules",
     "node_modules/jest/bin/jest.js",
+    "payout.test.js",
     "--json",
     "--no-cache",
     "--config",
     config
   ]
   expect(await execute(process.execPath, args, { cwd })).toContain('"numPassedTests":2')
+})
+
+const order = `
+const { Workflow } = require("sluice")
+const { z } = require("zod")
+class Order extends Workflow.define("Order").state("Accept", z.string(), ["Accepted"]).exit("Accepted", z.string()).start("Accept") {}
+exports.order = Order.implement({ Accept: async ({ payload, to }) => to.Accepted(payload) })`
+
+const otherJournals = `
+const { mkdtempSync } = require("node:fs")
+const { open, work } = require("sluice/promise")
+const { order } = require("./order.js")
+const journals = {
+  memory: () => require("sluice/durable/memory").layer,
+  sqlite: () => require("sluice/durable/sqlite").layer({ filename: mkdtempSync("runs-") + "/runs.db" })
+}
+test.each(["memory", "memory", "sqlite", "sqlite"])("%s", async (name) => {
+  const orders = await open(order, { journal: journals[name]() })
+  expect(await orders.list()).toHaveLength(0)
+  await orders.wait(await orders.start("lamp"))
+  await orders.close()
+  await work(order, { journal: journals[name](), timeout: "1 minute" })
+})`
+
+it("tests that reset the journal as the manual says start without runs, and Jest finds no open handle", async ({
+  onTestFinished
+}) => {
+  const server = await startServer()
+  onTestFinished(server.end)
+  const page = readFileSync(join(import.meta.dirname, "../../docs/reference/testing.md"), "utf8")
+  const { code } = blocksOf("page", page).find(({ code }) => code[0] === "// orders.test.js")!
+  const tests = { "orders.test.js": code.join("\n"), "journals.test.js": otherJournals }
+  for (const [name, text] of Object.entries({ ...tests, "order.js": order })) writeFileSync(join(cwd, name), text)
+  const flags = ["--json", "--detectOpenHandles", "--no-cache", "--testTimeout=120000"]
+  const args = ["--experimental-vm-modules", "node_modules/jest/bin/jest.js", ...Object.keys(tests), ...flags]
+  const output = await execute(process.execPath, args, { cwd, env: { ...process.env, TEST_DATABASE_URL: server.url } })
+  expect(JSON.parse(output)).toMatchObject({ numPassedTests: 6, openHandles: [] })
 })
 
 it.each([
