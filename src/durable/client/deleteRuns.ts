@@ -5,6 +5,7 @@
 import { Array, Clock, Effect } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { findByKey } from "../journal/findByKey.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits } from "../journal/tagLimits.ts"
@@ -143,9 +144,6 @@ class Deletion {
     return Effect.map(findByKey(this.journal, run.caller), (parent) => parent && run)
   }
 }
-
-const findByKey = (journal: Journal, key: number): JournalEffect<RunHeader | undefined> =>
-  Effect.map(journal.list({}, key + 1, 1, true), ([run]) => (run?.key === key ? run : undefined))
 
 export const readRateWindowMillis = (journal: Journal, workflow: string): JournalEffect<number> =>
   Effect.map(journal.note(limitsNoteName(workflow)), (note) => readLimits(note).rate?.window ?? 0)

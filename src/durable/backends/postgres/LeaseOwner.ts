@@ -13,7 +13,6 @@
 import { Effect, Schedule, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Served } from "../../journal/Journal.ts"
 import {
   failOrDie,
   isLostWritesError,
@@ -22,6 +21,7 @@ import {
   statementTimeoutMillis
 } from "./connection.ts"
 import { Membership, Registration, type RegistrationRow } from "./Membership.ts"
+import { fromServed } from "./rows.ts"
 import { heartbeatsPerLease } from "./statements.ts"
 
 /** How often to poll for other processes' changes when notifications are unavailable, such as behind a pooler. */
@@ -51,13 +51,12 @@ interface PollRow {
   readonly has_todo: boolean
   readonly has_dead: boolean
   readonly has_missing: boolean
-  readonly is_due: boolean
+  readonly due_workflows: ReadonlyArray<string>
   /** The numbers of the unhandled messages for the runs that this process is executing. */
   readonly messages: ReadonlyArray<number>
 }
 
 export class LeaseOwner extends Membership {
-  private readonly served = new Map<string, readonly [workflow: string, version: number]>()
   private seenMessages: ReadonlySet<number> = new Set()
   private seenEvents: ReadonlySet<string> = new Set()
   private peerHeartbeats: ReadonlyMap<number, { readonly beats: number; readonly at: number }> = new Map()
@@ -67,11 +66,6 @@ export class LeaseOwner extends Membership {
    * an outage.
    */
   private graceUntil = 0
-
-  override serve = (served: Served): void => {
-    for (const [workflow, versions] of Object.entries(served))
-      for (const version of versions) this.served.set(`${version} ${workflow}`, [workflow, version])
-  }
 
   protected get keepRegistered(): Effect.Effect<void, JournalUnavailable, Scope.Scope> {
     return Effect.gen({ self: this }, function* () {
@@ -119,7 +113,7 @@ export class LeaseOwner extends Membership {
     return Effect.suspend(() => {
       const { registration } = this
       if (registration === undefined) return Effect.map(this.register, () => this.startGracePeriod())
-      const workflows = [...this.served.values()].map(([workflow]) => workflow)
+      const workflows = [...this.served.keys()]
       const renewing = this.query<HeartbeatRow>(this.sql.renewLease, [
         registration.n,
         registration.lastReceipt,
@@ -144,7 +138,8 @@ export class LeaseOwner extends Membership {
       const now = performance.now()
       this.lastHeartbeatAt = now
       this.reconcile(registration, is_member ? "all" : "nothing")
-      for (const event of news) if (!this.seenEvents.has(event)) this.listener.changed(Number.parseInt(event, 10))
+      for (const event of news)
+        if (!this.seenEvents.has(event)) this.listener.changed(Number.parseInt(event, 10), { workflows: [] })
       this.seenEvents = new Set(news)
       const firstSeenAt = (n: number, count: number) =>
         this.peerHeartbeats.get(n)?.beats === count ? this.peerHeartbeats.get(n)!.at : now
@@ -168,26 +163,34 @@ export class LeaseOwner extends Membership {
 
   private get poll(): Effect.Effect<void, SqlError> {
     return Effect.gen({ self: this }, function* () {
-      const served = [...this.served.values()]
-      const columns = [served.map(([workflow]) => workflow), served.map(([, version]) => version)]
+      const { size: servedCount } = this.served
+      const columns = fromServed(Object.fromEntries(this.served))
       const [found] = yield* this.query<PollRow>(this.sql.poll, [this.n, ...columns])
-      const { has_dead, has_missing, has_todo, is_due, messages } = found!
+      const { due_workflows, has_dead, has_missing, has_todo, messages } = found!
       // Find new messages by comparing with the previous poll. Remembering only the highest message number would miss
       // messages that commit out of order.
       const newMessages = messages.filter((n) => !this.seenMessages.has(n))
       this.seenMessages = new Set(messages)
       for (const n of this.lateMessages) if (!this.seenMessages.has(n)) this.lateMessages.delete(n)
       for (const n of newMessages) this.lateMessages.add(n)
-      // `is_due` only covers the workflows in `served`. That list is empty until the workers first look for runs, so
+      // The query only covers the workflows in `served`. That list is empty until the workers first look for runs, so
       // until then, always wake the workers.
-      if (is_due || newMessages.length > 0 || served.length === 0) this.listener.changed()
+      if (servedCount === 0) this.listener.changed()
+      else if (due_workflows.length + newMessages.length > 0)
+        this.listener.changed(undefined, { workflows: due_workflows })
       const isInGracePeriod =
         this.hadOutage || performance.now() < this.graceUntil || this.registration?.server !== this.server.identity
       const shouldEvict = has_dead && !isInGracePeriod
       if (has_missing) yield* this.query(this.sql.markMissed)
       if (shouldEvict) yield* this.query(this.sql.evictDeadProcesses, [this.n], statementTimeoutMillis)
       if (has_todo) yield* this.query(this.sql.processTodos, [], statementTimeoutMillis)
-      if (shouldEvict || has_todo) this.listener.changed()
+      if (!shouldEvict && !has_todo) return
+      const [later] = yield* this.query<PollRow>(this.sql.poll, [this.n, ...columns])
+      // Workers that began during this poll are not in `columns`.
+      this.listener.changed(
+        undefined,
+        servedCount === this.served.size ? { workflows: later!.due_workflows } : undefined
+      )
     })
   }
 }

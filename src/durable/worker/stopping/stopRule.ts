@@ -12,6 +12,7 @@ export type Descendant = Pick<LoadedRun, "caller" | "id">
 
 /** What a run's descendants need to know about it. */
 export interface Ancestor extends Descendant {
+  readonly workflow: string
   readonly status: RunStatus
   /** When the run times out, or `undefined` if it cannot, for example because it is paused. */
   readonly deadline: number | undefined

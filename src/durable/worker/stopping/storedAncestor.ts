@@ -2,8 +2,10 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
-import type { Journal, LoadedRun, Message } from "../../journal/Journal.ts"
+import { findByKey } from "../../journal/findByKey.ts"
+import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, isExecuting, isSignal, rollbackOf } from "../../journal/runStatus.ts"
+import { shortcuts } from "../../journal/shortcuts.ts"
 import { readLastFinalVisit, wasMovedFrom } from "../../records/entries.ts"
 import { readHandlers } from "../../records/journalNotes.ts"
 import { currentUndoRecord, undoingParts } from "../../records/parts.ts"
@@ -12,22 +14,46 @@ import { type Agenda, isRace } from "./parentFirst.ts"
 import { type Ancestor, isPauseByParent } from "./stopRule.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "./storedDeadlines.ts"
 
-/** `isStarting` is true while the worker is so new that the run may still be recovering from downtime. */
-export const readAncestor = Effect.fnUntraced(function* (
+/**
+ * Reads a run, and with `isRecursive` also its ancestors if the journal can do that in one query. Returns them by key.
+ * `isStarting` is true while the worker is so new that the runs may still be recovering from downtime.
+ */
+export const readAncestors = Effect.fnUntraced(function* (
   journal: Journal,
   key: number,
+  isRecursive: boolean,
   isStarting: boolean
-): Effect.fn.Return<Ancestor | undefined, JournalUnavailable> {
-  // Read the inbox first, because a run consumes a cancellation only after its status shows the rollback.
-  const inbox = yield* journal.inbox([key])
-  const [run] = yield* journal.list({}, key + 1, 1, true)
-  if (run?.key !== key) return undefined
-  const { caller, deadline, id, status, visit, waitsFor, wakeAt } = run
+): Effect.fn.Return<ReadonlyMap<number, Ancestor>, JournalUnavailable> {
+  const handlers = new Map<string, ReadingHandlers>()
+  const ancestors = new Map<number, Ancestor>()
+  for (const run of yield* shortcuts.get(journal)?.ancestry(key, isRecursive) ?? readWithInbox(journal, key)) {
+    const { workflow } = run
+    if (!handlers.has(workflow))
+      handlers.set(workflow, yield* Effect.cached(Effect.suspend(() => readHandlers(journal, workflow))))
+    const isMovedToRollback = yield* wasMovedToRollback(journal, run)
+    ancestors.set(
+      run.key,
+      toAncestor(run, isMovedToRollback, yield* readAgenda(handlers.get(workflow)!, run, isStarting))
+    )
+  }
+  return ancestors
+})
+
+type ReadingHandlers = ReturnType<typeof readHandlers>
+
+/** Reads the inbox first, because a run consumes a cancellation only after its status shows the rollback. */
+const readWithInbox = (journal: Journal, key: number): ReturnType<Journal["list"]> =>
+  Effect.flatMap(journal.inbox([key]), (inbox) =>
+    Effect.map(findByKey(journal, key), (run) => (run ? [{ ...run, inbox }] : []))
+  )
+
+const toAncestor = (run: LoadedRun, isMovedToRollback: boolean, agenda: Agenda | undefined): Ancestor => {
+  const { caller, deadline, id, inbox, status, visit, waitsFor, wakeAt, workflow } = run
   const canTimeOut = status === "blocked" ? wakeAt !== undefined : status !== "paused"
-  const isMovedToRollback = yield* wasMovedToRollback(journal, run)
   const undoing = new Set(undoingParts(run).flatMap(({ kind, name }) => (kind === "run" ? name : [])))
   const { stoppedAt = Infinity } = currentUndoRecord(run) ?? {}
   return {
+    workflow,
     id,
     caller,
     status,
@@ -37,11 +63,11 @@ export const readAncestor = Effect.fnUntraced(function* (
     isPausedByParent: inbox.some(isPauseByParent),
     stoppedAt: isMovedToRollback ? visit.at : inbox.find(endsRun)?.at,
     gaveUpAt: (childId) => (undoing.has(childId) ? stoppedAt : undefined),
-    agenda: yield* readAgenda(journal, run, inbox, isStarting),
+    agenda,
     firstUndoableSeq: readLastFinalVisit(run),
     protectedChildren: isExecuting(run) ? waitsFor : []
   }
-})
+}
 
 const wasMovedToRollback = (journal: Journal, run: LoadedRun): Effect.Effect<boolean, JournalUnavailable> =>
   wasMovedFrom(run, run.visit.seq - 1)
@@ -52,12 +78,11 @@ const wasMovedToRollback = (journal: Journal, run: LoadedRun): Effect.Effect<boo
     : Effect.succeed(false)
 
 const readAgenda = Effect.fnUntraced(function* (
-  journal: Journal,
+  handlers: ReadingHandlers,
   run: LoadedRun,
-  inbox: ReadonlyArray<Message>,
   isStarting: boolean
 ): Effect.fn.Return<Agenda | undefined, JournalUnavailable> {
-  const { status, visit, waitsFor, workflow } = run
+  const { inbox, status, visit, waitsFor, workflow } = run
   const isUnloaded = !isExecuting(run)
   if ((status !== "running" && status !== "waiting") || !(isUnloaded || isStarting)) return undefined
   const checkpoint = parseCheckpoint(run.notes)
@@ -69,7 +94,7 @@ const readAgenda = Effect.fnUntraced(function* (
     lastEnd !== undefined ||
     firstBranchDeadline < Infinity ||
     (status === "running" && (isStarting || inbox.some(isSignal)))
-  const handler = needsHandler ? (yield* readHandlers(journal, workflow))(visit.place) : undefined
+  const handler = needsHandler ? (yield* handlers)(visit.place) : undefined
   const signalNames =
     status === "waiting" ? waitsFor : [...(handler?.hears ?? []), ...Object.values(handler?.branchSignals ?? {})]
   const hasUnstoredTimer = checkpoint.heard === undefined && handler?.policies.some(({ kind }) => kind === "after")

@@ -1,6 +1,6 @@
 /** Runs the index search from `backends/list.ts` on SQLite, to list the runs that match a filter. */
 import { Effect } from "effect"
-import type { RunFilter } from "../../../journal/Journal.ts"
+import type { SharedFilter } from "../../../journal/shortcuts.ts"
 import {
   filterCondition,
   findKeys,
@@ -10,7 +10,8 @@ import {
   type ScanResult,
   scanQueries,
   type Tables,
-  workflowsQuery
+  workflowsQuery,
+  workflowsToSearch
 } from "../../list.ts"
 import type { Sql, Value } from "./Sql.ts"
 
@@ -18,8 +19,13 @@ type Connection = Pick<Sql, "prepare">
 
 const tables: Tables = { schema: "main", ownedCondition: "held = 1", unownedCondition: "held = 0" }
 
-export const listKeys = (db: Connection, filter: RunFilter, before: number, limit: number): ReadonlyArray<number> => {
-  const workflows = filter.workflow === undefined ? listWorkflows(db) : [filter.workflow]
+export const listKeys = (
+  db: Connection,
+  filter: SharedFilter,
+  before: number,
+  limit: number
+): ReadonlyArray<number> => {
+  const workflows = workflowsToSearch(filter) ?? listWorkflows(db)
   const scanners = new Map<Index, ReturnType<typeof prepareScanner>>()
   const scannerFor = (index: Index) => {
     const scanner = scanners.get(index) ?? prepareScanner(db, index, filter, limit)
@@ -35,7 +41,7 @@ export const listKeys = (db: Connection, filter: RunFilter, before: number, limi
 const prepareScanner = (
   db: Connection,
   index: Index,
-  filter: RunFilter,
+  filter: SharedFilter,
   limit: number
 ): ((range: IndexRange, maxRows: number) => ScanResult) => {
   const values = index.conditions.map((_, i) => `?${i + 1}`)

@@ -1,0 +1,53 @@
+/** Implements `journal/shortcuts.ts` for PostgreSQL. */
+import { Clock, Effect } from "effect"
+import { openStatuses, runStatuses } from "../../../core/base/status.ts"
+import type { Shortcuts } from "../../journal/shortcuts.ts"
+import type { ClockCheck } from "./ClockCheck.ts"
+import { type Executor, runQuery } from "./connection.ts"
+import { runLargeQuery } from "./largeRows.ts"
+import { countRuns, makeQueries } from "./queries.ts"
+import { quoteIdentifier } from "./quoting.ts"
+import { fromServed, type RunRow, toRun } from "./rows.ts"
+import type { Statements } from "./statements.ts"
+
+interface DueRow {
+  readonly workflow: string
+  readonly wake_at: number
+  readonly server_time: number
+}
+
+export const makeShortcuts = (
+  client: Executor,
+  schema: string,
+  sql: () => Statements,
+  clockCheck: ClockCheck
+): Shortcuts => ({
+  dueTimes: (served) =>
+    Clock.clockWith((clock) => {
+      const now = clock.currentTimeMillisUnsafe()
+      const withClockSkew = ({ server_time, wake_at }: DueRow): number =>
+        wake_at + (clockCheck.isCustom(clock) ? 0 : Math.max(0, now - server_time))
+      return Effect.map(
+        runQuery<DueRow>(client, sql().dueTimes, ...fromServed(served)),
+        (rows) => new Map(rows.map((row) => [row.workflow, withClockSkew(row)]))
+      )
+    }),
+
+  ancestry: (run, isRecursive) =>
+    Effect.map(runLargeQuery<{ loaded: RunRow }>(client, sql().ancestry, run, isRecursive), (rows) =>
+      rows.map(({ loaded }) => toRun(loaded))
+    ),
+
+  runsWithDeadLetters: (workflow) =>
+    Effect.map(runQuery<{ n: number }>(client, sql().withDeadLetters, workflow, openStatuses), (rows) =>
+      rows.map(({ n }) => n)
+    ),
+
+  listAcross: (filter, before, limit) => makeQueries(client, schema, sql).list(filter, before, limit, true),
+
+  countAcross: (workflows, limit) => countRuns(client, quoteIdentifier(schema), workflows, runStatuses, { limit }),
+
+  askOthersToPoll: (workflows) => runQuery(client, sql().askOthersToPoll, workflows),
+
+  recordsHandlers: true
+})

@@ -1,0 +1,46 @@
+/** Implements `journal/shortcuts.ts` for SQLite. */
+import { isEnded, openStatuses, type RunStatus, runStatuses } from "../../../../core/base/status.ts"
+import type { LoadedRun } from "../../../journal/Journal.ts"
+import type { Shortcuts } from "../../../journal/shortcuts.ts"
+import type { SqliteHost } from "./journalMethods.ts"
+import { queryAll } from "./Sql.ts"
+
+export const makeShortcuts = ({
+  database,
+  operations: { inboxes, ownership, reader, tables }
+}: Pick<SqliteHost, "database" | "operations">): Shortcuts => ({
+  dueTimes: (served) => database.read(() => ownership.dueTimes(served)),
+
+  ancestry: (key, isRecursive) =>
+    database.read(() => {
+      const runs: Array<LoadedRun> = []
+      for (let row = tables.row(key); row !== undefined; ) {
+        runs.push({ ...reader.load(row, true), inbox: inboxes.inbox([row.n]) })
+        row = isRecursive && row.caller !== null && !isEnded(row.status) ? tables.row(row.caller) : undefined
+      }
+      return runs
+    }),
+
+  runsWithDeadLetters: (workflow) =>
+    database.read(() =>
+      openStatuses.flatMap((status) =>
+        queryAll<{ n: number }>(tables.sql.withDeadLetters, workflow, status).map(({ n }) => n)
+      )
+    ),
+
+  listAcross: (filter, before, limit) => database.read(() => reader.list(filter, before ?? Infinity, limit, true)),
+
+  countAcross: (workflows, limit) => {
+    const count = (status: RunStatus): number =>
+      workflows.reduce(
+        (sum, workflow) => sum + reader.count(workflow, status, undefined, Infinity, limit - sum).count,
+        0
+      )
+    return database.read(() =>
+      Object.fromEntries(runStatuses.map((status) => [status, count(status)] as const).filter(([, runs]) => runs > 0))
+    )
+  },
+
+  // Only one process executes runs at a time, so old and new handlers never take turns.
+  recordsHandlers: false
+})
