@@ -1,0 +1,206 @@
+/**
+ * Loads one page of the dashboard's list. An open page repeats this twice a second, so workflows in the same journal
+ * share one query where they can. The resulting lists are merged, and each has its own cursor for the next page.
+ */
+import { Array, Clock, DateTime, Effect, Option } from "effect"
+import { type RunStatus, runStatuses } from "../../core/base/status.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import type { Client } from "../../durable/client/Client.ts"
+import type { RunFilter } from "../../durable/client/DurableRun.ts"
+import type { Counts, LoadedRun } from "../../durable/journal/Journal.ts"
+import { shortcuts } from "../../durable/journal/shortcuts.ts"
+import {
+  errorContains,
+  parseFilter,
+  readReasonSearch,
+  restrictStatuses,
+  statusesWithReason,
+  statusesWithRetry
+} from "./filter.ts"
+import { isFiltered } from "./listActions.ts"
+import { type ListEntry, rootOrigin } from "./runTrees.ts"
+import type { JournalEffect } from "./Site.ts"
+
+export const pageSize = 50
+
+/** Counting stops at this many runs per status, to keep the query fast. */
+export const maxCounted = 10_000
+
+/**
+ * When the operator searches by error message, at most this many runs per `Scan` are read for one page, because an
+ * open page repeats the search every second.
+ */
+const maxSearchedRuns = 1000
+
+/**
+ * Child runs do not get rows of their own, so filling a page can take many runs. At most this many are loaded per
+ * `Scan`.
+ */
+const maxRunsWithChildren = 500
+
+/** A list of runs that is read page by page. */
+interface Scan {
+  /** The query parameter that says where the previous page ended. */
+  readonly cursor: string
+  cursorAt(run: LoadedRun): string
+  read(after: string | undefined, limit: number): JournalEffect<ReadonlyArray<LoadedRun>>
+  clientOf(run: LoadedRun): Client
+}
+
+interface Selection extends Pick<Scan, "cursor"> {
+  readonly client: Client
+  readonly filter: RunFilter<AnyDefinition>
+}
+
+interface RunList {
+  readonly scan: Scan
+  readonly listed: ReadonlyArray<ListEntry>
+  /** Whether the list may have older runs that did not fit on the page. */
+  readonly isTruncated: boolean
+  /** The last run scanned, if a search by error message reached its limit before filling the page. */
+  readonly searchedTo: LoadedRun | undefined
+}
+
+const groupByJournal = <A>(items: ReadonlyArray<A>, clientOf: (item: A) => Client): ReadonlyArray<ReadonlyArray<A>> =>
+  [...new Set(items.map((item) => clientOf(item).journal))].map((journal) =>
+    items.filter((item) => clientOf(item).journal === journal)
+  )
+
+export const countRuns = (clients: ReadonlyArray<Client>): JournalEffect<ReadonlyArray<Counts>> =>
+  Effect.all(
+    groupByJournal(clients, (client) => client).flatMap((group) => {
+      const [{ journal }, names] = [group[0]!, group.map(({ graph }) => graph.name)]
+      const counting = names.length > 1 ? shortcuts.get(journal)?.countAcross(names, maxCounted) : undefined
+      return counting ?? names.map((name) => journal.counts(name, runStatuses, { limit: maxCounted }))
+    })
+  )
+
+export const loadLists = (
+  clients: ReadonlyArray<Client>,
+  query: URLSearchParams
+): JournalEffect<ReadonlyArray<RunList>> => {
+  const select = (suffix: string, statuses?: ReadonlyArray<RunStatus>): ReadonlyArray<Selection> =>
+    clients.flatMap((client) => {
+      const filter = Option.getOrUndefined(parseFilter(client, query))
+      const status = filter && statuses ? restrictStatuses(filter, statuses) : filter?.status
+      if (filter === undefined || status?.length === 0) return []
+      return { client, filter: { ...filter, status }, cursor: cursorParameter(client.graph.name) + suffix }
+    })
+  // A search by error reads each workflow's failures separately, or thousands of other runs would hide an older one.
+  const scans =
+    readReasonSearch(query) === ""
+      ? combineScans(select(""), query)
+      : [...select("", statusesWithReason).map(scanOne), ...combineScans(select("/retrying", statusesWithRetry), query)]
+  return Effect.forEach(scans, (scan) => loadList(scan, query))
+}
+
+const scanOne = ({ client, cursor, filter }: Selection): Scan => {
+  const read: Scan["read"] = (after, limit) =>
+    // If the run that the cursor names has been deleted, start again from the first page.
+    Effect.catchTag(client.list({ ...filter, after, limit }, true), "RunNotFound", () => read(undefined, limit))
+  return { cursor, read, cursorAt: ({ id }) => id, clientOf: () => client }
+}
+
+const combineScans = (selections: ReadonlyArray<Selection>, query: URLSearchParams): ReadonlyArray<Scan> => {
+  // A workflow is read alone if the link has a cursor for it, or if a migration has renamed the selected state.
+  const groupOf = ({ client, cursor, filter }: Selection): string =>
+    query.has(cursor) || (filter.state !== undefined && client.migrations.placesBefore(filter.state).length > 1)
+      ? cursor
+      : JSON.stringify(client.toStoredFilter(filter))
+  return groupByJournal(selections, ({ client }) => client)
+    .flatMap((inJournal) => Object.values(Array.groupBy(inJournal, groupOf)))
+    .flatMap((group): Scan | ReadonlyArray<Scan> => {
+      const [{ client, cursor, filter }] = group
+      const listAcross = shortcuts.get(client.journal)?.listAcross
+      if (listAcross === undefined || group.length === 1) return group.map(scanOne)
+      const clients = new Map(group.map(({ client }) => [client.graph.name, client]))
+      const shared = { ...client.toStoredFilter(filter), workflows: [...clients.keys()] }
+      return {
+        cursor: `${cursor}/all`,
+        cursorAt: ({ key }) => String(key),
+        read: (after = "", limit) => listAcross(shared, /^\d{1,15}$/.test(after) ? Number(after) : undefined, limit),
+        clientOf: ({ workflow }) => clients.get(workflow)!
+      }
+    })
+}
+
+/** Loads one page of runs, plus one extra run to tell whether there is another page. */
+const loadList = (scan: Scan, query: URLSearchParams): JournalEffect<RunList> =>
+  Effect.gen(function* () {
+    // With a filter, children are not collapsed, because a bulk action would change every match and the operator should
+    // see them all.
+    const collapsesChildren = !isFiltered(query) && !query.get("workflow")
+    const isFolded = ({ caller }: LoadedRun): boolean => collapsesChildren && caller !== undefined
+    const searchText = readReasonSearch(query)
+    let limit = searchText === "" ? pageSize + 1 : maxSearchedRuns
+    const scanned = [...(yield* scan.read(query.get(scan.cursor) ?? undefined, limit))]
+    while (
+      scanned.length === limit &&
+      limit < maxRunsWithChildren &&
+      scanned.filter((run) => !isFolded(run)).length <= pageSize
+    ) {
+      limit = Math.min(2 * limit, maxRunsWithChildren)
+      scanned.push(...(yield* scan.read(scan.cursorAt(scanned.at(-1)!), limit - scanned.length)))
+    }
+    const now = yield* Clock.currentTimeMillis
+    const runs =
+      searchText === ""
+        ? scanned
+        : scanned.filter((run) => errorContains(scan.clientOf(run), run, searchText, now)).slice(0, pageSize + 1)
+    const entries = new Map<LoadedRun, ListEntry>()
+    for (const client of new Set(runs.map(scan.clientOf))) {
+      const own = runs.filter((run) => scan.clientOf(run) === client)
+      for (const [loaded, run] of Array.zip(own, yield* client.view<AnyDefinition>(own)))
+        entries.set(loaded, {
+          workflow: client.graph.name,
+          run,
+          loaded,
+          origin: rootOrigin(loaded),
+          isFolded: isFolded(loaded)
+        })
+    }
+    const [hasMore, isFull] = [scanned.length === limit, runs.length > pageSize]
+    return {
+      scan,
+      listed: runs.map((run) => entries.get(run)!),
+      isTruncated: hasMore && isFull,
+      searchedTo: hasMore && !isFull ? scanned.at(-1) : undefined
+    }
+  })
+
+/**
+ * Merges the lists of runs, newest first. Merging stops at the end of a partly loaded list, because its
+ * unloaded runs may be newer than the runs left in other lists.
+ */
+export const mergeNewestFirst = (lists: ReadonlyArray<RunList>): ReadonlyArray<ListEntry> => {
+  const iterators = lists.map(({ listed }) => listed.values())
+  const heads = iterators.map((list) => list.next().value)
+  const found: Array<ListEntry> = []
+  while (!lists.some(({ isTruncated }, index) => isTruncated && heads[index] === undefined)) {
+    const times = heads.map((head) =>
+      head === undefined ? Number.NEGATIVE_INFINITY : DateTime.toEpochMillis(head.run.startedAt)
+    )
+    const first = times.indexOf(Math.max(...times))
+    const head = heads[first]
+    if (head === undefined) break
+    found.push(head)
+    heads[first] = iterators[first]!.next().value
+  }
+  return found
+}
+
+export const cursorParameter = (workflow: string): string => `after.${workflow}`
+
+export const nextPage = (
+  query: URLSearchParams,
+  shownRuns: ReadonlyArray<ListEntry>,
+  lists: ReadonlyArray<RunList>
+): URLSearchParams => {
+  const next = new URLSearchParams(query)
+  for (const { listed, scan, searchedTo } of lists) {
+    const shown = listed.filter((entry) => shownRuns.includes(entry))
+    const last = (shown.length === listed.length ? searchedTo : undefined) ?? shown.at(-1)?.loaded
+    if (last !== undefined) next.set(scan.cursor, scan.cursorAt(last))
+  }
+  return next
+}
