@@ -19,6 +19,7 @@ import { startAddress } from "../test/durable/address.ts"
 import { startPooler } from "../test/durable/pooler.ts"
 import { startServer } from "../test/durable/server.ts"
 import type { Load } from "./byHand.ts"
+import { measureCapacity } from "./capacity.ts"
 import { now, type Settings, type Task, type WorkerMessage } from "./clusterProcess.ts"
 import { formatSpread } from "./cost.ts"
 import type { peers } from "./peers.ts"
@@ -428,6 +429,7 @@ const tables = {
   "five states": fiveStates,
   peers: againstOtherEngines,
   "async functions": () => withAsyncFunctions(postgres.url, rounds),
+  capacity: () => measureCapacity(postgres.url, serverTime),
   parked,
   growth,
   takeover,

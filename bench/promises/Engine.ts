@@ -19,6 +19,8 @@ export interface Engine {
   five(id: string): Promise<number>
   /** Sets up the workflow that waits for signals. This is separate so that it is not counted in the cold start. */
   waiters(): Promise<Waiters>
+  /** Serves this many more workflows. An engine that does not poll by workflow need not implement it. */
+  addWorkflows?(count: number): Promise<void>
   close(): Promise<void>
 }
 

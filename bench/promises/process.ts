@@ -73,6 +73,10 @@ const tasks = {
     const millis = await runUntil(performance.now() + duration)
     return { millis, runs: millis.length }
   },
+  addWorkflows: async (count: number): Promise<Measured> => {
+    await engine.addWorkflows?.(count)
+    return { millis: [], runs: 0 }
+  },
   park: async (runs: number): Promise<Measured> => {
     waiters ??= await engine.waiters()
     for (const id of Array.from({ length: runs }, nextId)) parked.set(id, await waiters.park(id))

@@ -51,6 +51,18 @@ export const start: Start = async (url, step) => {
         }
       }
     },
+    addWorkflows: async (count) => {
+      for (let n = 0; n < count; n++) {
+        // The cast only satisfies the builder, which expects a literal name.
+        class Other extends Workflow.define(`Other${n}` as "Other")
+          .state("Work", z.int(), ["Done"])
+          .exit("Done")
+          .start("Work") {}
+        const runs = await open(Other.implement({ Work: ({ to }) => to.Done() }), { journal })
+        await runs.start(0, { delay: "1 day" })
+        opened.unshift(runs)
+      }
+    },
     close: async () => {
       for (const runs of opened) await runs.close()
     }

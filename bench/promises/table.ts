@@ -139,6 +139,11 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
     }
   // A round of signals lasts under a second, so a brief change in the machine's speed can decide its ratio.
   const signalRounds = scaled(5 * rounds)
+  const fromAnotherProcess = async (what: string, moreWorkflows: number): Promise<Row> => {
+    const compared = engines.filter((engine) => engine !== "byHand")
+    for (const engine of compared) await perform(engine, "addWorkflows", moreWorkflows)
+    return compare(what, ["at most", 2.5], signalRounds, signals("signalFromAnotherProcess"), compared)
+  }
   try {
     for (const engine of engines) await server.query(`create database "${engine}"`)
     // The warm-up round creates the tables, so that is not part of the startup time.
@@ -174,13 +179,8 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
         signalRounds,
         signals("signal", ({ millis }) => Math.max(...millis))
       ),
-      await compare(
-        "signal from another process: ms",
-        ["at most", 2.5],
-        signalRounds,
-        signals("signalFromAnotherProcess"),
-        engines.filter((engine) => engine !== "byHand")
-      ),
+      await fromAnotherProcess("signal from another process: ms", 0),
+      await fromAnotherProcess("the same with 50 workflows: ms", 48),
       cold
     ]
   } finally {
