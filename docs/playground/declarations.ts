@@ -13,6 +13,17 @@ const pathOnDisk = (path: string): string => join(root, path.replace(sluiceFolde
 const fileExists = (path: string): boolean =>
   path.lastIndexOf("/node_modules/") === 0 && ts.sys.fileExists(pathOnDisk(path))
 
+/** Whether a file belongs to the part of Sluice that a program in the playground can see. */
+const hasHovers = (path: string): boolean =>
+  path.startsWith(sluiceFolder) &&
+  !/\/(encoding|engine|journal|observe|operate|postgres|records|scheduler|sqlite|testing|worker\/\w+)\//.test(path)
+
+/** A hover shows only a comment's first paragraph. Completions need `@deprecated`, to leave out the old names. */
+const withShortComments = (text: string): string =>
+  text.replace(/\/\*\*.*?\*\//gs, (comment) =>
+    comment.includes("@deprecated") ? comment : comment.replace(/\n *\*\n.*/s, " */")
+  )
+
 /** Returns every file that TypeScript reads for a program with these imports, keyed by its path in the browser. */
 export const collectDeclarations = (imports: ReadonlyArray<string>): Record<string, string> => {
   const files: Record<string, string> = {}
@@ -32,8 +43,9 @@ export const collectDeclarations = (imports: ReadonlyArray<string>): Record<stri
       const text = readFile(path)
       if (text === undefined) return undefined
       const file = ts.createSourceFile(path, text, options)
-      // Comments make up most of Effect's declarations. To keep the download small, only Sluice's are kept for hovers.
-      if (path in files && !path.startsWith(sluiceFolder)) files[path] = printer.printFile(file)
+      // Comments make up most of Effect's declarations. To keep the download small, only those for hovers are kept.
+      if (path in files)
+        files[path] = (hasHovers(path) ? withShortComments(text) : printer.printFile(file)).replace(/^ +/gm, "")
       return file
     },
     getDefaultLibFileName: () => `${libFolder}/lib.d.ts`,

@@ -9,8 +9,10 @@ const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html",
   ".js": "text/javascript",
   ".json": "application/json",
+  ".md": "text/markdown",
   ".mjs": "text/javascript",
   ".png": "image/png",
+  ".txt": "text/plain",
   ".woff2": "font/woff2"
 }
 
@@ -26,7 +28,8 @@ export const serveSite = async (folder: string, port: number, base = "/"): Promi
   const server = createServer(({ url = "/" }, response) => {
     const name = url.replace(/\?.*/, "").replace(/\/$/, "/index.html")
     const file = files.get(name)
-    if (file === undefined) response.writeHead(404).end("Not found")
+    if (files.has(`${name}/index.html`)) response.writeHead(302, { location: url.replace(name, `${name}/`) }).end()
+    else if (file === undefined) response.writeHead(404).end("Not found")
     else response.writeHead(200, { "content-type": `${contentTypes[extname(name)]}; charset=utf-8` }).end(file)
   })
   await once(server.listen(port, "127.0.0.1"), "listening")

@@ -7,6 +7,7 @@ import { createInterface } from "node:readline"
 import { AxeBuilder } from "@axe-core/playwright"
 import { type Browser, chromium, type Page, type Route } from "playwright-core"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { readGuidePrograms } from "../../docs/playground/guide.ts"
 import { hasEnded, kill } from "../support/children.ts"
 import {
   brokenSource,
@@ -33,7 +34,7 @@ const pageErrors: Array<Error> = []
 const startPlayground = async (): Promise<string> => {
   clone = realpathSync(mkdtempSync(join(tmpdir(), "sluice-playground-")))
   const filter = (path: string) => !["dist", "node_modules"].includes(basename(path))
-  for (const path of [".ci", "docs/playground", "package.json", "src", "tsconfig.json"])
+  for (const path of [".ci", "docs/guide", "docs/playground", "package.json", "src", "tsconfig.json"])
     cpSync(join(root, path), join(clone, path), { recursive: true, filter })
   // The editor's packages are installed for real. Downloading the repository's tools again would take too long.
   symlinkSync(join(root, "node_modules"), join(clone, "node_modules"), "dir")
@@ -275,6 +276,94 @@ describe("running the user's code", () => {
     await page.locator("#timeline svg", { hasText: "Spin" }).waitFor()
     await click(page, "Stop")
     await waitForRun(page, "Stopped")
+  })
+})
+
+describe("the guide's programs in the playground", () => {
+  /** The end of each page's output. */
+  const outputs: Readonly<Record<string, string>> = {
+    agents: "2 Kept",
+    "child-workflows": '"signed by Ada"}\n["Delivered"]',
+    effect: '{"_tag":"Unpaid","payload":"too much"}',
+    money: "/1\nShipped",
+    parallel: 'sea: too slow\n{"_tag":"Quoted","payload":700}',
+    retries: '{"_tag":"Paid","payload":"receipt-7"}',
+    rules: '"Delivered"',
+    sagas: '/0\n{"_tag":"Cancelled","payload":"too heavy"}',
+    signals: "wrong code\nthanks\nConfirmed",
+    start: "lamp, approved by Ada",
+    states: "Shipped to Ada\nRefused: the cart is empty"
+  }
+  const programs = readGuidePrograms()
+
+  it("every page that needs no process or test runner is offered, in each of its versions", () => {
+    const expected = Object.keys(outputs).flatMap((name) => (name === "effect" ? name : [name, `${name}-effect`]))
+    expect(programs.map(({ fragment }) => fragment).sort()).toEqual(expected.map((name) => `#guide=${name}`).sort())
+  })
+
+  it.each(programs)("a program compiles, runs and is drawn (program: $fragment)", async (program) => {
+    await page.goto(url + program.fragment)
+    await page.getByRole("button", { name: program.title, exact: true, pressed: true }).waitFor()
+    await waitForCompiler(page, /error/)
+    expect(await textOf("#problems")).toBe("")
+    if (program.source.includes("export const buttons")) await click(page, "Approve")
+    await page.locator("#run-status", { hasText: /Finished|Ended|Failed/ }).waitFor()
+    expect(await textOf("#output")).toContain(outputs[basename(program.page)])
+    expect(await page.locator("#diagram svg").count()).toBe(1)
+  })
+})
+
+describe("saving and sharing a program", () => {
+  const source = 'console.log("Grüße → 世界 ???>>>")'
+
+  const share = async (): Promise<string> => {
+    await click(page, "Saga")
+    await replaceProgram(page, source)
+    await click(page, "Share")
+    return (await page.getByRole("link", { name: "link to this program" }).getAttribute("href"))!
+  }
+
+  const expectNoRun = async (): Promise<void> => {
+    await waitForCompiler(page, "No errors")
+    // The compiler answers in order, so a run that the check had requested would start before this hover appears.
+    await page.mouse.move(0, 0)
+    await page.getByRole("textbox").getByText("log", { exact: true }).hover()
+    await page.locator(".hover").waitFor()
+    expect([await textOf("#run-status"), await textOf("#output")]).toEqual(["Not started", ""])
+  }
+
+  it("an edited example is still open after a reload, and Reset discards the saved edits", async () => {
+    await click(page, "Rule")
+    await replaceProgram(page, "// my draft")
+    await page.reload()
+    expect(await page.getByRole("textbox").textContent()).toBe("// my draft")
+    await click(page, "Reset")
+    await page.reload()
+    expect(await page.getByRole("textbox").textContent()).toContain("The compiler checks")
+  })
+
+  it("a shared program does not run until Run is pressed, even after an edit, a reload or Reset", async () => {
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"])
+    const link = await share()
+    expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(link)
+    await page.goto(link)
+    await page.getByText("This program came from a link").waitFor()
+    await expectNoRun()
+    await replaceProgram(page, `${source} // edited`)
+    await expectNoRun()
+    await page.reload()
+    await expectNoRun()
+    expect(await page.getByRole("textbox").textContent()).toBe(`${source} // edited`)
+    await click(page, "Reset")
+    await expectNoRun()
+    await click(page, "Run")
+    await waitForOutput("Grüße → 世界 ???>>>")
+  })
+
+  it("a link that was cut off opens the first example, and says so", async () => {
+    await page.goto((await share()).slice(0, -4))
+    await page.getByText("The link is incomplete").waitFor()
+    expect(await textOf("[aria-pressed=true]")).toBe("Race")
   })
 })
 

@@ -1,23 +1,27 @@
-/** The page's entry point. After each edit, it checks the program, and runs it if it compiles. */
+/** The page's entry point. After each edit, it checks the program, and runs it if it compiles and is trusted. */
 import { type Diagnostic, linter } from "@codemirror/lint"
 import { EditorState, type Text } from "@codemirror/state"
 import { EditorView } from "@codemirror/view"
 import { byId, element } from "./dom.ts"
+import { loadDraft, saveDraft } from "./drafts.ts"
 import { editorExtensions } from "./editor.ts"
 import type { BuildInfo, Example, Problem } from "./protocol.ts"
 import { clearRun, startRun } from "./results.ts"
+import { fragmentOf, sourceIn } from "./sharing.ts"
 import { type AskCompiler, loadWorkers } from "./workers.ts"
 
 /** The build replaces this name with its value. */
 declare const buildInfo: BuildInfo
 
-const { downloadBytes, examples } = buildInfo
+const { downloadBytes, examples, guidePrograms, manualUrl } = buildInfo
 const progress = byId("progress")
 
 const showStatus = (kind: "busy" | "ok" | "error", text: string): void => {
   document.body.dataset.status = kind
   byId("compiler-status").textContent = text
 }
+
+const showNotice = (...content: ReadonlyArray<Node | string>): void => byId("notice").replaceChildren(...content)
 
 const showFailure = (error: unknown): void => {
   progress.hidden = true
@@ -39,10 +43,16 @@ workers.then(() => {
 const askCompiler: AskCompiler = async (method, source, position) =>
   (await workers).askCompiler(method, source, position)
 
+let currentExample: Example | undefined
+
+/** The programs that may run without being asked to. A shared program joins them when the reader presses Run. */
+const trusted = new Set([...examples, ...guidePrograms].map(({ fragment }) => fragment))
+
 /** The version of the program that was run last. */
 let lastRun: Text | undefined
 
 const run = async (): Promise<void> => {
+  if (!trusted.has(currentExample!.fragment)) return
   const { doc } = editor.state
   lastRun = doc
   const code = await askCompiler("emit", doc.toString())
@@ -79,40 +89,99 @@ const showChecking = (): void => {
   if (progress.hidden) showStatus("busy", "Checking…")
 }
 
+const onEdit = (source: string): void => {
+  showChecking()
+  if (saveDraft(currentExample!, source)) showNotice()
+  else showNotice("This browser cannot save your edits. To keep them, press Share.")
+}
+
 const extensions = [
   editorExtensions(askCompiler),
   linter(check, { delay: 200 }),
-  EditorView.updateListener.of(({ docChanged }) => docChanged && showChecking())
+  EditorView.updateListener.of(({ docChanged, state }) => docChanged && onEdit(state.doc.toString()))
 ]
 const editor = new EditorView({ parent: byId("editor") })
 
-/** The editor's state for each example that was opened, so that switching between them loses no edits. */
-const drafts = new Map<Example, EditorState>()
-let currentExample: Example | undefined
+/** The editor's state for each program that was opened, by fragment, so that switching keeps the undo history. */
+const editorStates = new Map<string, EditorState>()
 
-const open = (example: Example, draft?: EditorState): void => {
-  if (currentExample !== undefined) drafts.set(currentExample, editor.state)
-  currentExample = example
-  for (const [candidate, tab] of tabs) tab.ariaPressed = String(candidate === example)
-  editor.setState(draft ?? EditorState.create({ doc: example.source, extensions }))
+/** A program from the guide or from a link gets a tab beside the examples. */
+const tabs = new Map<string, HTMLElement>()
+
+const addTab = (example: Example): void => {
+  const onclick = (): void => {
+    if (example.fragment !== currentExample?.fragment) open(example)
+  }
+  tabs.set(example.fragment, byId("examples").appendChild(element("button", { onclick }, example.title)))
+}
+
+const showHeader = (example: Example): void => {
+  if (!tabs.has(example.fragment)) addTab(example)
+  for (const [fragment, tab] of tabs) tab.ariaPressed = String(fragment === example.fragment)
+  if (manualUrl === undefined) return
+  const link = byId("manual")
+  link.hidden = false
+  link.textContent = example.page === undefined ? "Manual" : "Back to the guide"
+  link.setAttribute("href", example.page === undefined ? manualUrl : `${manualUrl}${example.page}.html`)
+}
+
+const load = (state: EditorState): void => {
+  editor.setState(state)
   showProblems([])
+  showNotice()
   showChecking()
   lastRun = undefined
   workers.then(({ runner }) => clearRun(runner), showFailure)
   // An unchanged example is known to compile, so it need not wait for the check. The first check takes seconds.
-  if (draft === undefined) run().catch(showFailure)
+  if (state.doc.toString() === currentExample!.source) run().catch(showFailure)
 }
 
-const tabs = new Map(
-  examples.map((example) => {
-    const onclick = (): void => {
-      if (example !== currentExample) open(example, drafts.get(example))
-    }
-    return [example, element("button", { onclick }, example.title)]
-  })
-)
+const open = (example: Example): void => {
+  if (currentExample !== undefined) editorStates.set(currentExample.fragment, editor.state)
+  currentExample = example
+  history.replaceState(null, "", example.fragment)
+  showHeader(example)
+  byId("untrusted").hidden = trusted.has(example.fragment)
+  load(
+    editorStates.get(example.fragment) ?? EditorState.create({ doc: loadDraft(example) ?? example.source, extensions })
+  )
+  if (editor.state.doc.toString() !== example.source) showNotice("This program has your edits. Reset discards them.")
+}
 
-byId("examples").append(...tabs.values())
-byId("run").onclick = () => run().catch(showFailure)
-byId("reset").onclick = () => open(currentExample!)
-open(examples[0]!)
+const openFromUrl = (): void => {
+  const fragment = location.hash
+  const source = sourceIn(fragment)
+  const example =
+    source === undefined
+      ? [...examples, ...guidePrograms].find((candidate) => candidate.fragment === fragment)
+      : { fragment, source, title: "Shared" }
+  open(example ?? examples[0]!)
+  if (example === undefined && fragment !== "")
+    showNotice("The link is incomplete or out of date, so this is the first example instead.")
+}
+
+const share = async (): Promise<void> => {
+  const { href } = new URL(fragmentOf(editor.state.doc.toString()), location.href)
+  const link = element("a", { href }, "link to this program")
+  try {
+    await navigator.clipboard.writeText(href)
+    showNotice("Copied a ", link, ".")
+  } catch {
+    showNotice("Copy this ", link, ".")
+  }
+}
+
+byId("run").onclick = () => {
+  trusted.add(currentExample!.fragment)
+  byId("untrusted").hidden = true
+  run().catch(showFailure)
+}
+byId("reset").onclick = () => {
+  const { source } = currentExample!
+  saveDraft(currentExample!, source)
+  load(EditorState.create({ doc: source, extensions }))
+}
+byId("share").onclick = share
+addEventListener("hashchange", openFromUrl)
+for (const example of examples) addTab(example)
+openFromUrl()

@@ -1,7 +1,15 @@
 /** What the build, the page and its two workers need to agree on. */
 
 /** The packages that a program may import. */
-export const importableModules = ["effect", "sluice", "ts-pattern", "zod"] as const
+export const importableModules = [
+  "effect",
+  "sluice",
+  "sluice/durable",
+  "sluice/durable/memory",
+  "sluice/promise",
+  "ts-pattern",
+  "zod"
+] as const
 
 /** The large files, which the page downloads itself in order to show progress. */
 export const downloads = { compiler: "compiler.js", declarations: "declarations.json", runner: "runner.js" } as const
@@ -9,10 +17,17 @@ export const downloads = { compiler: "compiler.js", declarations: "declarations.
 export interface Example {
   readonly title: string
   readonly source: string
+  /** The end of the URL that opens it, such as `#example=race`. */
+  readonly fragment: string
+  /** The page of the manual that it comes from, without an extension. */
+  readonly page?: string
 }
 
 export interface BuildInfo {
   readonly examples: ReadonlyArray<Example>
+  readonly guidePrograms: ReadonlyArray<Example>
+  /** Absent if the playground is built without the manual. */
+  readonly manualUrl: string | undefined
   /** The uncompressed size of all `downloads`. `Content-Length` cannot be used, because it counts compressed bytes. */
   readonly downloadBytes: number
 }

@@ -1,8 +1,11 @@
 /** A web worker that runs one program, and reports its output, diagram and timeline to the page. */
 import * as effect from "effect"
-import { Cause, Effect, Exit, Fiber, Formatter, Schema, Stream } from "effect"
+import { Cause, Effect, Exit, Fiber, Formatter, Predicate, Schema, Stream } from "effect"
 import * as sluice from "sluice"
 import * as Diagram from "sluice/diagram"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as promise from "sluice/promise"
 import * as Timeline from "sluice/timeline"
 import type { RunEvent } from "sluice/types"
 import * as pattern from "ts-pattern"
@@ -20,7 +23,15 @@ const maxOutputLines = 500
 const maxLineLength = 2000
 const maxEvents = 2000
 
-const modules: Record<(typeof importableModules)[number], unknown> = { effect, sluice, "ts-pattern": pattern, zod }
+const modules: Record<(typeof importableModules)[number], unknown> = {
+  effect,
+  sluice,
+  "sluice/durable": Durable,
+  "sluice/durable/memory": MemoryJournal,
+  "sluice/promise": promise,
+  "ts-pattern": pattern,
+  zod
+}
 
 const send = (message: FromRunner): void => postMessage(message)
 
@@ -56,17 +67,25 @@ const evaluate = async (code: string): Promise<Program> => {
   return exports as Program
 }
 
+const isWorkflow = (value: unknown): value is typeof example.workflow =>
+  Predicate.hasProperty(value, "graph") && Predicate.hasProperty(value, "step")
+
 let pressButton: ((label: string) => void) | undefined
 
 /** Runs a program, and returns its final status. */
 const run = Effect.fnUntraced(function* (code: string, widthPixels: number) {
-  const { buttons = {}, input, workflow } = yield* Effect.promise(() => evaluate(code))
+  const program = yield* Effect.promise(() => evaluate(code))
+  const { buttons = {}, input, workflow } = program
+  const direction = widthPixels < 500 ? "down" : "right"
   if (workflow === undefined) {
+    // The guide's programs export their workflows under other names, run them, and print the results.
+    const exported = Object.values(program).findLast(isWorkflow)
+    if (exported !== undefined) send({ _tag: "Diagram", svg: yield* Diagram.svg(exported, { direction }) })
+    if (exported !== undefined && outputLines > 0) return "Finished"
     print("To run a workflow, export it as `workflow`, and its input as `input`.")
     return "Nothing to run"
   }
 
-  const direction = widthPixels < 500 ? "down" : "right"
   const events: Array<RunEvent> = []
   let drawnEvent: RunEvent | undefined
   let drawnAt = 0
