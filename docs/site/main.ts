@@ -8,7 +8,9 @@ import { parseArgs } from "node:util"
 import { build } from "vitepress"
 import { buildSite as buildPlayground } from "../playground/build.ts"
 import { serveSite } from "../playground/serve.ts"
-import { root, writePages } from "./pages.ts"
+import { writeLlmsFiles } from "./llms.ts"
+import { writePages } from "./pages.ts"
+import { root } from "./repository.ts"
 
 const { values } = parseArgs({
   options: {
@@ -22,8 +24,9 @@ const pages = join(import.meta.dirname, ".cache/pages")
 const folder = join(import.meta.dirname, "dist")
 
 rmSync(pages, { recursive: true, force: true })
-writePages(pages)
+writePages(pages, base)
 await build(import.meta.dirname, { base, outDir: folder })
+writeLlmsFiles(folder, base)
 
 // Mermaid comes with a bundle for browsers, so the build need not spend time on bundling it.
 for (const path of ["mermaid.esm.min.mjs", "chunks/mermaid.esm.min"])
@@ -33,6 +36,6 @@ for (const path of ["mermaid.esm.min.mjs", "chunks/mermaid.esm.min"])
   })
 
 console.log("Building the playground…")
-await buildPlayground(join(folder, "playground"))
+await buildPlayground(join(folder, "playground"), base)
 if (values["build-only"]) console.log(`The site is in ${folder}`)
 else console.log(`The manual is at ${(await serveSite(folder, Number(values.port), base)).url} (Ctrl+C stops it)`)

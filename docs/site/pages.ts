@@ -2,32 +2,15 @@
  * Copies the manual for VitePress. The pages are written for GitHub, where a link may lead to a folder or a source
  * file, so each such target gets a page that shows its code.
  */
-import { cpSync, existsSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
-import { dirname, extname, join, posix, sep } from "node:path"
-import { fileURLToPath } from "node:url"
+import { cpSync } from "node:fs"
+import { extname, join, posix } from "node:path"
+import { type GuideProgram, readGuidePrograms } from "../playground/guide.ts"
+import { allPages } from "./contents.ts"
+import { findFiles, linksOf, read, readWithLinks, root, siteFileOf } from "./repository.ts"
+import { foldsToTabs } from "./tabs.ts"
+import { writeFile } from "./writeFile.ts"
 
-export const root: string = fileURLToPath(new URL("../..", import.meta.url))
-
-export const read = (path: string): string => readFileSync(join(root, path), "utf8")
-
-export const findFiles = (...patterns: ReadonlyArray<string>): Array<string> =>
-  globSync(patterns, { cwd: root, exclude: ["**/node_modules"] })
-    .map((path) => path.replaceAll(sep, "/"))
-    .filter((path) => statSync(join(root, path)).isFile())
-    .sort()
-
-/** Matches the path in a relative link. It also matches code blocks, so that they can be left alone. */
-const linkPattern = /^```.*?^```$|(?<=\]\()(?!https?:)([^)#\s]+)/gms
-
-/** Returns the targets of a page's links, as paths in the repository. */
-export const linksOf = (page: string): Array<string> =>
-  [...read(page).matchAll(linkPattern)].flatMap(([, link]) => (link ? posix.join(page, "..", link) : []))
-
-/** Returns the file that stands for a path of the repository on the site. */
-export const siteFileOf = (path: string): string => {
-  if (existsSync(join(root, path, "README.md"))) return posix.join(path, "index.md")
-  return /\.(md|png)$/.test(path) ? path.replace(/README\.md$/, "index.md") : `${path.replaceAll(".", "-")}.md`
-}
+const homePage = "docs/site/home.md"
 
 const codePage = (path: string): string => {
   const fence = "````"
@@ -38,20 +21,30 @@ const codePage = (path: string): string => {
   return ["---\nsearch: false\nnext: false\n---", `# ${path}`, ...sections].join("\n\n")
 }
 
-export const writePages = (folder: string): void => {
-  const write = (path: string, content: string): void => {
-    const file = join(folder, siteFileOf(path))
-    mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, content)
+/** Adds a link below a program's last file. With a target, the browser loads the page, which VitePress's router does not know. */
+const addPlaygroundLink = (markdown: string, { entry, fragment, variant }: GuideProgram, base: string): string => {
+  const end = markdown.indexOf("\n```\n", markdown.indexOf(`\`\`\`ts\n// ${entry}\n`)) + "\n```\n".length
+  const link = `<a href="${base}playground/${fragment}" target="_self">Open in playground</a>`
+  return `${markdown.slice(0, end)}\n<p class="playground-link" data-variant="${variant ?? "any"}">${link}</p>\n${markdown.slice(end)}`
+}
+
+export const writePages = (folder: string, base: string): void => {
+  const readForSite = (page: string): string => readWithLinks(page, (path) => `/${siteFileOf(path)}`)
+  const programs = readGuidePrograms()
+  for (const page of allPages) {
+    const markdown = programs
+      .filter((program) => `${program.page}.md` === page)
+      .reduce((text, program) => addPlaygroundLink(text, program, base), readForSite(page))
+    writeFile(join(folder, siteFileOf(page)), foldsToTabs(markdown))
   }
-  const pages = findFiles("README.md", "{docs,examples}/**/*.md")
-  for (const page of pages) {
-    const relink = (match: string, link: string | undefined): string =>
-      link === undefined ? match : `/${siteFileOf(posix.join(page, "..", link))}`
-    write(page, read(page).replace(linkPattern, relink))
-  }
-  for (const path of new Set(pages.flatMap(linksOf))) {
+
+  // A test compares the README's timeline with a real auction.
+  const [auction] = /^```text auction.*?^```$/ms.exec(read("README.md"))!
+  writeFile(join(folder, "index.md"), readForSite(homePage).replace("<!-- auction -->", auction))
+
+  for (const path of new Set([homePage, ...allPages].flatMap((page) => linksOf(page)))) {
     if (path.endsWith(".png")) cpSync(join(root, path), join(folder, path))
-    else if (!path.endsWith(".md") && !pages.includes(`${path}/README.md`)) write(path, codePage(path))
+    else if (!path.endsWith(".md") && !allPages.includes(`${path}/README.md`))
+      writeFile(join(folder, siteFileOf(path)), codePage(path))
   }
 }

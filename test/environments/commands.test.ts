@@ -23,7 +23,7 @@ it.each(["prepare", "build", "setup", "playground", "docs", ...examples])(
 )
 
 it("the docs, examples and source never suggest plain `npx sluice`, because without `--no` npx could download an unrelated package", () => {
-  const files = globSync("{docs,examples,src}/**/*.{md,ts}", { cwd: root, exclude: ["**/node_modules"] })
+  const files = globSync("{docs,examples,src}/**/*.{md,ts}", { cwd: root, exclude: ["**/node_modules", "**/dist"] })
   const downloads = (file: string) => /npx\s+((-y|--yes)\s+)?sluice/.test(readFileSync(join(root, file), "utf8"))
   expect(["README.md", ...files].filter(downloads)).toEqual([])
 })

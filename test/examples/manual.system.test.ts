@@ -1,16 +1,26 @@
 /** The manual's site, started with `npm run docs` in a fresh clone under a sub-path, and used in Chromium. */
 import { type ChildProcess, spawn } from "node:child_process"
 import { cpSync, globSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs"
+import { createRequire } from "node:module"
 import { tmpdir } from "node:os"
 import { basename, delimiter, dirname, join } from "node:path"
 import { createInterface } from "node:readline"
+import { AxeBuilder } from "@axe-core/playwright"
 import { type Browser, chromium, type Page } from "playwright-core"
-import { afterAll, afterEach, beforeAll, expect, it } from "vitest"
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest"
+import { readGuidePrograms } from "../../docs/playground/guide.ts"
+import { allPages, chapters } from "../../docs/site/contents.ts"
+import { siteFileOf } from "../../docs/site/repository.ts"
+import { miniSearch } from "../../docs/site/search.ts"
 import { hasEnded, kill } from "../support/children.ts"
 import { waitForRun } from "../support/playground.ts"
 import { findProgram } from "../support/programs.ts"
+import { controlQuestions, tuningQuestions } from "./searchQuestions.ts"
 
 const root = join(import.meta.dirname, "../..")
+
+const laptop = { width: 1366, height: 768 }
+const phone = { width: 390, height: 780 }
 
 let clone: string
 let server: ChildProcess
@@ -41,7 +51,7 @@ const startSite = async (): Promise<string> => {
 beforeAll(async () => {
   url = await startSite()
   browser = await chromium.launch({ executablePath: findProgram("chromium") })
-  page = await browser.newPage({ baseURL: url, viewport: { width: 1400, height: 900 } })
+  page = await (await browser.newContext({ baseURL: url, viewport: laptop })).newPage()
   page.setDefaultTimeout(120_000)
   page.on("pageerror", (error) => problems.push(error.message))
   page.on("response", (response) => response.ok() || problems.push(`${response.status()}: ${response.url()}`))
@@ -53,6 +63,8 @@ beforeAll(async () => {
     }
   )
 })
+
+beforeEach(() => page.setViewportSize(laptop))
 
 afterEach(() => expect(problems.splice(0)).toEqual([]))
 
@@ -86,14 +98,14 @@ it("a Mermaid block is drawn as a diagram after following a link in the sidebar"
   await page.locator("aside").getByRole("heading", { name: "Reference" }).click()
   await page.locator("aside").getByRole("link", { name: "Runs", exact: true }).click()
   const states = page.locator(".diagram svg .node")
-  await states.getByText("undoing").waitFor()
+  await states.getByText("blocked").waitFor()
   expect(await states.allTextContents()).toEqual(expect.arrayContaining(["running", "blocked", "done"]))
 })
 
 it("the sidebar lists every page of the manual once", async () => {
   await openGuide()
   const links = await page.locator("aside a").evaluateAll((all) => all.map((link) => link.getAttribute("href")))
-  const pages = globSync("{docs,examples}/**/*.md", { cwd: clone, exclude: ["**/node_modules"] })
+  const pages = globSync("{docs,examples}/**/*.md", { cwd: clone, exclude: ["**/node_modules", "docs/site"] })
   const expected = pages.map((path) => `/sub/path/${path.replace("README", "index").replace(/\.md$/, ".html")}`)
   expect(links.sort()).toEqual(expected.sort())
 })
@@ -106,8 +118,10 @@ it("every link on the site leads to an existing page and heading", () => {
   const links = [...pages].flatMap(([address, html]) =>
     Array.from(html.matchAll(/<a [^>]*?href="(?!https?:)([^"]+)"/g), ([, href]) => new URL(href!, address).href)
   )
+  const programs = readGuidePrograms().map(({ fragment }) => fragment)
   const isBroken = (link: string): boolean => {
     const [address, anchor] = link.split("#")
+    if (address === `${url}playground/` && anchor !== undefined) return !programs.includes(`#${anchor}`)
     const html = pages.get(address!.replace(/\/$/, "/index.html"))
     return html === undefined || (anchor !== undefined && !html.includes(`id="${decodeURIComponent(anchor)}"`))
   }
@@ -120,4 +134,159 @@ it("the navigation bar opens the playground, which runs its first example", asyn
   await page.getByRole("banner").getByRole("link", { name: "Playground" }).click()
   await waitForRun(page, "Ended at Shipped")
   expect(page.url()).toContain(`${url}playground/`)
+})
+
+it("the server redirects a folder's address without a slash", async () => {
+  expect((await fetch(`${url}playground?from=readme`)).url).toBe(`${url}playground/?from=readme`)
+})
+
+it.each([laptop, phone])(
+  "the landing page's first screen shows a mistake, its message and two links (width: $width)",
+  async (size) => {
+    await page.setViewportSize(size)
+    await page.goto("")
+    const parts = [
+      page.locator(".wrong .squiggle", { hasText: "Shipped" }),
+      page.locator(".message", { hasText: "Property 'Shipped' does not exist" }),
+      page.getByRole("link", { name: "Read the guide" }),
+      page.getByRole("link", { name: "Try the playground" })
+    ]
+    for (const part of parts) {
+      const { height, width, x, y } = (await part.boundingBox())!
+      expect(x + width).toBeLessThan(size.width)
+      expect(y + height).toBeLessThan(size.height)
+    }
+    expect(await page.locator(".timeline").textContent()).toContain("Slowpoke aborted")
+  }
+)
+
+it("no code scrolls sideways on a laptop, and no page or compiler message does on a phone", async () => {
+  const context = await browser.newContext({ baseURL: url, javaScriptEnabled: false })
+  const tab = await context.newPage()
+  await tab.goto("docs/guide/start.html")
+  const articles = allPages.map((path) => {
+    const html = readFileSync(join(clone, "docs/site/dist", siteFileOf(path).replace(/md$/, "html")), "utf8")
+    return { path, html: /<main.*?>(.*)<\/main>/s.exec(html)![1]!.replaceAll("data-variant", "data-visible") }
+  })
+  // Showing each article in one page is much faster than loading them all.
+  const overflowing = (selector: string): Promise<ReadonlyArray<string>> =>
+    tab.evaluate(
+      ({ articles, selector }) =>
+        articles.flatMap(({ html, path }) => {
+          document.querySelector("main")!.innerHTML = html
+          return [...document.querySelectorAll(selector)].some((box) => box.scrollWidth > box.clientWidth) ? path : []
+        }),
+      { articles, selector }
+    )
+  // A headless browser has no scroll bar, which takes up to 17 pixels.
+  await tab.setViewportSize({ ...laptop, width: laptop.width - 17 })
+  expect(await overflowing("html, pre")).toEqual([])
+  await tab.setViewportSize(phone)
+  expect(await overflowing("html, .message pre")).toEqual([])
+  await context.close()
+})
+
+it("the choice of Effect applies to every tab, to later pages and to the playground, which links back", async () => {
+  const visibleCode = async () => (await page.getByRole("tabpanel").allTextContents()).join()
+  await openGuide()
+  expect(await visibleCode()).not.toContain('from "effect"')
+  await page.getByRole("tab", { name: "Effect" }).last().click()
+  expect(await visibleCode()).toMatch(/Schema\.Struct.*Durable\.layer/s)
+  expect(await visibleCode()).not.toContain('from "zod"')
+
+  await page.goto("docs/guide/retries.html")
+  expect(await visibleCode()).toContain("class BankDown")
+  await page.getByRole("link", { name: "Open in playground" }).click()
+  expect(await page.getByRole("textbox").textContent()).toContain("class BankDown")
+  await page.getByRole("link", { name: "Back to the guide" }).click()
+  await page.getByRole("tab", { name: "Effect", selected: true }).press("ArrowLeft")
+  expect(page.url()).toBe(`${url}docs/guide/retries.html`)
+  expect(await visibleCode()).toContain('from "zod"')
+})
+
+it("the sidebar scrolls to the current page", async () => {
+  await page.goto("docs/reference/platforms.html")
+  await page.waitForFunction(() => document.querySelector(".VPSidebar")!.scrollTop > 0)
+  expect((await page.locator("aside .is-active").boundingBox())!.y).toBeLessThan(laptop.height)
+})
+
+it("the checklist has boxes to tick", async () => {
+  await page.goto("docs/production/checklist.html")
+  await page.getByRole("checkbox", { name: "Each wait has a deadline" }).check()
+  expect(await page.locator("main").textContent()).not.toContain("[ ]")
+})
+
+it("on a phone, a wide diagram has a name and keeps its labels legible", async () => {
+  await page.setViewportSize(phone)
+  await page.goto("docs/guide/rules.html")
+  const diagram = page.getByRole("figure", { name: "Diagram: Order" }).locator("svg")
+  expect(await diagram.evaluate((svg: SVGSVGElement) => 16 * svg.getScreenCTM()!.a)).toBeGreaterThan(11.5)
+})
+
+it.each(["light", "dark"] as const)(
+  "the landing page and the guide meet WCAG 2.1 AA (scheme: %s)",
+  async (colorScheme) => {
+    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" })
+    for (const path of ["", "docs/guide/states.html"]) {
+      await page.goto(path)
+      await page.locator(path === "" ? ".VPNavBarAppearance [title^=Switch]" : ".diagram svg").waitFor()
+      const { violations } = await new AxeBuilder({ page })
+        .setLegacyMode()
+        .withTags(["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"])
+        .analyze()
+      expect(violations.map(({ help, nodes }) => [path, help, nodes[0]?.html, nodes[0]?.failureSummary])).toEqual([])
+    }
+  }
+)
+
+it("`llms.txt` links to every page as Markdown, and `llms-full.txt` has the users' pages", async () => {
+  const get = async (path: string) => (await fetch(new URL(path, url))).text()
+  const links = Array.from((await get("llms.txt")).matchAll(/\]\((.+?\.md)\)/g), ([, link]) => link!)
+  expect(new Set(links)).toEqual(new Set(allPages.map((path) => `/sub/path/${path}`)))
+  for (const link of links) expect(await get(link)).toMatch(/^# /)
+  const full = await get("llms-full.txt")
+  for (const path of chapters.flatMap(({ pages }) => pages)) expect(full.includes(await get(path)), path).toBe(true)
+  expect(full).not.toContain("# Contributing")
+})
+
+describe("the built search index", () => {
+  let index: { search(query: string): ReadonlyArray<{ readonly id: string }> }
+  beforeAll(() => {
+    const require = createRequire(join(clone, "docs/site/main.ts"))
+    const [file] = globSync(join(clone, "docs/site/dist/assets/chunks/@localSearchIndexroot.*"))
+    index = require("minisearch").loadJSON(require(file!).default, {
+      ...miniSearch.options,
+      searchOptions: miniSearch.searchOptions
+    })
+  })
+
+  it.each([
+    { set: "tuning", questions: tuningQuestions, percent: 85 },
+    { set: "control", questions: controlQuestions, percent: 75 }
+  ])(
+    "the first three hits answer at least $percent percent of the questions, as keywords and as sentences (set: $set)",
+    ({ percent, questions }) => {
+      for (const form of [0, 1] as const) {
+        const missed = questions.filter(
+          (question) =>
+            !index
+              .search(question[form])
+              .slice(0, 3)
+              .some(({ id }) => question[2].test(id))
+        )
+        expect(missed.length, missed.map((question) => question[form]).join("; ")).toBeLessThanOrEqual(
+          questions.length * (1 - percent / 100)
+        )
+      }
+    }
+  )
+
+  it.each([
+    ["implement", "definitionimplement"],
+    [".state", "builderstate"],
+    [".retry", "taskretry"],
+    ["orders.start", "runsstart"]
+  ])("the first hit for a method is its section of the API reference (method: %s)", (query, anchor) => {
+    expect(index.search(query)[0]!.id.split("#")[1]).toBe(anchor)
+  })
 })

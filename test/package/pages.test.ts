@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, "../..")
 
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules"] })
+const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] })
 
 /** Returns the text of a page without its code blocks. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```$/gms, "")

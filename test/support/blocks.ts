@@ -35,7 +35,7 @@ const generated = "docs/reference/api/"
 export const blocksIn = (root: string): ReadonlyArray<Block> => {
   const read = (path: string) => readFileSync(join(root, path), "utf8")
   return [
-    ...globSync(["README.md", "docs/**/*.md"], { cwd: root, exclude: ["**/node_modules"] })
+    ...globSync(["README.md", "docs/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] })
       .filter((path) => !path.startsWith(generated))
       .flatMap((path) => blocksOf(path, read(path))),
     ...globSync("src/**/*.ts", { cwd: root }).flatMap((path) => blocksOf(path, docComments(read(path))))

@@ -1,63 +1,67 @@
-import { type DefaultTheme, defineConfig } from "vitepress"
-import { findFiles, linksOf, read, siteFileOf } from "../pages.ts"
+import { defineConfig, type Plugin } from "vitepress"
+import { backMatter, chapters } from "../contents.ts"
+import { read, siteFileOf, titleOf } from "../repository.ts"
+import { miniSearch, searchableText } from "../search.ts"
+import { slugify } from "../slugify.ts"
+import { codeBlocks, taskLists } from "./markdown.ts"
+import { restoreVariantScript } from "./theme/variant.ts"
 
-/** Lists a folder's pages in the order of their last links in `index`, whose table of contents comes at its end. */
-const section = (text: string, pattern: string, index: string): DefaultTheme.SidebarItem => {
-  const links = [index, ...linksOf(index)].map(siteFileOf)
-  const rankOf = (page: string): number => links.lastIndexOf(siteFileOf(page)) + 1 || links.length + 1
-  const items = findFiles(pattern)
-    .sort((one, other) => rankOf(one) - rankOf(other))
-    .map((page) => ({ text: /^# (.+)/m.exec(read(page))![1]!.replaceAll("`", ""), link: `/${siteFileOf(page)}` }))
-  return { text, items, collapsed: true }
+const icon =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#005f99"/><path d="M6 10h7v6h6v6h7" fill="none" stroke="#fff" stroke-width="3.5" stroke-linecap="round" stroke-linejoin="round"/></svg>'
+const iconUrl = `data:image/svg+xml,${encodeURIComponent(icon)}`
+
+/** The theme nests a button in the button of each sidebar group, which confuses screen readers. The outer one is enough. */
+const singleSidebarButtons: Plugin = {
+  name: "single-sidebar-buttons",
+  enforce: "pre",
+  transform: (code, id) =>
+    id.endsWith("/VPSidebarItem.vue")
+      ? code
+          .replace(/(?<=class="caret")[^>]*/, "")
+          .replace(':role="itemRole"', '$& :aria-expanded="item.items && !collapsed"')
+      : undefined
 }
-
-/** The manual's links use the anchors that GitHub generates. */
-const slugify = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N} _-]/gu, "")
-    .replaceAll(" ", "-")
 
 export default defineConfig({
   title: "Sluice",
   description: JSON.parse(read("package.json")).description,
   srcDir: ".cache/pages",
-  // Without an icon, browsers request one from outside the site.
-  head: [["link", { rel: "icon", href: "data:," }]],
+  head: [
+    ["link", { rel: "icon", href: iconUrl }],
+    ["script", {}, restoreVariantScript]
+  ],
   // The search index is one large chunk, which is loaded on the first search.
-  vite: { build: { chunkSizeWarningLimit: 2000 } },
+  vite: { build: { chunkSizeWarningLimit: 2000 }, plugins: [singleSidebarButtons] },
   markdown: {
     anchor: { slugify },
     // Braces are ordinary text on GitHub.
     attrs: { disable: true },
-    config: ({ renderer: { rules } }) => {
-      const renderCode = rules.fence!
-      rules.fence = (tokens, index, ...rest) => {
-        const { content, info } = tokens[index]!
-        return info === "mermaid"
-          ? `<Diagram source="${encodeURIComponent(content)}" />`
-          : renderCode(tokens, index, ...rest)
-      }
-    }
+    theme: { light: "github-light-high-contrast", dark: "github-dark-default" },
+    config: (markdown) => markdown.use(codeBlocks).use(taskLists)
   },
   themeConfig: {
-    search: { provider: "local", options: { detailedView: true } },
+    logo: { src: iconUrl, alt: "" },
+    search: {
+      provider: "local",
+      options: {
+        detailedView: true,
+        miniSearch,
+        _render: (source, env, markdown) => markdown.render(searchableText(env.relativePath, source), env)
+      }
+    },
     outline: [2, 3],
     nav: [
+      { text: "Overview", link: "/overview" },
       { text: "Guide", link: "/docs/guide/start" },
       { text: "Reference", link: "/docs/reference/" },
+      { text: "API", link: "/docs/reference/api/" },
       // With a target, the browser loads the page, which VitePress's router does not know.
       { text: "Playground", link: "/playground/", target: "_self" }
     ],
-    sidebar: [
-      { ...section("Guide", "docs/guide/*.md", "README.md"), collapsed: false },
-      section("Production", "docs/production/*.md", "README.md"),
-      section("Patterns", "docs/{cheat-sheet,recipes}.md", "README.md"),
-      section("Examples", "examples/**/*.md", "examples/README.md"),
-      section("Coming from", "docs/coming-from/*.md", "README.md"),
-      section("Reference", "docs/reference/*.md", "docs/reference/README.md"),
-      section("API", "docs/reference/api/*.md", "docs/reference/api/README.md"),
-      section("Project", "docs/!(cheat-sheet|recipes).md", "README.md")
-    ]
+    sidebar: [...chapters, ...backMatter].map(({ pages, title }) => ({
+      text: title,
+      items: pages.map((page) => ({ text: titleOf(page), link: `/${siteFileOf(page)}` })),
+      collapsed: title !== "Guide"
+    }))
   }
 })

@@ -1,30 +1,31 @@
-import { type Theme, useData, withBase } from "vitepress"
+import { onContentUpdated, type Theme } from "vitepress"
 import DefaultTheme from "vitepress/theme"
-import { defineComponent, h, onMounted, ref, watchEffect } from "vue"
+import { defineComponent, h } from "vue"
+import Hero from "../../hero.md"
+import { Diagram } from "./Diagram.ts"
+import { VariantTabs } from "./VariantTabs.ts"
 import "./style.css"
+import "./code.css"
+import "./home.css"
 
-let diagramCount = 0
+/** `scrollIntoView` would also move the place where the Tab key starts, past the link that skips to the content. */
+const revealCurrentLink = (): void => {
+  const top = document.querySelector(".VPSidebarItem.is-active")?.getBoundingClientRect().top
+  const marginPixels = 64
+  if (top !== undefined && (top < marginPixels || top > innerHeight - marginPixels))
+    document.querySelector(".VPSidebar")!.scrollTop += top - innerHeight / 2
+}
 
-/** Draws a Mermaid diagram from its URI-encoded source, and draws it again when the colour scheme changes. */
-const Diagram = defineComponent(
-  (props: { readonly source: string }) => {
-    const { isDark } = useData()
-    const svg = ref("")
-    const draw = async (source: string, theme: "dark" | "default"): Promise<void> => {
-      const url = withBase("/mermaid/mermaid.esm.min.mjs")
-      const { default: mermaid }: typeof import("mermaid") = await import(/* @vite-ignore */ url)
-      mermaid.initialize({ startOnLoad: false, theme })
-      svg.value = (await mermaid.render(`diagram-${diagramCount++}`, source)).svg
-    }
-    onMounted(() => watchEffect(() => draw(decodeURIComponent(props.source), isDark.value ? "dark" : "default")))
-    return () => h("div", { class: "diagram", innerHTML: svg.value })
-  },
-  { props: ["source"] }
-)
+const Layout = defineComponent(() => {
+  // The current page's group has opened by the next frame.
+  onContentUpdated(() => requestAnimationFrame(revealCurrentLink))
+  return () => h(DefaultTheme.Layout, null, { "home-hero-image": () => h(Hero, { class: "vp-doc" }) })
+})
 
 export default {
   extends: DefaultTheme,
+  Layout,
   enhanceApp: ({ app }) => {
-    app.component("Diagram", Diagram)
+    app.component("Diagram", Diagram).component("VariantTabs", VariantTabs)
   }
 } satisfies Theme

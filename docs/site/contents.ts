@@ -1,0 +1,40 @@
+/** The manual's chapters in reading order, for the sidebar and `llms.txt`. */
+import { findFiles, linksOf, siteFileOf } from "./repository.ts"
+
+export interface Chapter {
+  readonly title: string
+  readonly pages: ReadonlyArray<string>
+}
+
+/** Pages that few users need. They come last, rank low in the search, and are left out of `llms-full.txt`. */
+export const backMatter: ReadonlyArray<Chapter> = [
+  {
+    title: "Appendix",
+    pages: ["docs/benchmarks.md", "docs/reference/event-order.md", ...findFiles("docs/upgrading-from-*.md").reverse()]
+  },
+  { title: "Contributors", pages: ["docs/contributing.md", "docs/architecture.md", "docs/formats.md"] }
+]
+
+/** Lists pages in the order of the table of contents in `index`, which begins at `heading`. */
+const chapter = (title: string, pattern: string, index: string, heading?: string): Chapter => {
+  const links = [index, ...linksOf(index, heading)].map(siteFileOf)
+  const rankOf = (page: string): number => links.indexOf(siteFileOf(page)) + 1 || links.length + 1
+  const pages = findFiles(pattern).filter((page) => !backMatter.some(({ pages }) => pages.includes(page)))
+  return { title, pages: pages.sort((one, other) => rankOf(one) - rankOf(other)) }
+}
+
+export const chapters: ReadonlyArray<Chapter> = [
+  chapter("Guide", "docs/guide/*.md", "README.md", "## Documentation"),
+  chapter("Production", "docs/production/*.md", "README.md", "## Documentation"),
+  chapter("Patterns", "docs/{cheat-sheet,recipes}.md", "README.md", "## Documentation"),
+  chapter("Examples", "examples/**/*.md", "examples/README.md"),
+  chapter("Coming from", "docs/coming-from/*.md", "README.md", "## Documentation"),
+  chapter("Reference", "docs/reference/*.md", "docs/reference/README.md"),
+  chapter("API", "docs/reference/api/*.md", "docs/reference/api/README.md", "## All pages"),
+  chapter("Project", "docs/!(cheat-sheet|recipes).md", "README.md")
+]
+
+export const allPages: ReadonlyArray<string> = [
+  "README.md",
+  ...[...chapters, ...backMatter].flatMap(({ pages }) => pages)
+]

@@ -1,0 +1,77 @@
+/**
+ * Tunes the search for whole questions as well as keywords. VitePress sends the functions in `miniSearch` to the browser
+ * as source code, so they cannot use anything outside of themselves.
+ */
+
+/**
+ * Prepares a page for the index. Terms in ⟦brackets⟧ count like headings: the words that a page defines in bold, other
+ * libraries' names in the first column of a table, and methods as the manual calls them.
+ */
+export const searchableText = (page: string, markdown: string): string => {
+  if (/^search: false$/m.test(markdown)) return ""
+  const text = markdown
+    // Signatures and imports repeat the same names hundreds of times.
+    .replace(/^```ts signature.*?^```$|^import [^\n]*|^<p class="playground-link"[^\n]*/gms, "")
+    .replace(/\*\*(\w[\w -]{0,24})\*\*/g, "⟦$1⟧")
+    .replace(/^### Runs\.(\w+)$/gm, "$&\n\n⟦orders.$1⟧")
+    .replace(/^### (?:Builder|Definition|Split|Task)\.(\w+)$/gm, "$&\n\n⟦.$1⟧")
+  return page.includes("coming-from/") ? text.replace(/^\| ([\w`][^|\n]*) \|/gm, "| ⟦$1⟧ |") : text
+}
+
+const extractField = (section: Readonly<Record<string, string>>, field: string): string =>
+  field === "terms" ? (section.text!.match(/⟦.*?⟧/g) ?? []).join(" ") : section[field]!
+
+/**
+ * Splits a field, or else a query, into words. It drops the words that every question has, and strips endings, so that
+ * "retries" finds "retry". Pairs of words favour a phrase such as "continue as new", but would bloat the index of the text.
+ */
+const tokenize = (text: string, field?: string): Array<string> => {
+  const stopWords =
+    /^(.?|about|an|and|are|as|at|be|by|can|could|do|does|for|from|has|have|how|if|in|into|is|it|its|me|my|of|one|or|our|should|so|some|something|than|that|the|their|there|things?|this|to|we|what|when|where|which|why|will|with|would|you|your|quot|lt|gt|amp)$/
+  const stem = (word: string): string =>
+    word
+      .replace(/(?<=..)ie[sd]$/, "y")
+      .replace(/(?<=..[^su])s$/, "")
+      .replace(/(?<=.{4})(ing|ed|ly|ion)$/, "")
+      .replace(/(?<=.{4})e$/, "")
+      .replace(/(?<=..)([lnpt])\1$/, "$1")
+  const wordsIn = (phrase: string): Array<string> =>
+    phrase
+      .toLowerCase()
+      .split(/[^\p{L}\p{N}]+/u)
+      .filter((word) => !stopWords.test(word))
+      .map(stem)
+
+  const words = wordsIn(text)
+  if (field === "text" || field === "titles") return words
+  const parts = wordsIn(text.replace(/(?<=[a-z])(?=[A-Z])/g, " "))
+  // The first underscore keeps a single word from matching a pair as its prefix.
+  const pairs = parts.slice(1).map((part, index) => `_${parts[index]}_${part}`)
+  const methods = text.match(/(?<=^|⟦)\.\w+/g) ?? []
+  return [...pairs, ...methods, ...words]
+}
+
+/** Prefers the pages that teach to those that list details. */
+const boostDocument = (id: string, term: string): number => {
+  if (/\/(architecture|benchmarks|contributing|deprecated|event-order|formats|upgrading[^/]*)\.html/.test(id))
+    return 0.2
+  if (/\/examples\/|\/cano\.html|#next$/.test(id)) return 0.5
+  if (/\/docs\/(coming-from|guide|production)\//.test(id)) return 1.7
+  if (!id.includes("/reference/api/")) return 1
+  const isMethod = /^(\.|_order_)/.test(term)
+  return isMethod ? 2 : 0.6
+}
+
+export const miniSearch = {
+  options: { fields: ["title", "titles", "terms", "text"], extractField, tokenize },
+  searchOptions: {
+    boost: { title: 2, titles: 0.5, terms: 2, text: 2 },
+    boostDocument,
+    // Nearly every question is about one of these.
+    boostTerm: (term: string): number =>
+      /(^|_)(get|machin|make|run|sluic|stat|step|use|workflow)(_|$)/.test(term) ? 0.4 : 1,
+    // Only the last word can be unfinished, and in a short word, one wrong letter makes another word.
+    prefix: (_term: string, index: number, terms: ReadonlyArray<string>): boolean => index === terms.length - 1,
+    fuzzy: (term: string): number | false => term.length > 5 && 1
+  }
+}
