@@ -84,20 +84,17 @@ it("blocking discriminator and partial join (28, 31): the next round waits for t
     .state("Drain", Schema.String, ["Idle"])
     .exit("Done")
     .start("Idle") {}
-  const asks = (state: "Ask" | "Drain") =>
-    Gate.forEach(
-      state,
-      () => [1, 3, 9],
-      ({ item, payload, run }) => Ask.run(item, { id: `${run.id}/${payload}/${item}` })
-    )
+  const seconds = () => [1, 3, 9]
+  const askOnce = ({ item, payload, run }: { item: number; payload: string; run: { id: string } }) =>
+    Ask.run(item, { id: `${run.id}/${payload}/${item}` })
   const gate = Gate.implement({
     Idle: Gate.wait("Idle", { Round: ({ signal, to }) => to.Ask(signal) }).after("5 seconds", ({ to }) => to.Done()),
-    Ask: asks("Ask").join(
+    Ask: Gate.forEach("Ask", seconds, askOnce).join(
       Join.atLeast(({ input }) => input),
       ({ payload, to }) => to.Next(payload)
     ),
     Next: ({ payload, run, to }) => Effect.as(work("next", 1, run), to.Drain(payload)),
-    Drain: asks("Drain").join(Join.all, ({ input, to }) => to.Idle(input))
+    Drain: Gate.forEach("Drain", seconds, askOnce).join(Join.all, ({ input, to }) => to.Idle(input))
   })
   const signals = [
     { at: "1 second", signal: "Round", payload: "one" },
