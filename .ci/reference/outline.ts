@@ -56,7 +56,7 @@ export const typePages: ReadonlyArray<TypePage> = [
   {
     topic: "handlers",
     title: "Tasks, splits and policies",
-    files: /\/(Handler|Implementation|RetryPolicyOptions)\.ts$/,
+    files: /\/(Activity|Handler|Implementation|RetryPolicyOptions)\.ts$/,
     intro: "The methods that you chain to a handler, such as `.retry`, `.undo` and `.join`, and their options."
   },
   {

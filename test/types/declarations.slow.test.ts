@@ -27,6 +27,16 @@ const membersOf = (type: string | undefined): ReadonlyArray<ReadonlyArray<string
         .sort()
     )
 
+const shopWithActivities = `
+import { Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import { reserve } from "steps"
+
+export class Shop extends Workflow.define("Shop").state("Hold", Schema.String, ["Held"]).exit("Held").start("Hold") {}
+export const holding = Workflow.perform(Shop, "Hold", { id: reserve.with(({ payload }) => payload), other: () => 1 })
+export const shop = Shop.implement({ Hold: holding.join(Join.all, ({ to }) => to.Held()) })
+`
+
 describe("Sluice installed from its npm tarball", () => {
   let project: string
   beforeAll(() => {
@@ -99,6 +109,22 @@ describe("Sluice installed from its npm tarball", () => {
 
     it.each(cases)("an invalid program gets the same errors from `.d.ts` files as from sources (file: %s)", (file) => {
       assert.deepStrictEqual(problemsOf(file, consuming), [])
+    })
+
+    it("a package can export a workflow that performs another package's activities", async () => {
+      const steps = join(consumer, "node_modules", "steps")
+      cpSync(join(consumer, "right", "activities.d.ts"), join(steps, "index.d.ts"))
+      writeFileSync(
+        join(steps, "package.json"),
+        JSON.stringify({ name: "steps", type: "module", exports: "./index.js" })
+      )
+      writeFileSync(join(consumer, "shop.ts"), shopWithActivities)
+      const options = { declaration: true, emitDeclarationOnly: true, outDir: "out" }
+      assert.deepStrictEqual(await compile(compiler, consumer, ["shop.ts"], options), [])
+      assert.deepStrictEqual(membersOf(typeOf(readFileSync(join(consumer, "out", "shop.d.ts"), "utf8"), "shop")), [
+        ["CompensationFailed", "Down"],
+        ["Audit", "Depot"]
+      ])
     })
 
     it("the emitted declarations match the snapshot", async () => {

@@ -69,6 +69,14 @@ describe("Sluice installed from its npm tarball", () => {
       }
     )
 
+    it.each(["activity", "perform", "wrong-transition-in-every-form"])(
+      "each mistake gets one error (file: %s)",
+      (name) => {
+        const lines = diagnostics.filter(({ file }) => file === `cases/${name}.ts`).map(({ line }) => line)
+        assert.deepStrictEqual(lines, [...new Set(lines)])
+      }
+    )
+
     it("the compiler's error messages match the snapshot", async () => {
       await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
     })

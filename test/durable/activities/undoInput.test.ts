@@ -1,0 +1,184 @@
+/** An activity's input is not stored. These tests show what its undo receives if something has changed since the work. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import type { ActivityUndoContext } from "sluice/types"
+import { passing } from "../../support/processes.ts"
+import { memoryJournal } from "../kinds.ts"
+
+const Euros = Schema.Struct({ euros: Schema.Int })
+const Cents = Schema.Struct({ cents: Schema.Int })
+const places = {
+  Charge: { payload: Euros, to: { Wait: true } },
+  Wait: { to: { Refused: true } },
+  Refused: { rollback: true }
+} as const
+
+class Sale extends Workflow.durable("Sale", { timeout: "30 days" }).places(places).start("Charge") {}
+const second = Workflow.durable("Sale", { timeout: "30 days", version: 2 })
+class InCents extends second.places({ ...places, Charge: { ...places.Charge, payload: Cents } }).start("Charge") {}
+class SameSchema extends second.places(places).start("Charge") {}
+
+type Undo = (context: ActivityUndoContext<number>) => void
+
+const charge = (undo: Undo) => Workflow.activity((_cents: number) => {}, Schema.Void).undo(undo)
+
+const makeSale = (undo: Undo, fee = () => 0) =>
+  Sale.implement({
+    Charge: Workflow.perform(Sale, "Charge", {
+      card: charge(undo).with(({ payload }) => payload.euros * 100 + fee())
+    }).join(Join.all, ({ to }) => to.Wait()),
+    Wait: Sale.wait("Wait", {}).after("1 day", ({ to }) => to.Refused())
+  })
+
+const makeInCents = (undo: Undo, source: "payload" | "input") =>
+  InCents.implement({
+    Charge: Workflow.perform(InCents, "Charge", { card: charge(undo).with((context) => context[source].cents) }).join(
+      Join.all,
+      ({ to }) => to.Wait()
+    ),
+    Wait: InCents.wait("Wait", {}).after("1 day", ({ to }) => to.Refused())
+  })
+
+const unknownFee = (): never => {
+  throw new Error("unknown fee")
+}
+
+const toCents = Durable.migrate(Sale, InCents, {
+  input: ({ input }) => ({ cents: input.euros * 100 }),
+  states: { Charge: ({ payload, to }) => to.Charge({ cents: payload.euros * 100 }) }
+})
+
+/** Charges five euros with the first version, and lets the deployed code roll the run back. */
+const rollBackAfterDeploy = <A, E>(deploy: (undo: Undo) => Layer.Layer<A, E, Durable.Journal>) =>
+  Effect.gen(function* () {
+    const journal = Layer.effect(Durable.Journal, yield* memoryJournal)
+    const refunds: Array<number> = []
+    const undo: Undo = ({ input }) => void refunds.push(input)
+    yield* Durable.start(Sale, { euros: 5 }, { id: "r" }).pipe(
+      Effect.andThen(Effect.sleep("1 minute")),
+      Effect.provide(Layer.provide(Durable.layer(makeSale(undo)), journal))
+    )
+    yield* Effect.provide(Effect.sleep("2 days"), Layer.provide(deploy(undo), journal))
+    const { status } = yield* Effect.provide(Durable.get(Sale, "r"), Layer.provide(Durable.client(Sale), journal))
+    return { status, refunds }
+  }).pipe(passing, Effect.runPromise)
+
+describe("the input of an activity's undo, after a deploy", () => {
+  it("is the input of the work if nothing has changed", async () => {
+    expect(await rollBackAfterDeploy((undo) => Durable.layer(makeSale(undo)))).toEqual({
+      status: "undone",
+      refunds: [500]
+    })
+  })
+
+  it("comes from the new `.with` if that has changed, which is a stated limit", async () => {
+    expect(await rollBackAfterDeploy((undo) => Durable.layer(makeSale(undo, () => 30)))).toEqual({
+      status: "undone",
+      refunds: [530]
+    })
+  })
+
+  it.each(["payload", "input"] as const)("is computed from the migrated %s", async (source) => {
+    const result = await rollBackAfterDeploy((undo) =>
+      Durable.layer(makeInCents(undo, source), { migrations: [toCents] })
+    )
+    expect(result).toEqual({ status: "undone", refunds: [500] })
+  })
+
+  it("fails the rollback if the migration gives the activity's state no new payload", async () => {
+    const skipCharge = Durable.migrate(Sale, InCents, {
+      input: ({ input }) => ({ cents: input.euros * 100 }),
+      states: { Charge: ({ to }) => to.Wait() }
+    })
+    const result = await rollBackAfterDeploy((undo) =>
+      Durable.layer(makeInCents(undo, "payload"), { migrations: [skipCharge] })
+    )
+    expect(result).toEqual({ status: "failed", refunds: [] })
+  })
+
+  it("fails the rollback if the new `.with` throws", async () => {
+    const result = await rollBackAfterDeploy((undo) => Durable.layer(makeSale(undo, unknownFee)))
+    expect(result).toEqual({ status: "failed", refunds: [] })
+  })
+
+  it("is not needed by an undo that does not read it", async () => {
+    const keys: Array<string> = []
+    const sale = makeSale(({ run }) => void keys.push(run.workKey), unknownFee)
+    const { status } = await rollBackAfterDeploy(() => Durable.layer(sale))
+    expect([status, keys.length]).toEqual(["undone", 1])
+  })
+
+  it("is computed from the migrated payload if a migration changes only its meaning", async () => {
+    const rescale = Durable.migrate(Sale, SameSchema, {
+      states: { Charge: ({ payload, to }) => to.Charge({ euros: payload.euros * 100 }) }
+    })
+    const makeRescaled = (undo: Undo) =>
+      SameSchema.implement({
+        Charge: Workflow.perform(SameSchema, "Charge", {
+          card: charge(undo).with(({ payload }) => payload.euros)
+        }).join(Join.all, ({ to }) => to.Wait()),
+        Wait: SameSchema.wait("Wait", {}).after("1 day", ({ to }) => to.Refused())
+      })
+    const result = await rollBackAfterDeploy((undo) => Durable.layer(makeRescaled(undo), { migrations: [rescale] }))
+    expect(result).toEqual({ status: "undone", refunds: [500] })
+  })
+})
+
+describe("the input of an activity's undo, after a mutation", () => {
+  class Order extends Workflow.define("Order")
+    .failure(CompensationFailed)
+    .state("Charge", Euros, ["Ship", "Refused"])
+    .state("Ship", Euros, ["Refused"])
+    .exit("Refused", Schema.Void, { rollback: true })
+    .start("Charge") {}
+
+  const mutators = ["the work", "work that fails", "another branch", "the join", "a later state"] as const
+
+  const makeOrder = (mutator: (typeof mutators)[number], refunds: Array<number>) => {
+    const mutate = (by: typeof mutator, price: typeof Euros.Type) =>
+      by === mutator ? Object.assign(price, { euros: 0 }) : price
+    const card = Workflow.activity((price: typeof Euros.Type) => {
+      mutate("the work", mutate("work that fails", price))
+      return mutator === "work that fails" ? Effect.fail("504") : Effect.void
+    }, Schema.Void).undo(({ input }) => refunds.push(input.euros))
+    return Order.implement({
+      Charge: Workflow.perform(Order, "Charge", {
+        card: card.with(({ payload }) => payload),
+        other: ({ payload }) => mutate("another branch", payload)
+      })
+        .join(Join.all, ({ payload, to }) => to.Ship(mutate("the join", payload)))
+        .catch(({ to }) => to.Refused()),
+      Ship: ({ payload, to }) => {
+        mutate("a later state", payload)
+        return to.Refused()
+      }
+    })
+  }
+
+  it.each(mutators)("is unchanged in a durable run (mutated by: %s)", async (mutator) => {
+    const refunds: Array<number> = []
+    const worker = Layer.provide(Durable.layer(makeOrder(mutator, refunds)), MemoryJournal.layer)
+    await Effect.runPromise(Effect.provide(Order.run({ euros: 5 }), worker))
+    expect(refunds).toEqual([5])
+  })
+
+  const refundsInMemory = async (mutator: (typeof mutators)[number]) => {
+    const refunds: Array<number> = []
+    await Effect.runPromise(makeOrder(mutator, refunds).run({ euros: 5 }))
+    return refunds
+  }
+
+  it.each(["the work", "work that fails"] as const)("is unchanged in memory (mutated by: %s)", async (mutator) => {
+    expect(await refundsInMemory(mutator)).toEqual([5])
+  })
+
+  it.each(["another branch", "the join", "a later state"] as const)(
+    "changes in memory, as a stated limit (mutated by: %s)",
+    async (mutator) => {
+      expect(await refundsInMemory(mutator)).toEqual([0])
+    }
+  )
+})
