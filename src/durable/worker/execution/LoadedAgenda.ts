@@ -1,6 +1,6 @@
 /** Tells the children of a run that this process is executing what the run has yet to handle (see `parentFirst.ts`). */
-import { parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
+import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
 import { type Agenda, isRace } from "../stopping/parentFirst.ts"

@@ -7,13 +7,13 @@
  */
 import { Effect, Function, Record } from "effect"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import { parseFailures } from "../../../core/engine/parking/checkpointData.ts"
-import type { IdleCheckpoint } from "../../../core/engine/parking/IdleCheckpoint.ts"
+import { parseFailures } from "../../journal/checkpointData.ts"
 import { Checkpoint } from "../owned/Checkpoint.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
 import type { UndoProgress } from "../writing/UndoProgress.ts"
 import { isStoredFaithfully } from "./faithfulFailures.ts"
+import type { IdleCheckpoint } from "./IdleCheckpoint.ts"
 
 interface Progress {
   readonly notes: IdleCheckpoint

@@ -6,12 +6,13 @@
  */
 import { Cause } from "effect"
 import { tagOf } from "../../../core/engine/handlerResult.ts"
+import type { Layers } from "../../../core/engine/model/waiting.ts"
 import type { Run } from "../../../core/engine/model.ts"
-import type { CheckpointData, Layers } from "../../../core/engine/parking/checkpointData.ts"
 import { isWrappingPolicy } from "../../../core/engine/policies.ts"
 import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
 import { branchRecord, parsePolicyRecord, statePolicyRecord } from "../../../core/engine/storedNames.ts"
 import type { Policy } from "../../../core/graph/HandlerSpec.ts"
+import type { CheckpointData } from "../../journal/checkpointData.ts"
 
 /** Returns the name under which the current code looks for the failure that `checkpoint` has under `record`. */
 export const toCurrentRecord = (

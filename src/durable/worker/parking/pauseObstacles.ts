@@ -2,16 +2,19 @@
  * Decides whether a run can be paused in the middle of its state. `resume` restarts the state, so the pause must not
  * lose unstored values, let time limits expire, or leave children running that the run would have had to stop.
  */
-import type { JournalWaits } from "../../../core/engine/model.ts"
-import { startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
 import type { Policy } from "../../../core/graph/HandlerSpec.ts"
 import { rateOf } from "../../../core/graph/rateGuards.ts"
+import { startLayer } from "../../journal/checkpointData.ts"
+import type { WaitSet } from "../host/WaitSet.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import { isStoredFaithfully } from "./faithfulFailures.ts"
+import type { IdleCheckpoint } from "./IdleCheckpoint.ts"
 import type { PausedList } from "./PausedList.ts"
 
-export interface StateWaits extends Pick<JournalWaits, "notes" | "waitSet"> {
+export interface StateWaits {
+  readonly notes: IdleCheckpoint
+  readonly waitSet: WaitSet
   readonly list: PausedList
   /** Whether any of the state's work has passed through `Guard.sharedRate`. */
   readonly usesSharedRate: boolean

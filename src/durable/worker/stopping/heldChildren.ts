@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { parseCheckpoint, startLayer } from "../../../core/engine/parking/checkpointData.ts"
+import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork, isSignal } from "../../journal/runStatus.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"

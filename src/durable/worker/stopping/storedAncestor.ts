@@ -1,7 +1,7 @@
 /** Reads what its descendants need to know about a run that this process is not executing. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import { parseCheckpoint } from "../../../core/engine/parking/checkpointData.ts"
+import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import { findByKey } from "../../journal/findByKey.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, isExecuting, isSignal, rollbackOf } from "../../journal/runStatus.ts"

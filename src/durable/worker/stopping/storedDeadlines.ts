@@ -1,7 +1,7 @@
 /** Finds the deadlines of a state and its branches in a checkpoint. Times are in epoch milliseconds. */
 import { parseCallingGeneration } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import { type CheckpointData, startLayer } from "../../../core/engine/parking/checkpointData.ts"
 import { branchOfTimeoutRecord } from "../../../core/engine/storedNames.ts"
+import { type CheckpointData, startLayer } from "../../journal/checkpointData.ts"
 
 /** When the state's timeouts and its join's `within` expire. */
 export const limitTimes = (limits: Iterable<readonly [layer: string | number, end: number]> = []): Array<number> =>
