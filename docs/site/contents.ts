@@ -10,7 +10,12 @@ export interface Chapter {
 export const backMatter: ReadonlyArray<Chapter> = [
   {
     title: "Appendix",
-    pages: ["docs/benchmarks.md", "docs/reference/event-order.md", ...findFiles("docs/upgrading-from-*.md").reverse()]
+    pages: [
+      "docs/benchmarks.md",
+      "docs/reference/compile-time-checks.md",
+      "docs/reference/event-order.md",
+      ...findFiles("docs/upgrading-from-*.md").reverse()
+    ]
   },
   { title: "Contributors", pages: ["docs/contributing.md", "docs/architecture.md", "docs/formats.md"] }
 ]

@@ -53,7 +53,11 @@ const tokenize = (text: string, field?: string): Array<string> => {
 
 /** Prefers the pages that teach to those that list details. */
 const boostDocument = (id: string, term: string): number => {
-  if (/\/(architecture|benchmarks|contributing|deprecated|event-order|formats|upgrading[^/]*)\.html/.test(id))
+  if (
+    /\/(architecture|benchmarks|compile-time-checks|contributing|deprecated|event-order|formats|upgrading[^/]*)\.html/.test(
+      id
+    )
+  )
     return 0.2
   if (/\/examples\/|\/cano\.html|#next$/.test(id)) return 0.5
   if (/\/docs\/(coming-from|guide|production)\//.test(id)) return 1.7

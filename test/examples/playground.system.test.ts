@@ -290,6 +290,7 @@ describe("the guide's programs in the playground", () => {
     retries: '{"_tag":"Paid","payload":"receipt-7"}',
     rules: '"Delivered"',
     sagas: '/0\n{"_tag":"Cancelled","payload":"too heavy"}',
+    sharing: '["lamp","box"]',
     signals: "wrong code\nthanks\nConfirmed",
     start: "lamp, approved by Ada",
     states: "Shipped to Ada\nRefused: the cart is empty"

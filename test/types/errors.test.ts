@@ -3,7 +3,7 @@
  * error on every line that is marked `// expect:`, and nowhere else. The message must contain the quoted strings and be
  * at most five lines long. The programs in `right` must compile.
  *
- * Each mistake that docs/reference/compiler-errors.md lists ends with a comment that names its case. For example,
+ * Each mistake that docs/reference/compile-time-checks.md lists ends with a comment that names its case. For example,
  * `<!-- missing-handler -->` refers to `cases/missing-handler.ts`.
  */
 import { cpSync, readFileSync, rmSync } from "node:fs"
@@ -14,11 +14,10 @@ import { compile, type Diagnostic, filesIn, here, makeProject, newest, problemsO
 const cases = filesIn("cases").map((name) => `cases/${name}`)
 const right = filesIn("right").map((name) => `right/${name}`)
 
-it("every mistake that compiler-errors.md lists has a case file", () => {
-  const page = readFileSync(join(here, "../../docs/reference/compiler-errors.md"), "utf8")
-  const section = page.slice(page.indexOf("## What does not compile"), page.indexOf("## What types cannot see"))
+it("every mistake that compile-time-checks.md lists has a case file", () => {
+  const page = readFileSync(join(here, "../../docs/reference/compile-time-checks.md"), "utf8")
   // A mistake that names no case is reported with its text.
-  const listed = section
+  const listed = page
     .split("\n")
     .filter((line) => line.startsWith("- "))
     .map((line) => line.replace(/^.* <!-- ([a-z-]+) -->$/, "cases/$1.ts"))
