@@ -76,6 +76,6 @@ export const miniSearch = {
       /(^|_)(get|machin|make|run|sluic|stat|step|use|workflow)(_|$)/.test(term) ? 0.4 : 1,
     // Only the last word can be unfinished, and in a short word, one wrong letter makes another word.
     prefix: (_term: string, index: number, terms: ReadonlyArray<string>): boolean => index === terms.length - 1,
-    fuzzy: (term: string): number | false => term.length > 5 && 1
+    fuzzy: (term: string): number | false => /^[a-z]{6}/.test(term) && 1
   }
 }

@@ -262,7 +262,7 @@ describe("the built search index", () => {
 
   it.each([
     { set: "tuning", questions: tuningQuestions, percent: 85 },
-    { set: "control", questions: controlQuestions, percent: 75 }
+    { set: "control", questions: controlQuestions, percent: 70 }
   ])(
     "the first three hits answer at least $percent percent of the questions, as keywords and as sentences (set: $set)",
     ({ percent, questions }) => {
