@@ -1,9 +1,10 @@
 /** Tells the children of a run that this process is executing what the run has yet to handle (see `parentFirst.ts`). */
+import { isRace, needsAllBranches } from "../../../core/graph/joinTraits.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
-import { type Agenda, isRace } from "../stopping/parentFirst.ts"
+import type { Agenda } from "../stopping/parentFirst.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 
 /** A restarted join has counted its finished branches once it is idle, or after this long if a branch keeps working. */
@@ -64,7 +65,7 @@ const readStoredTimes = ({ host, loaded, run }: OwnedRun): StoredTimes => {
   const branches = new BranchDeadlines(parseCheckpoint(loaded.notes))
   const children = new Map(loaded.parts.filter(isDurableChildCall).map(({ name }) => [name, branches.ofChild(name)]))
   const work = host.code.graph.places.find(({ name }) => name === run.state)?.work
-  if (work?.strategy?._tag === "all") return { children, decidingEnd: branches.earliest() }
+  if (needsAllBranches(work)) return { children, decidingEnd: branches.earliest() }
   const lastEnd = loaded.inbox.findLast(({ kind, name }) => kind === "ended" || run.node.waitsFor.has(name))
-  return { children, decidingEnd: work && lastEnd && isRace(work) ? lastEnd.at : Infinity }
+  return { children, decidingEnd: lastEnd && isRace(work) ? lastEnd.at : Infinity }
 }

@@ -11,12 +11,12 @@ import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { DeadlineReplay } from "../../../core/engine/model/journal.ts"
 import { workLayer } from "../../../core/engine/model/waiting.ts"
 import { branchRecord } from "../../../core/engine/storedNames.ts"
+import { isRace } from "../../../core/graph/joinTraits.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import type { Part } from "../../journal/Journal.ts"
 import type { LateLoad } from "../owned/LateLoad.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { VisitParts } from "../steps/VisitParts.ts"
-import { isRace } from "../stopping/parentFirst.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 import { type ChildEnds, readChildEnds } from "./childEnds.ts"
 import type { DurableWaits } from "./DurableWaits.ts"
@@ -129,7 +129,7 @@ export class MissedDeadlines implements LateLoad {
     if (this.joinDeadline <= at) return ended.length + this.storedBranches.size > 0
     if (ended.length === 0 && !hasNewValues) return false
     const work = host.code.graph.places.find(({ name }) => name === run.state)?.work
-    if (isRace(work ?? {}) || ended.some(({ hasFailed }) => hasFailed)) return true
+    if (isRace(work) || ended.some(({ hasFailed }) => hasFailed)) return true
     const isOpenBranch = ({ kind, name }: Part): boolean =>
       kind === "unfinished" &&
       name !== "" &&

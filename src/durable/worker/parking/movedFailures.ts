@@ -12,6 +12,7 @@ import { isWrappingPolicy } from "../../../core/engine/policies.ts"
 import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
 import { branchRecord, parsePolicyRecord, statePolicyRecord } from "../../../core/engine/storedNames.ts"
 import type { Policy } from "../../../core/graph/HandlerSpec.ts"
+import { hasTrait } from "../../../core/graph/policyTraits.ts"
 import type { CheckpointData } from "../../journal/checkpointData.ts"
 
 /** Returns the name under which the current code looks for the failure that `checkpoint` has under `record`. */
@@ -40,8 +41,8 @@ export const toCurrentRecord = (
 /** Returns the positions of the catches that would handle `cause`. */
 const catchesOf = (cause: Cause.Cause<unknown>, policies: ReadonlyArray<Policy>): ReadonlyArray<number> =>
   policies.flatMap((policy, index) => {
-    const hasCase = policy._tag === "catchTags" && Object.hasOwn(policy.cases, tagOf(Cause.squash(cause)))
-    return Cause.hasFails(cause) && (hasCase || policy._tag === "catch") ? index + 1 : []
+    if (!hasTrait(policy, "catches") || !Cause.hasFails(cause)) return []
+    return policy._tag === "catch" || Object.hasOwn(policy.cases, tagOf(Cause.squash(cause))) ? index + 1 : []
   })
 
 const nearest = (candidates: ReadonlyArray<number>, layer: number): number =>

@@ -4,6 +4,7 @@
  */
 import { branchSpec } from "../../../core/engine/split/branchSpecs.ts"
 import type { Policy } from "../../../core/graph/HandlerSpec.ts"
+import { traitsOfRule } from "../../../core/graph/joinTraits.ts"
 import { rateOf } from "../../../core/graph/rateGuards.ts"
 import { startLayer } from "../../journal/checkpointData.ts"
 import type { WaitSet } from "../host/WaitSet.ts"
@@ -64,7 +65,7 @@ const isOpaqueGuard = (policy: Policy): boolean => policy._tag === "guard" && ra
 const mayHaveToStopChildren = ({ run: { machine, node } }: OwnedRun, { waitSet }: StateWaits): boolean => {
   const childCount = [...waitSet.waits].filter(({ run }) => run !== undefined).length
   const work = machine.specs.get(node.name)?.work
-  const needsAll = work !== undefined && "strategy" in work && work.strategy._tag === "all"
+  const needsAll = work !== undefined && "strategy" in work && traitsOfRule(work.strategy).needsAll
   const blocks = machine.blocksOnFailure && !node.mayRecover
   return (childCount > 0 && node.policySignals.size > 0) || (childCount > 1 && needsAll && !blocks)
 }

@@ -93,7 +93,3 @@ export const waitForParent = (
   const share = request.wasInterrupted && signalTimes.length === 0 ? 1 / 25 : 1 / 2
   return Math.min(end, since + share * (lastStepStart(invocation) - since)) - now
 }
-
-/** Whether one branch's success can decide a join while others are still working. */
-export const isRace = (work: { readonly strategy?: { readonly _tag: string }; readonly until?: true }): boolean =>
-  work.until ?? !["all", "allSettled", "fewFailed"].includes(work.strategy?._tag ?? "all")

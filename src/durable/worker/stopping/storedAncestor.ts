@@ -1,6 +1,7 @@
 /** Reads what its descendants need to know about a run that this process is not executing. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { isRace, needsAllBranches } from "../../../core/graph/joinTraits.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import { findByKey } from "../../journal/findByKey.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
@@ -10,7 +11,7 @@ import { readLastFinalVisit, wasMovedFrom } from "../../records/entries.ts"
 import { readHandlers } from "../../records/journalNotes.ts"
 import { currentUndoRecord, undoingParts } from "../../records/parts.ts"
 import { readFingerprint } from "../../versions/fingerprint.ts"
-import { type Agenda, isRace } from "./parentFirst.ts"
+import type { Agenda } from "./parentFirst.ts"
 import { type Ancestor, isPauseByParent } from "./stopRule.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "./storedDeadlines.ts"
 
@@ -101,8 +102,8 @@ const readAgenda = Effect.fnUntraced(function* (
   const stateTimes = [
     ...limitTimes(Object.entries(checkpoint.limits)),
     ...(hasUnstoredTimer ? [visit.at] : timerTimes(checkpoint.heard)),
-    ...(lastEnd && handler && isRace(handler) ? [lastEnd.at] : []),
-    ...(handler?.strategy?._tag === "all" ? [firstBranchDeadline] : [])
+    ...(lastEnd && isRace(handler) ? [lastEnd.at] : []),
+    ...(needsAllBranches(handler) ? [firstBranchDeadline] : [])
   ]
   return {
     workflow,
