@@ -1,0 +1,59 @@
+/**
+ * Builds the status of every blocked run, whether it is blocked when it is claimed (`RunIntake.block`) or while it is
+ * executing (`RunEnd.block`). The kind of block decides what is stored for the operator, and whether the run times out.
+ */
+import type { RunStatus } from "../../../core/base/status.ts"
+import type { Graph } from "../../../core/graph/Graph.ts"
+import { type CheckpointData, parseCheckpoint, type Undecided } from "../../journal/checkpointData.ts"
+import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { wakeTimeWhileBlocked } from "./deadlines.ts"
+
+/**
+ * A reason not to start a claimed run: the code cannot read it, it keeps killing its process, or an operator must decide
+ * about its unfinished work.
+ */
+export interface BlockAtClaim {
+  readonly kind: "unreadable" | "poison" | "decision"
+  readonly reason: string
+}
+
+/** A failure under `onFailure: "block"`, or a call of `StopController.block`. */
+export type BlockInState = { readonly reason: string; readonly undecided: Undecided } & (
+  | { readonly kind: "failure" }
+  | { readonly kind: "stopped"; readonly lastStatus: RunStatus }
+)
+
+type Block = BlockAtClaim | BlockInState
+
+/** `resumeStatus` holds the time of the block, and the checkpoint from which the run continues once it is unblocked. */
+export const blockedStatus = (graph: Graph, run: LoadedRun, resumeStatus: StatusRecord, block: Block): StatusRecord => {
+  const { undecided, wakeAt } = consequencesOf(graph, run, block)
+  const notes =
+    undecided === undefined
+      ? resumeStatus.notes
+      : JSON.stringify({ ...parseCheckpoint(resumeStatus.notes), undecided } satisfies CheckpointData)
+  return { ...resumeStatus, status: "blocked", wakeAt, notes, reason: block.reason }
+}
+
+const consequencesOf = (
+  graph: Graph,
+  run: LoadedRun,
+  block: Block
+): { readonly undecided: Undecided | undefined; readonly wakeAt: number | undefined } => {
+  switch (block.kind) {
+    case "unreadable":
+      // Code that cannot read a run cannot roll it back either. The run times out once a deploy has unblocked it.
+      return { undecided: undefined, wakeAt: undefined }
+    case "poison":
+      return { undecided: undefined, wakeAt: wakeTimeWhileBlocked(graph, run) }
+    case "decision":
+      return { undecided: { isOwed: true }, wakeAt: wakeTimeWhileBlocked(graph, run) }
+    case "stopped":
+      return {
+        undecided: block.undecided,
+        wakeAt: block.lastStatus === "running" ? wakeTimeWhileBlocked(graph, run) : undefined
+      }
+    case "failure":
+      return { undecided: block.undecided, wakeAt: run.deadline }
+  }
+}
