@@ -7,7 +7,17 @@ import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, expect, it } from "@effect/vitest"
 import { entries } from "../../.ci/entries.ts"
 import { executeSync } from "../support/children.ts"
-import { compile, type Diagnostic, filesIn, here, installed, makeProject, newest, problemsOf } from "./project.ts"
+import {
+  compile,
+  type Diagnostic,
+  filesIn,
+  here,
+  installed,
+  makeProject,
+  newest,
+  problemsOf,
+  snapshotFile
+} from "./project.ts"
 
 const cases = filesIn("cases").map((name) => `cases/${name}`)
 
@@ -129,7 +139,7 @@ describe("Sluice installed from its npm tarball", () => {
 
     it("the emitted declarations match the snapshot", async () => {
       const texts = filesIn("right").map((name) => `// ${name}\n${declarationsOf(name.replace(".ts", ""))}`)
-      await expect(texts.join("\n")).toMatchFileSnapshot(`declarations.typescript-${compiler}.txt`)
+      await expect(texts.join("\n")).toMatchFileSnapshot(snapshotFile("declarations", compiler))
     })
   })
 })

@@ -9,7 +9,17 @@
 import { cpSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, expect, it } from "@effect/vitest"
-import { compile, type Diagnostic, filesIn, here, makeProject, newest, problemsOf, transcript } from "./project.ts"
+import {
+  compile,
+  type Diagnostic,
+  filesIn,
+  here,
+  makeProject,
+  newest,
+  problemsOf,
+  snapshotFile,
+  transcript
+} from "./project.ts"
 
 const cases = filesIn("cases").map((name) => `cases/${name}`)
 const right = filesIn("right").map((name) => `right/${name}`)
@@ -77,7 +87,7 @@ describe("Sluice installed from its npm tarball", () => {
     )
 
     it("the compiler's error messages match the snapshot", async () => {
-      await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(`messages.typescript-${compiler}.txt`)
+      await expect(transcript(cases, diagnostics)).toMatchFileSnapshot(snapshotFile("messages", compiler))
     })
   })
 })

@@ -24,6 +24,10 @@ export type Compiler = keyof typeof compilers
 export const newest: ReadonlyArray<Compiler> =
   process.env.SLUICE_COMPILERS === "all" ? (Object.keys(compilers) as ReadonlyArray<Compiler>) : ["7.1"]
 
+/** TypeScript 6.0 prints exactly what 5.9 does, so both are compared with one file. */
+export const snapshotFile = (name: string, compiler: Compiler): string =>
+  `${name}.typescript-${compiler === "6.0" ? "5.9" : compiler}.txt`
+
 /** A file of a compiler's or a dependency's package. */
 export const installed = (...path: ReadonlyArray<string>): string => join(root, "node_modules", ...path)
 
