@@ -31,7 +31,7 @@ const forAsyncFunctions: ReadonlyArray<Difference> = [
 
 /** All differences, by release. */
 export const differences: Readonly<Record<string, ReadonlyArray<Difference>>> = {
-  "447b08d": [
+  "0.1.0a": [
     {
       file: "examples/durable-orders/town.ts",
       from: "HttpRouter.schemaPathParams(Params)",
@@ -43,5 +43,5 @@ export const differences: Readonly<Record<string, ReadonlyArray<Difference>>> = 
     },
     ...forAsyncFunctions
   ],
-  abf1488: forAsyncFunctions
+  "0.1.0b": forAsyncFunctions
 }

@@ -14,10 +14,10 @@ import { compareTypeParameters, readTypeParameters } from "./typeParameters.ts"
 
 const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
 
-const lastRelease = "37ad4918"
+const lastRelease = "0.5.0"
 
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
-const releases = isLong ? all : ["447b08d", lastRelease]
+const releases = isLong ? all : ["0.1.0a", lastRelease]
 
 describe.each(releases)("what was written against %s", (release) => {
   let project: string

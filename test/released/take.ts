@@ -4,6 +4,7 @@
  */
 import {
   cpSync,
+  existsSync,
   globSync,
   mkdirSync,
   mkdtempSync,
@@ -16,12 +17,17 @@ import {
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import ts from "typescript59"
+import manifest from "../../package.json" with { type: "json" }
 import { blocksIn, fileOf } from "../support/blocks.ts"
 import { executeSync } from "../support/children.ts"
 import { linkPackages, run } from "./run.ts"
 import { readTypeParameters } from "./typeParameters.ts"
 
 const root = join(import.meta.dirname, "../..")
+
+const archive = join(import.meta.dirname, `${manifest.version}.tar.gz`)
+if (existsSync(archive))
+  throw new Error(`Release ${manifest.version} already has a snapshot. Run \`npm version\` first`)
 
 /** A type test without the programs in it that must not compile. */
 const withoutErrors = (text: string): string => {
@@ -81,8 +87,6 @@ for (const file of globSync("declarations/*.d.ts", { cwd: directory })) {
   renameSync(join(directory, file), join(directory, file.replace(".d.ts", ".ts")))
 }
 
-const commit = executeSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: root }).trim()
-const archive = join(import.meta.dirname, `${commit}.tar.gz`)
 executeSync("tar", [
   "czf",
   archive,
