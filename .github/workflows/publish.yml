@@ -32,14 +32,9 @@ jobs:
       id-token: write
     steps:
       - uses: actions/checkout@v6
-      - id: npm
-        run: echo "registry=$(npm config get registry)" >>"$GITHUB_OUTPUT"
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-          # Naming the registry makes npm read NODE_AUTH_TOKEN.
-          registry-url: ${{ steps.npm.outputs.registry }}
       - run: npm run setup
+      # npm accepts this workflow as the package's trusted publisher, so it needs no token.
       - run: npm publish --provenance --access public
-        env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
