@@ -3,7 +3,7 @@
  * engines. It also measures the overhead of a connection pooler, and how soon runs resume after a crash, a database
  * outage or a failover.
  *
- * `npm run bench:cluster` prints one table per measurement, and arguments filter the tables by name. The database and
+ * `npm run bench -- cluster` prints one table per measurement, and arguments filter the tables by name. The database and
  * the workers share one machine. Figures are medians, with the worst value in brackets.
  */
 import { fork } from "node:child_process"

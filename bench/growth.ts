@@ -1,5 +1,5 @@
 /**
- * Checks that Sluice does not slow down as data accumulates. `npm run bench:growth` measures three things:
+ * Checks that Sluice does not slow down as data accumulates. `npm run bench -- growth` measures three things:
  *
  * 1. The size and speed of a long conversation. `--conversation` measures only this.
  * 2. The cost per unit of each kind of work, in runs of 300 and 3,000 units. `--units` measures only this, and `--size`

@@ -2,7 +2,7 @@
  * Benchmarks starting runs over HTTP, against the same server inserting a row by hand. It also times the dashboard with
  * a million runs.
  *
- * `npm run bench:http` prints one table per measurement. Each server has its own process, and they are loaded
+ * `npm run bench -- http` prints one table per measurement. Each server has its own process, and they are loaded
  * alternately. CPU time is more reliable than elapsed time, which includes the disk and everything else on the machine.
  */
 import { type ChildProcess, fork } from "node:child_process"

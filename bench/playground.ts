@@ -1,4 +1,4 @@
-/** The playground's download size, its start-up time, and the time from an edit to its error: `npm run bench:playground`. */
+/** The playground's download size, its start-up time, and the time from an edit to its error: `npm run bench -- playground`. */
 import {
   brokenSource,
   click,

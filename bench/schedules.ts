@@ -1,6 +1,6 @@
 /**
  * Benchmarks many schedules that are all due in the same minute. Each is a run, as in the recipe "A schedule for each
- * customer". `npm run bench:schedules` prints the cost of creating 100,000 of them in SQLite, and of firing them.
+ * customer". `npm run bench -- schedules` prints the cost of creating 100,000 of them in SQLite, and of firing them.
  * `--runs 1000` uses fewer.
  */
 import assert from "node:assert/strict"

@@ -1,4 +1,4 @@
-/** `npm run bench:size` prints how much the library adds to a bundle, minified and gzipped, not counting Effect. */
+/** `npm run bench -- size` prints how much the library adds to a bundle, minified and gzipped, not counting Effect. */
 import { gzipSync } from "node:zlib"
 import { rolldown } from "rolldown"
 

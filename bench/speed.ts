@@ -2,8 +2,8 @@
  * Benchmarks in-memory runs against the same steps written by hand with Effect, and against XState.
  *
  * Each row is measured in its own process, so that it does not inherit JIT-optimised code from another row.
- * `npm run bench` prints the table, and arguments filter the rows by name. It fails if a row is over its budget.
- * To print the ratios of another build too, such as the last release, set `BENCH_BESIDE` to its folder.
+ * `npm run bench -- speed` prints the table, and further arguments filter the rows by name. It fails if a row is over
+ * its budget. To print the ratios of another build too, such as the last release, set `BENCH_BESIDE` to its folder.
  */
 import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:start` measures cold starts: the time from launching a process to its first durable run's result,
+ * `npm run bench -- start` measures cold starts: the time from launching a process to its first durable run's result,
  * bundled and unbundled, against DBOS.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:streams` measures the latency from `emit` to a reader in another process, with runs that emit 50
+ * `npm run bench -- streams` measures the latency from `emit` to a reader in another process, with runs that emit 50
  * tokens a second.
  */
 import { fork } from "node:child_process"

@@ -1,6 +1,6 @@
 /**
  * Checks that `Guard.sharedRate` enforces a rate limit fairly across two processes on PostgreSQL.
- * `npm run bench:tenants` fails if a figure misses its target. Pass `backlog` or `429` to run only that scenario.
+ * `npm run bench -- tenants` fails if a figure misses its target. Pass `backlog` or `429` to run only that scenario.
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { once } from "node:events"

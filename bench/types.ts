@@ -1,7 +1,7 @@
 /**
  * Measures how much work a workflow of 10 to 800 states is for each supported TypeScript compiler.
  *
- * `npm run bench:types` prints a table and writes the instantiation counts to `type-cost.json`. The counts are
+ * `npm run bench -- types` prints a table and writes the instantiation counts to `type-cost.json`. The counts are
  * deterministic, so that file's diff shows what a change to the types costs. Times depend on the machine, and are only
  * printed. The command fails if `.never` rules exceed their budget.
  */
