@@ -12,7 +12,7 @@ import { readLimits } from "../journal/tagLimits.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
-import { descendsFromAny, findDescendants, type RunHeader } from "./descendants.ts"
+import { descendsFromAny, findFamilies, type RunHeader } from "./descendants.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -39,10 +39,12 @@ export const deleteRuns = (
   Effect.gen(function* () {
     const deletion = new Deletion(journal, isDry)
     if (!isForced) yield* deletion.keepNeeded(selected)
-    yield* deletion.remove(selected.filter(({ key }) => !deletion.remaining.has(key)))
-    const roots = [...deletion.deleted.values()]
-    const families = yield* Effect.forEach(roots, (root) => findDescendants(journal, root), { concurrency: batchSize })
-    const descendants = [...new Map(families.flat().map((run) => [run.key, run])).values()].filter(
+    const roots = selected.filter(({ key }) => !deletion.remaining.has(key))
+    // Search before deleting. If the slow search were interrupted afterwards, nothing would lead to the children.
+    const families = yield* findFamilies(journal, roots)
+    yield* deletion.remove(roots)
+    const orphans = [...deletion.deleted.keys()].flatMap((key) => families.get(key) ?? [])
+    const descendants = [...new Map(orphans.map((run) => [run.key, run])).values()].filter(
       ({ key }) => !deletion.deleted.has(key)
     )
     if (descendantsEndedBefore !== undefined) yield* deletion.removeDescendants(descendants, descendantsEndedBefore)

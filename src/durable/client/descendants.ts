@@ -2,10 +2,12 @@
  * Finds the runs that descend from a run, at any depth. A child's id begins with its parent's origin, and so does the id
  * of a run that a handler starts with `{ id: run.idempotencyKey }`. The link therefore survives the parent's deletion.
  */
-import { Effect, Struct } from "effect"
+import { Array, Effect, Struct } from "effect"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { shortcutsOf } from "../journal/shortcuts.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
+import { batchSize } from "./bulkOperations.ts"
 
 const headerFields = ["caller", "id", "key", "origin", "since", "startedAt", "status", "workflow"] as const
 
@@ -14,7 +16,26 @@ export type RunHeader = Pick<LoadedRun, (typeof headerFields)[number]>
 
 export const toHeader = (run: LoadedRun): RunHeader => Struct.pick(run, headerFields)
 
-export const findDescendants = (journal: Journal, root: RunHeader): JournalEffect<ReadonlyArray<RunHeader>> =>
+/** Returns the descendants of each root. Most runs have none, so we first rule those out in batches. */
+export const findFamilies = (
+  journal: Journal,
+  roots: ReadonlyArray<RunHeader>
+): JournalEffect<ReadonlyMap<number, ReadonlyArray<RunHeader>>> =>
+  Effect.gen(function* () {
+    const families = new Map<number, ReadonlyArray<RunHeader>>()
+    for (const batch of Array.chunksOf(roots, batchSize)) {
+      const origins = batch.map(({ id, origin = id }) => origin)
+      const used = new Set(yield* shortcutsOf(journal)?.originsWithDescendants(origins) ?? Effect.succeed(origins))
+      yield* Effect.forEach(
+        batch.filter((_, i) => used.has(origins[i]!)),
+        (root) => Effect.map(findDescendants(journal, root), (runs) => families.set(root.key, runs)),
+        { concurrency: "unbounded", discard: true }
+      )
+    }
+    return families
+  })
+
+const findDescendants = (journal: Journal, root: RunHeader): JournalEffect<ReadonlyArray<RunHeader>> =>
   Effect.gen(function* () {
     const found: Array<RunHeader> = []
     yield* forEachPage(journal, { idPrefix: `${root.origin ?? root.id}/` }, (runs) =>

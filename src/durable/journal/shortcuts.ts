@@ -36,6 +36,11 @@ export interface Shortcuts {
   /** Counts the runs of all these workflows together, up to `limit` for each status. */
   readonly countAcross: (workflows: ReadonlyArray<string>, limit: number) => Effect.Effect<Counts, JournalUnavailable>
 
+  /** Returns those `origins` that, followed by a slash, begin the id of a run in any workflow. */
+  readonly originsWithDescendants: (
+    origins: ReadonlyArray<string>
+  ) => Effect.Effect<ReadonlyArray<string>, JournalUnavailable>
+
   /** Asks the other processes to look at the scheduled runs of these workflows. */
   readonly askOthersToPoll?: (workflows: ReadonlyArray<string>) => Effect.Effect<unknown, JournalUnavailable>
 
@@ -43,7 +48,19 @@ export interface Shortcuts {
   readonly recordsHandlers: boolean
 }
 
-export const shortcuts = new WeakMap<Journal, Shortcuts>()
+/** The members that a shortcut bypasses. */
+const bypassed = ["aside", "counts", "inbox", "list", "nextDue"] as const
+
+const offers = new WeakMap<Journal["list"], { readonly journal: Journal; readonly shortcuts: Shortcuts }>()
+
+export const offerShortcuts = (journal: Journal, shortcuts: Shortcuts): void =>
+  void offers.set(journal.list, { journal, shortcuts })
+
+/** A wrapper has the shortcuts of the journal inside it, unless it replaces a member that they would bypass. */
+export const shortcutsOf = (journal: Journal): Shortcuts | undefined => {
+  const offer = offers.get(journal.list)
+  return bypassed.every((name) => journal[name] === offer?.journal[name]) ? offer?.shortcuts : undefined
+}
 
 /** Turns the result of `dueTimes` into the result of `Journal.nextDue`. */
 export const earliestOf = (dueTimes: ReadonlyMap<string, number>): number | undefined =>
@@ -55,9 +72,9 @@ export const inheritShortcuts = (
   wrapper: Journal,
   adapt: (loading: ReturnType<Journal["list"]>) => ReturnType<Journal["list"]>
 ): Journal => {
-  const inner = shortcuts.get(journal)
+  const inner = shortcutsOf(journal)
   if (inner !== undefined)
-    shortcuts.set(wrapper, {
+    offerShortcuts(wrapper, {
       ...inner,
       ancestry: (...args) => adapt(inner.ancestry(...args)),
       listAcross: (...args) => adapt(inner.listAcross(...args))

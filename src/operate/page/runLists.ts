@@ -8,7 +8,7 @@ import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Client } from "../../durable/client/Client.ts"
 import type { RunFilter } from "../../durable/client/DurableRun.ts"
 import type { Counts, LoadedRun } from "../../durable/journal/Journal.ts"
-import { shortcuts } from "../../durable/journal/shortcuts.ts"
+import { shortcutsOf } from "../../durable/journal/shortcuts.ts"
 import {
   errorContains,
   parseFilter,
@@ -70,7 +70,7 @@ export const countRuns = (clients: ReadonlyArray<Client>): JournalEffect<Readonl
   Effect.all(
     groupByJournal(clients, (client) => client).flatMap((group) => {
       const [{ journal }, names] = [group[0]!, group.map(({ graph }) => graph.name)]
-      const counting = names.length > 1 ? shortcuts.get(journal)?.countAcross(names, maxCounted) : undefined
+      const counting = names.length > 1 ? shortcutsOf(journal)?.countAcross(names, maxCounted) : undefined
       return counting ?? names.map((name) => journal.counts(name, runStatuses, { limit: maxCounted }))
     })
   )
@@ -111,7 +111,7 @@ const combineScans = (selections: ReadonlyArray<Selection>, query: URLSearchPara
     .flatMap((inJournal) => Object.values(Array.groupBy(inJournal, groupOf)))
     .flatMap((group): Scan | ReadonlyArray<Scan> => {
       const [{ client, cursor, filter }] = group
-      const listAcross = shortcuts.get(client.journal)?.listAcross
+      const listAcross = shortcutsOf(client.journal)?.listAcross
       if (listAcross === undefined || group.length === 1) return group.map(scanOne)
       const clients = new Map(group.map(({ client }) => [client.graph.name, client]))
       const shared = { ...client.toStoredFilter(filter), workflows: [...clients.keys()] }

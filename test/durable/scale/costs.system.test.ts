@@ -4,8 +4,9 @@ import { Workflow } from "sluice"
 import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import * as z from "zod"
+import { deleteRuns } from "../../../src/durable/client/deleteRuns.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
-import { shortcuts } from "../../../src/durable/journal/shortcuts.ts"
+import { shortcutsOf } from "../../../src/durable/journal/shortcuts.ts"
 import { closeLater, eventually, go, makeTree, openClient, openWorker, range, Tree } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
 
@@ -177,6 +178,19 @@ it("retention does not read the kept children again for each batch, and deletes 
   await Effect.runPromise(Effect.provide(purging, db.journal()))
 })
 
+it("a purge looks for the descendants of many runs in one statement", async () => {
+  const db = await newDatabase()
+  const webs = await openClient(db.journal(), 10)
+  await Promise.all(range(500).map((i) => webs[i % 10]!.start("ship")))
+  await db.sql("update sluice_run set status = 'done', since = 1, wake_at = null")
+  const purging = Journal.use((journal) =>
+    Effect.flatMap(journal.list({}, undefined, 500), (runs) => deleteRuns(journal, runs))
+  )
+  const { statements } = await db.cost(() => Effect.runPromise(Effect.provide(purging, db.journal())))
+  expect(await db.runs("true")).toBe(0)
+  expect(statements).toBeLessThan(100)
+})
+
 it("a child does not load its parent's record of its siblings", async () => {
   const db = await newDatabase()
   const trees = closeLater(
@@ -188,7 +202,7 @@ it("a child does not load its parent's record of its siblings", async () => {
   await trees.start({ depth: 1, width: 50 })
   await db.until("place = 'Hold'", 50)
   const reading = Journal.use((journal) =>
-    Effect.all([shortcuts.get(journal)!.ancestry(1, false), journal.list({}, 2, 1)])
+    Effect.all([shortcutsOf(journal)!.ancestry(1, false), journal.list({}, 2, 1)])
   )
   const [[brief], [whole]] = await Effect.runPromise(Effect.provide(reading, db.journal()))
   expect(whole!.parts.length).toBeGreaterThanOrEqual(50)

@@ -1,6 +1,6 @@
 /** Workers look only at the workflows that an event concerns, but must still miss none. */
 import { PgClient } from "@effect/sql-pg"
-import { Effect, Layer, Record, Redacted } from "effect"
+import { Effect, Latch, Layer, Record, Redacted } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
@@ -93,24 +93,31 @@ it("a worker claims due runs while it is still reading the runs that another has
   expect(reads).toBeLessThan(300)
 })
 
-it("another worker takes over the timer of a full worker, although all events concern other workflows", async () => {
-  class Job extends Workflow.define("Job").state("Work", z.boolean(), ["Done"]).exit("Done").start("Work") {}
-  const job = Job.implement({
-    Work: ({ payload, to }) => (payload ? Effect.never : Effect.succeed(to.Done.after("6 seconds")))
-  })
-  const db = await newDatabase()
-  const openJobs = async () =>
-    closeLater(await open(job, { journal: db.journal(), concurrency: 1, shutdownTimeout: 0, logger: false }))
-  const [full] = [await openJobs(), await openJobs()]
-  const [web] = await openClient(db.journal(), 1)
-  await db.quiet()
-  await full.start(false)
-  await db.until("status = 'waiting'")
-  await db.quiet()
-  await full.start(true)
-  await web!.start("ship")
-  await db.until("status = 'done'")
-})
+it.each(["is full", "is finishing a step before it closes", "has closed only this workflow"])(
+  "another worker takes over the timer of one that %s",
+  async (condition) => {
+    class Job extends Workflow.define("Job").state("Work", z.boolean(), ["Done"]).exit("Done").start("Work") {}
+    const finished = Latch.makeUnsafe()
+    const job = Job.implement({
+      Work: ({ payload, to }) =>
+        payload ? Effect.as(finished.await, to.Done()) : Effect.succeed(to.Done.after("2 seconds"))
+    })
+    const db = await newDatabase()
+    const concurrency = condition === "is full" ? 1 : 10
+    const openJobs = async (journal: JournalLayer) =>
+      closeLater(await open(job, { journal, concurrency, logger: false }))
+    const journal = db.journal()
+    await openWorker(journal, 1)
+    const [first] = [await openJobs(wrap(journal, () => ({}))), await openJobs(db.journal())]
+    await db.quiet()
+    await first.start(false)
+    await db.until("owner is null")
+    if (condition.startsWith("is")) await first.start(true)
+    const closing = condition === "is full" || first.close()
+    await db.until("status = 'done'").finally(() => finished.openUnsafe())
+    await closing
+  }
+)
 
 /** Stores each workflow under another name, as an application with tenants might. */
 const renamed = (inner: JournalLayer) =>

@@ -2,6 +2,7 @@
 import { Clock, Effect } from "effect"
 import { openStatuses, runStatuses } from "../../../core/base/status.ts"
 import type { Shortcuts } from "../../journal/shortcuts.ts"
+import { originsWithDescendantsQuery } from "../list.ts"
 import type { ClockCheck } from "./ClockCheck.ts"
 import { type Executor, runQuery } from "./connection.ts"
 import { runLargeQuery } from "./largeRows.ts"
@@ -46,6 +47,16 @@ export const makeShortcuts = (
   listAcross: (filter, before, limit) => makeQueries(client, schema, sql).list(filter, before, limit, true),
 
   countAcross: (workflows, limit) => countRuns(client, quoteIdentifier(schema), workflows, runStatuses, { limit }),
+
+  originsWithDescendants: (origins) =>
+    Effect.map(
+      runQuery<{ value: string }>(
+        client,
+        originsWithDescendantsQuery(quoteIdentifier(schema), "json_array_elements_text($1::text::json)"),
+        JSON.stringify(origins)
+      ),
+      (rows) => rows.map(({ value }) => value)
+    ),
 
   askOthersToPoll: (workflows) => runQuery(client, sql().askOthersToPoll, workflows),
 

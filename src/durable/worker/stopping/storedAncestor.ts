@@ -1,22 +1,23 @@
 /** Reads what its descendants need to know about a run that this process is not executing. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../../core/base/status.ts"
 import { isRace, needsAllBranches } from "../../../core/graph/joinTraits.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import { findByKey } from "../../journal/findByKey.ts"
 import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, isExecuting, isSignal, rollbackOf } from "../../journal/runStatus.ts"
-import { shortcuts } from "../../journal/shortcuts.ts"
+import { shortcutsOf } from "../../journal/shortcuts.ts"
 import { readLastFinalVisit, wasMovedFrom } from "../../records/entries.ts"
 import { readHandlers } from "../../records/journalNotes.ts"
 import { currentUndoRecord, undoingParts } from "../../records/parts.ts"
 import { readFingerprint } from "../../versions/fingerprint.ts"
 import type { Agenda } from "./parentFirst.ts"
-import { type Ancestor, isPauseByParent } from "./stopRule.ts"
+import { type Ancestor, isPauseByParent, parentKeyOf } from "./stopRule.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "./storedDeadlines.ts"
 
 /**
- * Reads a run, and with `isRecursive` also its ancestors if the journal can do that in one query. Returns them by key.
+ * Reads a run, and with `isRecursive` also its ancestors. Returns them by key.
  * `isStarting` is true while the worker is so new that the runs may still be recovering from downtime.
  */
 export const readAncestors = Effect.fnUntraced(function* (
@@ -27,7 +28,8 @@ export const readAncestors = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ReadonlyMap<number, Ancestor>, JournalUnavailable> {
   const handlers = new Map<string, ReadingHandlers>()
   const ancestors = new Map<number, Ancestor>()
-  for (const run of yield* shortcuts.get(journal)?.ancestry(key, isRecursive) ?? readWithInbox(journal, key)) {
+  for (const run of yield* shortcutsOf(journal)?.ancestry(key, isRecursive) ??
+    readOneByOne(journal, key, isRecursive)) {
     const { workflow } = run
     if (!handlers.has(workflow))
       handlers.set(workflow, yield* Effect.cached(Effect.suspend(() => readHandlers(journal, workflow))))
@@ -42,11 +44,19 @@ export const readAncestors = Effect.fnUntraced(function* (
 
 type ReadingHandlers = ReturnType<typeof readHandlers>
 
-/** Reads the inbox first, because a run consumes a cancellation only after its status shows the rollback. */
-const readWithInbox = (journal: Journal, key: number): ReturnType<Journal["list"]> =>
-  Effect.flatMap(journal.inbox([key]), (inbox) =>
-    Effect.map(findByKey(journal, key), (run) => (run ? [{ ...run, inbox }] : []))
-  )
+const readOneByOne = (journal: Journal, first: number, isRecursive: boolean): ReturnType<Journal["list"]> =>
+  Effect.gen(function* () {
+    const runs: Array<LoadedRun> = []
+    for (let key: number | undefined = first; key !== undefined; ) {
+      // Read the inbox first, because a run consumes a cancellation only after its status shows the rollback.
+      const inbox = yield* journal.inbox([key])
+      const run: LoadedRun | undefined = yield* findByKey(journal, key)
+      if (run === undefined) break
+      runs.push({ ...run, inbox })
+      key = isRecursive && !isEnded(run.status) ? parentKeyOf(run) : undefined
+    }
+    return runs
+  })
 
 const toAncestor = (run: LoadedRun, isMovedToRollback: boolean, agenda: Agenda | undefined): Ancestor => {
   const { caller, deadline, id, inbox, status, visit, waitsFor, wakeAt, workflow } = run

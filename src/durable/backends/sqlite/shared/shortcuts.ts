@@ -2,6 +2,7 @@
 import { isEnded, openStatuses, type RunStatus, runStatuses } from "../../../../core/base/status.ts"
 import type { LoadedRun } from "../../../journal/Journal.ts"
 import type { Shortcuts } from "../../../journal/shortcuts.ts"
+import { originsWithDescendantsQuery } from "../../list.ts"
 import type { SqliteHost } from "./journalMethods.ts"
 import { queryAll } from "./Sql.ts"
 
@@ -40,6 +41,14 @@ export const makeShortcuts = ({
       Object.fromEntries(runStatuses.map((status) => [status, count(status)] as const).filter(([, runs]) => runs > 0))
     )
   },
+
+  originsWithDescendants: (origins) =>
+    database.read(() =>
+      tables.db
+        .prepare(originsWithDescendantsQuery("main", "json_each(?)"))
+        .all(JSON.stringify(origins))
+        .map(({ value }) => String(value))
+    ),
 
   // Only one process executes runs at a time, so old and new handlers never take turns.
   recordsHandlers: false
