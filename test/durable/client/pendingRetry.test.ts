@@ -89,6 +89,7 @@ it.effect.each([
   [{ delay: "200 millis", times: 20 }, "TypeError", 1],
   [{ delay: "30 seconds", times: 4 }, "TypeError", 1],
   [{ delay: "1 second", times: 4 }, undefined, 0],
+  [{ delay: "10 millis", times: 8 }, undefined, 0],
   [{ ...everyMinute, times: 3 }, undefined, 0]
 ] as const)("a retry with `times` is logged too, unless it is about to give up (%#)", ([options, shown, logged]) =>
   Effect.map(observe(Order.implement({ Charge: charge(failing()).retry(options) })), ({ run, warnings }) => {
@@ -109,7 +110,7 @@ it.effect.each([
   Order.implement({ Charge: refund.undo(() => failing()) }),
   Order.implement({
     Charge: charge(failing())
-      .retry({ times: 5, delay: "1 second" })
+      .retry({ times: 5, delay: "3 seconds" })
       .undo(() => failing())
   }),
   callInMemory("Paid"),
