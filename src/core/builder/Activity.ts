@@ -162,6 +162,12 @@ type MisplacedOnce<Input, Out> = unknown extends Input
         : never
 
 /**
+ * The compiler checks the schema once before it reads work that has an untyped context. If that check failed, it would
+ * never infer the input, and would blame the work.
+ */
+type OnceWorkIsRead<Input, Out, S> = [IsUnchecked<Out>, undefined] extends [true, Input] ? never : S
+
+/**
  * Declares work that several workflows can use with `Workflow.perform`. `work` receives an input and a context, and
  * returns a value, either directly or from an Effect, Promise or generator. A durable run stores that value with the
  * schema `result`. If there is no value, pass `Schema.Void` or `z.void()`.
@@ -176,7 +182,7 @@ export function activity<S extends JournalSchema | StandardSchema, Input = void,
     | ((input: Input, context: ActivityContext) => Generator<never, KeepLiterals, never>),
     CheckedValue<"the activity", Out> & Enforce<MisplacedOnce<Input, Out>>
   >,
-  result: CheckedArgument<S, CheckedSchema<"the activity", Result<Out>["value"], S>>
+  result: CheckedArgument<S, CheckedSchema<"the activity", Result<Out>["value"], OnceWorkIsRead<Input, Out, S>>>
 ): Activity<Input, (AsEffectSchema<S> & JournalSchema)["Type"], Result<Out>["error"], Result<Out>["services"]>
 /** This form does not compile. It only reports that the schema is missing. */
 export function activity<Input = void>(

@@ -11,6 +11,7 @@ Workflow.activity((sku: string, { run }) => sku + run.id).undo(({ input }) => in
 Workflow.activity((sku: string, { run }) => sku + run.id, Schema.Int) // expect: "does not match the value"
 Workflow.activity(async () => ({ tier: "gold" }), z.object({ tier: z.enum(["free", "pro"]) })) // expect: "does not match the value"
 Workflow.activity(() => new Date(), z.date()) // expect: "wants a Date"
+Workflow.activity(async (_: string, { attempt }) => new Date(attempt), z.date()) // expect: "wants a Date"
 Workflow.activity(async () => Effect.void, z.void()) // expect: "never run"
 Workflow.activity((_: string, { payload }) => payload, z.void()) // expect: "'payload' does not exist"
 
