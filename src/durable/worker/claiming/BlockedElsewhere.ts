@@ -9,23 +9,23 @@ import type { RunIntake } from "./RunIntake.ts"
 /** An outage can block thousands of runs at once. Due runs must not wait until we have read them all. */
 const maxRunsPerTurn = 8
 
-const firstFew = (keys: Iterable<number> = []): ReadonlyArray<number> => [...Iterable.take(keys, maxRunsPerTurn)]
+const firstFew = (keys: Iterable<number>): ReadonlyArray<number> => [...Iterable.take(keys, maxRunsPerTurn)]
 
 export class BlockedElsewhere {
   private readonly unread = new Set<number>()
   /** A full worker keeps its offers for later. If it unblocked a run now, old code would claim and block it again. */
-  private readonly offers = new WeakMap<RunIntake, Set<number>>()
+  private readonly offers = new Map<RunIntake, Set<number>>()
 
   add(key: number): void {
     this.unread.add(key)
   }
 
-  hasWorkFor(ready: ReadonlyArray<RunIntake>): boolean {
-    return this.unread.size > 0 || ready.some((intake) => this.offers.get(intake)?.size)
+  get hasWork(): boolean {
+    return this.unread.size > 0 || Iterable.some(this.offers.keys(), ({ isReady }) => isReady)
   }
 
-  /** Handles a few runs. `ready` lists those of `all` workers that have a free slot. */
-  takeTurn(leader: RunIntake, all: ReadonlyArray<RunIntake>, ready: ReadonlyArray<RunIntake>): Effect.Effect<void> {
+  /** Handles a few runs. */
+  takeTurn(leader: RunIntake, all: ReadonlyArray<RunIntake>): Effect.Effect<void> {
     const { worker } = leader
     return Effect.gen({ self: this }, function* () {
       for (const key of firstFew(this.unread)) {
@@ -38,11 +38,13 @@ export class BlockedElsewhere {
           if (run === undefined || intake.mayUnblock(run))
             this.offers.set(intake, (this.offers.get(intake) ?? new Set<number>()).add(key))
       }
-      for (const intake of ready)
-        for (const key of firstFew(this.offers.get(intake))) {
-          this.offers.get(intake)!.delete(key)
+      for (const [intake, keys] of [...this.offers]) {
+        for (const key of intake.isReady ? firstFew(keys) : []) {
+          keys.delete(key)
           yield* intake.unblock(key)
         }
+        if (keys.size === 0 || intake.worker.isShuttingDown) this.offers.delete(intake)
+      }
     })
   }
 }
