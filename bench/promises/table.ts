@@ -142,7 +142,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
   const fromAnotherProcess = async (what: string, moreWorkflows: number): Promise<Row> => {
     const compared = engines.filter((engine) => engine !== "byHand")
     for (const engine of compared) await perform(engine, "addWorkflows", moreWorkflows)
-    return compare(what, ["at most", 2.5], signalRounds, signals("signalFromAnotherProcess"), compared)
+    return compare(what, ["at most", 2], signalRounds, signals("signalFromAnotherProcess"), compared)
   }
   try {
     for (const engine of engines) await server.query(`create database "${engine}"`)

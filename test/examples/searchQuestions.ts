@@ -86,7 +86,10 @@ export const tuningQuestions: ReadonlyArray<Question> = [
   ["progress", "How do I report progress to the user?", /events.html|streams.html|progress|temporal|#builderevent/]
 ]
 
-/** These were written before the tuning. Don't tune on them, because they show whether it holds for other questions. */
+/**
+ * The options were not tuned on these, but the manual has gained words that they missed. They guard against regressions.
+ * To judge the search, write new questions.
+ */
 export const controlQuestions: ReadonlyArray<Question> = [
   ["non-retryable error", "How do I mark an error as non-retryable?", /guide\/retries|temporal|inngest|policies/],
   [
