@@ -59,7 +59,6 @@ export const start: Start = async (url, step) => {
           .exit("Done")
           .start("Work") {}
         const runs = await open(Other.implement({ Work: ({ to }) => to.Done() }), { journal })
-        await runs.start(0, { delay: "1 day" })
         opened.unshift(runs)
       }
     },

@@ -47,7 +47,7 @@ it.each([true, false])(
         ...(sessions && {
           start: () => web.start("ship"),
           "start in a transaction": () => inTransaction((runs) => runs.start("ship")),
-          timer: () => web.start("ship", { delay: "50 millis" }),
+          timer: () => web.start("ship", { at: new Date(Date.now() + 50) }),
           "queued run": () => payments.start("ann")
         })
       }

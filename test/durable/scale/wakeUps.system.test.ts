@@ -69,7 +69,7 @@ it("a delayed start is not forgotten if it shares a write with an immediate one"
   await openWorker(db.journal(), 2)
   const [web] = await openClient(db.journal(), 1)
   await db.quiet()
-  await Promise.all([web!.start("wait"), web!.start("ship", { delay: "300 millis" })])
+  await Promise.all([web!.start("wait"), web!.start("ship", { at: new Date(Date.now() + 300) })])
   await db.until("status = 'done'")
 })
 
@@ -143,7 +143,7 @@ it("a wrapper that renames workflows gets starts, timers and signals", async () 
   await openWorker(renamed(db.journal()), 2)
   const [, web] = await openClient(renamed(db.journal()), 2)
   await db.quiet()
-  await web!.start("wait", { id: "o", delay: "100 millis" })
+  await web!.start("wait", { id: "o", at: new Date(Date.now() + 100) })
   await db.until("place = 'Approve'")
   await web!.signal("o", go)
   await db.until("workflow = 'acme/W1' and status = 'done'")
@@ -156,7 +156,7 @@ it.each(["sessions", "no sessions", "a wrapper"])(
     const journal = () => (kind === "a wrapper" ? renamed(db.journal()) : db.journal({ sessions: kind === "sessions" }))
     await openWorker(journal(), 3)
     const [, web] = await openClient(journal(), 2)
-    await web!.start("new", { id: "o", delay: "1 day" })
+    await web!.start("new", { id: "o", at: new Date(Date.now() + 86_400_000) })
     await db.quiet()
     // This is the last write of the old process, which then never shuts down.
     const change = {
@@ -170,7 +170,9 @@ it.each(["sessions", "no sessions", "a wrapper"])(
       parks: true,
       reason: "unreadable"
     }
-    await db.sql(`select sluice_write(99, '[${JSON.stringify(change)}]')`)
+    expect(await db.sql(`select written from sluice_write(99, '[${JSON.stringify(change)}]')`)).toEqual([
+      { written: [0] }
+    ])
     await db.until("status = 'done'")
   }
 )

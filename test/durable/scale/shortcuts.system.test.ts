@@ -1,0 +1,67 @@
+/** Each shortcut must give the same answer as the journal's ordinary methods, also through a codec. */
+import { expect, it } from "@effect/vitest"
+import { Context, Effect, Layer, Struct } from "effect"
+import * as PostgresJournal from "sluice/durable/postgres"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
+import { runEntries } from "../../../src/durable/journal/runEntries.ts"
+import { shortcutsOf } from "../../../src/durable/journal/shortcuts.ts"
+import { currentUndoRecord, undoingParts } from "../../../src/durable/records/parts.ts"
+import { newFile } from "../files.ts"
+import { newRun } from "../journal/journal.ts"
+import { newSchema, serverOfTests } from "../postgres.ts"
+
+const server = serverOfTests()
+
+const codec = { encode: btoa, decode: atob }
+
+it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary methods (journal: %s)", (kind) =>
+  Effect.gen(function* () {
+    const layer =
+      kind === "SQLite"
+        ? SqliteJournal.layer({ filename: yield* newFile, codec })
+        : PostgresJournal.layer({ url: server().url, schema: newSchema(), codec })
+    const journal = Context.get(yield* Layer.build(layer), Journal)
+    const shortcuts = shortcutsOf(journal)!
+    yield* journal.own(() => {})
+    const cells = runEntries.finalVisit.write(1, 3)
+    yield* journal.create({ ...newRun("a"), workflow: "A", cells })
+    yield* journal.create({ ...newRun("a/1"), workflow: "B", caller: 1, wakeAt: 9_000_000, priority: 1 })
+    yield* journal.create({ ...newRun("a/1/1"), workflow: "B", caller: 2, wakeAt: 7_000_000, priority: 5 })
+    yield* journal.create({ ...newRun("c"), workflow: "C", wakeAt: 8_000_000 })
+    const row = { seq: 0, state: "Call", undo: true }
+    const parts = [
+      { ...row, n: 0, kind: "run", name: "a/1", value: '"B"' },
+      {
+        ...row,
+        n: 1,
+        kind: "over",
+        name: "",
+        undo: false,
+        value: JSON.stringify({ lives: {}, parts: [0], from: 0, cause: "[]", stoppedAt: 5 })
+      }
+    ] as const
+    yield* journal.commit({ run: 1, seq: 0, parts })
+    yield* journal.send({ workflow: "A", id: "a" }, { kind: "cancel", name: "", payload: "null", at: 4 })
+    const family = (yield* journal.list({}, undefined, 10, true)).slice(1)
+
+    expect(yield* shortcuts.listAcross({ workflows: ["A", "B"] }, undefined, 10)).toEqual(family)
+    expect(yield* shortcuts.countAcross(["A", "B"], 10)).toEqual({ running: 1, waiting: 2 })
+    expect(yield* shortcuts.countAcross(["B", "C"], 2)).toEqual({ waiting: 2 })
+    expect(yield* shortcuts.originsWithDescendants(["a/1", "a/1/1", "c"])).toEqual(["a/1"])
+    const dueTimes = yield* shortcuts.dueTimes({ A: [1], B: [1], C: [1] })
+    expect(Object.fromEntries(dueTimes)).toEqual({ B: 7_000_000, C: 8_000_000 })
+
+    const chain = yield* shortcuts.ancestry(3, true)
+    expect(chain).toMatchObject(
+      family.map((run) => Struct.pick(run, ["caller", "cells", "id", "notes", "status", "wakeAt", "workflow"]))
+    )
+    expect(chain[2]!.inbox).toEqual(yield* journal.inbox([1]))
+    expect(undoingParts(chain[2]!)).toMatchObject([{ name: "a/1" }])
+    expect(currentUndoRecord(chain[2]!)?.stoppedAt).toBe(5)
+    expect(yield* shortcuts.ancestry(3, false)).toHaveLength(1)
+
+    expect(shortcutsOf({ ...journal, commit: (change) => journal.commit(change) })).toBe(shortcuts)
+    expect(shortcutsOf({ ...journal, inbox: (runs) => journal.inbox(runs) })).toBeUndefined()
+  })
+)
