@@ -12,7 +12,7 @@ import { readLimits } from "../journal/tagLimits.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
-import { descendsFromAny, findFamilies, type RunHeader } from "./descendants.ts"
+import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -41,11 +41,11 @@ export const deleteRuns = (
     if (!isForced) yield* deletion.keepNeeded(selected)
     const roots = selected.filter(({ key }) => !deletion.remaining.has(key))
     // Search before deleting. If the slow search were interrupted afterwards, nothing would lead to the children.
-    const families = yield* findFamilies(journal, roots)
+    const candidates = yield* findAllDescendants(journal, roots)
     yield* deletion.remove(roots)
-    const orphans = [...deletion.deleted.keys()].flatMap((key) => families.get(key) ?? [])
-    const descendants = [...new Map(orphans.map((run) => [run.key, run])).values()].filter(
-      ({ key }) => !deletion.deleted.has(key)
+    const deletedOrigins = new Set([...deletion.deleted.values()].map(({ id, origin = id }) => origin))
+    const descendants = candidates.filter(
+      (run) => !deletion.deleted.has(run.key) && descendsFromAny(run, deletedOrigins)
     )
     if (descendantsEndedBefore !== undefined) yield* deletion.removeDescendants(descendants, descendantsEndedBefore)
     else for (const run of descendants) deletion.keep(run, `it is a child of a deleted run, and is ${run.status}`)
@@ -150,7 +150,9 @@ class Deletion {
 export const readRateWindowMillis = (journal: Journal, workflow: string): JournalEffect<number> =>
   Effect.map(journal.note(limitsNoteName(workflow)), (note) => readLimits(note).rate?.window ?? 0)
 
-/** Returns how many runs were deleted. It makes several passes, because a child can only be deleted after its parent. */
+/**
+ * Returns how many runs were deleted. It makes several passes, because a child can only be deleted after its parent.
+ */
 const removeAll = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<number> =>
   Effect.gen(function* () {
     const keys = runs.map(({ key }) => key)

@@ -16,23 +16,25 @@ export type RunHeader = Pick<LoadedRun, (typeof headerFields)[number]>
 
 export const toHeader = (run: LoadedRun): RunHeader => Struct.pick(run, headerFields)
 
-/** Returns the descendants of each root. Most runs have none, so we first rule those out in batches. */
-export const findFamilies = (
+/** Returns the descendants of all `roots`. Most runs have none, so we first rule those out in batches. */
+export const findAllDescendants = (
   journal: Journal,
   roots: ReadonlyArray<RunHeader>
-): JournalEffect<ReadonlyMap<number, ReadonlyArray<RunHeader>>> =>
+): JournalEffect<ReadonlyArray<RunHeader>> =>
   Effect.gen(function* () {
-    const families = new Map<number, ReadonlyArray<RunHeader>>()
-    for (const batch of Array.chunksOf(roots, batchSize)) {
+    const found = new Map<number, RunHeader>()
+    const rootOrigins = new Set(roots.flatMap(({ origin }) => origin ?? []))
+    const topmost = roots.filter((root) => !descendsFromAny(root, rootOrigins))
+    for (const batch of Array.chunksOf(topmost, batchSize)) {
       const origins = batch.map(({ id, origin = id }) => origin)
       const used = new Set(yield* shortcutsOf(journal)?.originsWithDescendants(origins) ?? Effect.succeed(origins))
-      yield* Effect.forEach(
-        batch.filter((_, i) => used.has(origins[i]!)),
-        (root) => Effect.map(findDescendants(journal, root), (runs) => families.set(root.key, runs)),
-        { concurrency: "unbounded", discard: true }
-      )
+      const parents = batch.filter((_, i) => used.has(origins[i]!))
+      const families = yield* Effect.forEach(parents, (root) => findDescendants(journal, root), {
+        concurrency: "unbounded"
+      })
+      for (const run of families.flat()) found.set(run.key, run)
     }
-    return families
+    return [...found.values()]
   })
 
 const findDescendants = (journal: Journal, root: RunHeader): JournalEffect<ReadonlyArray<RunHeader>> =>

@@ -8,7 +8,9 @@ import type { ReplayableWork } from "../../../core/engine/model/journal.ts"
  * are in epoch milliseconds.
  */
 export interface LateLoad extends ReplayableWork {
-  /** When the branch's child ended, and whether it has steps that cannot be undone. `undefined` if there is no child. */
+  /**
+   * When the branch's child ended, and whether it has steps that cannot be undone. `undefined` if there is no child.
+   */
   childEndOf(branch: Named): { readonly at: number; readonly isFinal: boolean } | undefined
   /** The names of the branches that called a child, and had ended by `at`. */
   branchesEndedBy(at: number): Set<string | undefined>

@@ -62,7 +62,9 @@ export class AncestorCache {
     for (const { changed } of this.chainReads.values()) changed.add(key)
   }
 
-  /** A parked run has handled what was due, so its agenda must not delay a child. The rest of the lookup still holds. */
+  /**
+   * A parked run has handled what was due, so its agenda must not delay a child. The rest of the lookup still holds.
+   */
   onParked(key: number): void {
     const lookup = this.recent.get(key)
     if (lookup?.ancestor !== undefined)
