@@ -16,9 +16,9 @@ import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendan
 
 interface DeletionOptions {
   /** Only predicts the result. */
-  readonly isDry?: boolean
+  readonly isDry?: boolean | undefined
   /** Deletes the selected runs, but no descendant, in spite of steps to undo or a rate limit. */
-  readonly isForced?: boolean
+  readonly isForced?: boolean | undefined
   /** Also deletes the descendants that ended before this time. */
   readonly descendantsEndedBefore?: number | undefined
 }
