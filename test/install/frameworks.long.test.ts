@@ -56,12 +56,15 @@ const commands = {
 let cwd: string
 let postgres: Server
 let pool: pg.Pool
+/** `pool.end` resolves before its connections have closed, and stopping the server would then make them throw. */
+const disconnections: Array<Promise<void>> = []
 let env: NodeJS.ProcessEnv
 
 beforeAll(async () => {
   cwd = await installApplication([inject("packed"), ...packages.split(/\s+/)])
   postgres = await startServer()
   pool = new pg.Pool({ connectionString: postgres.url })
+  pool.on("connect", (client) => disconnections.push(new Promise((resolve) => client.once("end", resolve))))
   await pool.query("create table prices as select 'lamp' as item, 900 as cents")
   await pool.query("create table sales (id text primary key, cents int)")
   env = {
@@ -86,6 +89,7 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   await pool.end()
+  await Promise.all(disconnections)
   await postgres.end()
   rmSync(cwd, { recursive: true })
 })
