@@ -95,6 +95,25 @@ it.live("a child waits for a parent whose worker is full", () =>
   })
 )
 
+it.live.each([
+  { busySeconds: 20, givesUp: true, parcels: [] },
+  { busySeconds: 20, givesUp: false, parcels: [110] },
+  { busySeconds: 99, givesUp: false, parcels: [130] }
+])(
+  "a child waits up to 30 seconds for a timer behind a full worker (busy: $busySeconds s, the timer gives up: $givesUp)",
+  ({ busySeconds, givesUp, parcels }) =>
+    playFamily(function* ({ bank }) {
+      const Buy = oneSale
+        .on({ Cancel: ({ to }) => Effect.as(Effect.sleep(busySeconds * 1000), to.GaveUp()) })
+        .after(100_000, ({ stay, to }) => (givesUp ? to.GaveUp() : stay()))
+      yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 })))
+      yield* Durable.start(Cart, [line("a", 105)], { id: "c" })
+      yield* Durable.start(Cart, [line("b", 999)], { id: "other" })
+      yield* Effect.all([untilSecond(90), Durable.signal(Cart, "other", { signal: "Cancel" }), untilSecond(200)])
+      expect(bank.timesOf("parcel a").map((millis) => Math.round(millis / 10_000) * 10)).toEqual(parcels)
+    })
+)
+
 it.live("no child ships while a backlog of cancelled parents takes several calls of `work`", () =>
   playFamily(function* ({ bank }) {
     const Buy = oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(1000), to.GaveUp()) })
