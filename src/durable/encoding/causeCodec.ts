@@ -11,7 +11,13 @@ import {
   RunTimeout,
   StateTimeout
 } from "../../core/base/Errors.ts"
-import { aggregateErrorTags, errorJsonLimits, errorToJson, isJsonObject } from "../../core/base/errorJson.ts"
+import {
+  aggregateErrorTags,
+  errorJsonLimits,
+  errorToJson,
+  isJsonObject,
+  parseStackFrames
+} from "../../core/base/errorJson.ts"
 import { formatCauseLine, formatErrorLine, isInstance } from "../../core/base/formatErrorLine.ts"
 import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
@@ -52,6 +58,12 @@ export const causeCodec = (failure?: PayloadSchema): CauseCodec => {
     decodeWhole: (text) => getReplayed().decode(text)
   }
 }
+
+/** Cuts each stack trace in an encoded cause to its first line. The field stays, because a schema may require it. */
+export const withoutStackFrames = (json: string): string =>
+  JSON.stringify(JSON.parse(json), (key, value: unknown) =>
+    key === "stack" && typeof value === "string" && parseStackFrames(value).length > 0 ? value.split("\n", 1)[0] : value
+  )
 
 type ErrorSchema = Schema.Codec<unknown, unknown>
 

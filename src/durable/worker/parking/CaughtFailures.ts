@@ -22,6 +22,12 @@ interface Progress {
   takeChanges(branches: ReadonlyArray<Named>): Readonly<Record<string, string | null>>
 }
 
+interface WaitingFailure {
+  readonly name: string
+  /** The branch whose catch is waiting for the write, if any. */
+  readonly branch: Named | undefined
+}
+
 export class CaughtFailures {
   private readonly owned: OwnedRun
   private readonly writer: RunWriter
@@ -29,8 +35,8 @@ export class CaughtFailures {
   private readonly progress: Progress
   /** The names of the failures that were loaded with the run or written here, and that the journal may still have. */
   private readonly stored: Set<string>
-  /** The branches whose catches are waiting for the next write. `undefined` if no write is due. */
-  private waiting: Array<Named> | undefined
+  /** The failures that the next write adds or removes. `undefined` if no write is due. */
+  private waiting: Array<WaitingFailure> | undefined
 
   constructor(owned: OwnedRun, writer: RunWriter, undoProgress: UndoProgress, progress: Progress) {
     this.owned = owned
@@ -45,13 +51,13 @@ export class CaughtFailures {
     const isReplayed = this.stored.has(name) && Object.hasOwn(parseFailures(this.owned.visit.loaded), name)
     if (isReplayed || !this.mayStore(name)) return undefined
     this.stored.add(name)
-    return this.write(branch)
+    return this.write({ name, branch })
   }
 
   /** Removes a failure before its work starts again. A crash would otherwise skip that work, which may take effect. */
   remove(name: string): Effect.Effect<void> | undefined {
     this.progress.notes.forget(name)
-    return this.stored.delete(name) ? this.write(undefined) : undefined
+    return this.stored.delete(name) ? this.write({ name, branch: undefined }) : undefined
   }
 
   /** The catch of a `Workflow.define` may rely on getting its error's class after a crash. */
@@ -65,9 +71,9 @@ export class CaughtFailures {
   }
 
   /** Items that fail together share a write, because each write has the whole checkpoint. */
-  private write(branch: Named | undefined): Effect.Effect<void> {
+  private write(failure: WaitingFailure): Effect.Effect<void> {
     this.waiting ??= []
-    if (branch !== undefined) this.waiting.push(branch)
+    this.waiting.push(failure)
     return Effect.uninterruptible(this.writer.storeWrites.oneAtATime(Effect.suspend(() => this.writeWaiting())))
   }
 
@@ -75,11 +81,17 @@ export class CaughtFailures {
     const { owned, undoProgress, waiting } = this
     this.waiting = undefined
     if (waiting === undefined || owned.isReleased) return Effect.void
-    this.updateCheckpoint()
+    const earlier = parseFailures(owned.visit.loaded)
+    const failures = this.progress.encodeFailures((name) => this.stored.has(name) || Object.hasOwn(earlier, name))
+    // A restart repeats the branches whose failures do not fit, so nothing is written for them.
+    const fitting = waiting.filter(({ branch, name }) => branch === undefined || failures.has(name))
+    if (fitting.length === 0) return Effect.void
+    const branches = fitting.flatMap(({ branch }) => branch ?? [])
+    this.updateCheckpoint(failures)
     // The failure of a branch's child has changed the catch's key too, and a restart will not ask that child again.
-    for (const branch of waiting) undoProgress.markRetried(branch)
-    const failedChildren = waiting.length > 0 ? undoProgress.takeFailed("retried") : {}
-    const cells = { ...this.progress.takeChanges(waiting), ...owned.cells.takeMetadata() }
+    for (const branch of branches) undoProgress.markRetried(branch)
+    const failedChildren = branches.length > 0 ? undoProgress.takeFailed("retried") : {}
+    const cells = { ...this.progress.takeChanges(branches), ...owned.cells.takeMetadata() }
     return this.writer.writeThen({ ...failedChildren, standing: owned.continuingStatus, cells }, Function.constVoid)
   }
 
@@ -87,11 +99,9 @@ export class CaughtFailures {
    * Adds the failures to the stored checkpoint, and drops the progress of policies that have ended. Other progress is
    * not added, because branches that are still working would make it stale.
    */
-  private updateCheckpoint(): void {
+  private updateCheckpoint(failures: ReadonlyMap<string, string>): void {
     const { run, visit } = this.owned
     const { loaded, notes } = visit
-    const earlier = parseFailures(loaded)
-    const failures = this.progress.encodeFailures((name) => this.stored.has(name) || Object.hasOwn(earlier, name))
     // The failures are named after the current policies, so the other fields must use their positions too.
     const { layers, limits, over, tries } = new Checkpoint(loaded, run.node).data
     const { positions } = this.progress.notes

@@ -1,0 +1,125 @@
+/** What a forEach pays for being able to crash in a catch, or to pause. */
+import { describe, expect, it } from "@effect/vitest"
+import { Array, Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { keepUp } from "../../../support/processes.ts"
+import { type Bank, boot, play } from "../stopping/business.ts"
+
+class Billing extends Workflow.durable("Billing", { timeout: "1 day" })
+  .store({ attempts: Schema.Int }, { attempts: 0 })
+  .state("All", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("All") {}
+
+const bill = Effect.provide(
+  Effect.andThen(Durable.start(Billing, undefined, { id: "b" }), Effect.delay(Durable.get(Billing, "b"), "1 minute")),
+  Durable.client(Billing)
+)
+
+describe("items that are undone, and whose catch sends a letter and fails", () => {
+  const customers = Array.makeBy(60, (index) => `c${index}`)
+  const billingOf = (bank: Bank) =>
+    Billing.implement({
+      All: Billing.forEach(
+        "All",
+        () => customers,
+        ({ item, run, store }) =>
+          Effect.all([store.update("attempts", (n) => n + 1), bank.pay(item, run)]).pipe(
+            Effect.flatMap((): Effect.Effect<string, Error> => Effect.fail(new Error(`Declined:\n${item}`)))
+          ),
+        { concurrency: 1 }
+      )
+        .journal(Schema.String)
+        .policy((item) =>
+          item.catch(({ error, run }) =>
+            Effect.andThen(
+              bank.pay(error.message, { idempotencyKey: `${run.idempotencyKey}/letter` }),
+              Effect.fail(error)
+            )
+          )
+        )
+        .undo(bank.refund, { grace: 0 })
+        .join(Join.allSettled, ({ to }) => to.Done())
+    })
+
+  /** Bills the customers, and returns each checkpoint that was written with failures. */
+  const checkpointsOf = function* (bank: Bank, payloadLimit: number) {
+    const real = yield* Durable.Journal
+    const checkpoints: Array<string> = []
+    const commit: typeof real.commit = (change) => {
+      const { standing } = change
+      if (standing?.notes?.includes("failures")) checkpoints.push(standing.notes)
+      return real.commit(change)
+    }
+    const journal = Layer.succeed(Durable.Journal, { ...real, commit })
+    yield* boot(Layer.provide(Durable.layer(billingOf(bank), { payloadLimit }), journal))
+    expect(yield* Effect.provide(bill, journal)).toMatchObject({ status: "done", store: { attempts: 60 } })
+    return checkpoints
+  }
+
+  it.live("only the first ten failures are stored with their stack traces", () =>
+    play(function* ({ bank }) {
+      const checkpoints = yield* checkpointsOf(bank, 1_000_000)
+      const failures = Object.values<string>(JSON.parse(JSON.parse(checkpoints.at(-1)!).failures))
+      expect(failures.map((json) => json.includes("manyFailures.test"))).toEqual(
+        customers.map((_, index) => index < 10)
+      )
+    })
+  )
+
+  it.live("a checkpoint that is full is not written again", () =>
+    play(function* ({ bank }) {
+      const checkpoints = yield* checkpointsOf(bank, 8000)
+      expect(checkpoints).not.toEqual([])
+      expect(checkpoints.length).toBe(new Set(checkpoints).size)
+      expect(checkpoints.length).toBeLessThan(30)
+    })
+  )
+
+  it.live.each([
+    { payloadLimit: 1_000_000, fits: true },
+    { payloadLimit: 8000, fits: false }
+  ])("a crash repeats only the items whose failures do not fit (limit: $payloadLimit)", ({ fits, payloadLimit }) =>
+    play(function* ({ bank, memory }) {
+      const kill = yield* keepUp(memory, Durable.layer(billingOf(bank), { payloadLimit }))
+      const lastLetter = Effect.repeat(Effect.sleep(5), { until: () => bank.timesOf("Declined:\nc59").length > 0 })
+      yield* Effect.forkScoped(Effect.map(lastLetter, kill))
+      const { status, store } = yield* bill
+      const bookingsOf = (name: string) => bank.statement.filter((entry) => entry.endsWith(name))
+      const once = (name: string) => [`+${name}`, `-${name}`, `+Declined:\n${name}`]
+      expect([status, store, bank.timesOf("Declined:\nc50").length]).toEqual(["done", { attempts: 60 }, 2])
+      expect(bookingsOf("c0")).toEqual(once("c0"))
+      expect(bookingsOf("c50")).toEqual(fits ? once("c50") : [...once("c50"), ...once("c50")])
+    })
+  )
+})
+
+it.live("a timeout and a catch do not make a forEach read more of its items", () =>
+  Effect.gen(function* () {
+    const reads = [0, 0]
+    for (const index of reads.keys()) {
+      const invoice = {
+        get lines() {
+          reads[index]!++
+          return 3
+        }
+      }
+      const items = Billing.forEach(
+        "All",
+        () => [invoice],
+        () => 1,
+        { name: () => "invoice" }
+      ).journal(Schema.Int)
+      const All =
+        index === 0
+          ? items.join(Join.all, ({ to }) => to.Done())
+          : items.policy((item) => item.timeout(1000).catch(() => 0)).join(Join.all, ({ to }) => to.Done())
+      yield* play(function* () {
+        yield* boot(Durable.layer(Billing.implement({ All })))
+        expect((yield* bill).status).toBe("done")
+      })
+    }
+    expect(reads[1]).toBe(reads[0])
+  })
+)
