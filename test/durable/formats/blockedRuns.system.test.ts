@@ -10,7 +10,8 @@ import { inFile, inServer, type Stored } from "./copies.ts"
 const fixtures: ReadonlyArray<Stored> = [
   { name: "format-7-0.3.0-blocks", written: "2026-12-29T10:39:04Z" },
   { name: "format-7-0.4.0-blocks", written: "2026-12-30T01:02:25Z" },
-  { name: "format-7-0.5.0-blocks", written: "2026-12-30T10:45:26Z" }
+  { name: "format-7-0.5.0-blocks", written: "2026-12-30T10:45:26Z" },
+  { name: "format-7-0.6.0-blocks", written: "2026-12-31T12:44:15Z" }
 ]
 const age = "25 days"
 

@@ -12,7 +12,8 @@ const stored: Stored = { name: "format-7-situations", written: "2026-12-28T23:33
 const storedBy030: Stored = { name: "format-7-0.3.0-situations", written: "2026-12-29T10:17:15Z" }
 const storedBy040: Stored = { name: "format-7-0.4.0-situations", written: "2026-12-30T01:02:04Z" }
 const storedBy050: Stored = { name: "format-7-0.5.0-situations", written: "2026-12-30T10:46:00Z" }
-const fixtures = [stored, storedBy030, storedBy040, storedBy050]
+const storedBy060: Stored = { name: "format-7-0.6.0-situations", written: "2026-12-31T12:45:42Z" }
+const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060]
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {

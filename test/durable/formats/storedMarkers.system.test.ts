@@ -16,6 +16,7 @@ const asTexts: Stored = { ...stored, written: "2026-12-28T23:29:49Z" }
 const storedBy030: Stored = { name: "format-7-0.3.0-marks", written: "2026-12-29T10:17:30Z" }
 const storedBy040: Stored = { name: "format-7-0.4.0-marks", written: "2026-12-30T01:01:39Z" }
 const storedBy050: Stored = { name: "format-7-0.5.0-marks", written: "2026-12-30T10:45:34Z" }
+const storedBy060: Stored = { name: "format-7-0.6.0-marks", written: "2026-12-31T12:44:36Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -28,7 +29,8 @@ describe.each([
   { stored, asTexts },
   { stored: storedBy030, asTexts: storedBy030 },
   { stored: storedBy040, asTexts: storedBy040 },
-  { stored: storedBy050, asTexts: storedBy050 }
+  { stored: storedBy050, asTexts: storedBy050 },
+  { stored: storedBy060, asTexts: storedBy060 }
 ])("unfinished runs from an earlier release (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([

@@ -1,0 +1,25 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { serverOfTests } from "../postgres.ts"
+import { Sale, salesWith } from "./activities/runs.ts"
+import { quietly } from "./continued.ts"
+import { inFile, inServer } from "./copies.ts"
+
+const stored = { name: "format-7-0.6.0-activities", written: "2026-12-31T12:46:06Z" }
+const server = serverOfTests()
+
+it.live.each([
+  ["SQLite", "s/w7qq19cc", inFile(stored, "25 days")],
+  ["PostgreSQL", "s/fce2fdig", Effect.suspend(() => inServer(stored, "25 days", server().url))]
+] as const)(
+  "a saved run repeats only its item's catch, and then undoes its activity, with unchanged keys (database: %s)",
+  ([, origin, copy]) =>
+    Effect.gen(function* () {
+      const requests: Array<string> = []
+      const sales = salesWith((what, key) => Effect.sync(() => String(requests.push(`${what}: ${key}`))))
+      const outcome = yield* Effect.provide(Durable.wait(Sale, "s"), Layer.provide(sales, yield* copy))
+      expect(outcome._tag).toBe("Unpaid")
+      expect(requests).toEqual([`voucher for no answer: ${origin}/1/1.card.2`, `release lamp: ${origin}/0/1.item`])
+    }).pipe(Effect.scoped, quietly)
+)
