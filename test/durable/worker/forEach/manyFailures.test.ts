@@ -4,7 +4,7 @@ import { Array, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { keepUp } from "../../../support/processes.ts"
-import { type Bank, boot, play } from "../stopping/business.ts"
+import { abruptly, type Bank, boot, play } from "../stopping/business.ts"
 
 class Billing extends Workflow.durable("Billing", { timeout: "1 day" })
   .store({ attempts: Schema.Int }, { attempts: 0 })
@@ -43,6 +43,9 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
         .join(Join.allSettled, ({ to }) => to.Done())
     })
 
+  const untilLastLetter = (bank: Bank) =>
+    Effect.repeat(Effect.sleep(5), { until: () => bank.timesOf("Declined:\nc59").length > 0 })
+
   /** Bills the customers, and returns each checkpoint that was written with failures. */
   const checkpointsOf = function* (bank: Bank, payloadLimit: number) {
     const real = yield* Durable.Journal
@@ -77,14 +80,22 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
     })
   )
 
+  it.live("at a shutdown, other failures do not crowd out those that are stored already", () =>
+    play(function* ({ bank }) {
+      const worker = Durable.layer(billingOf(bank), { ...abruptly, payloadLimit: 50_000 })
+      yield* Effect.forkScoped(Effect.all([untilLastLetter(bank), yield* boot(worker), boot(worker)]))
+      expect(yield* bill).toMatchObject({ status: "done", store: { attempts: 60 } })
+      expect([bank.timesOf("Declined:\nc59").length, bank.statement.length]).toEqual([2, 180])
+    })
+  )
+
   it.live.each([
     { payloadLimit: 1_000_000, fits: true },
     { payloadLimit: 8000, fits: false }
   ])("a crash repeats only the items whose failures do not fit (limit: $payloadLimit)", ({ fits, payloadLimit }) =>
     play(function* ({ bank, memory }) {
       const kill = yield* keepUp(memory, Durable.layer(billingOf(bank), { payloadLimit }))
-      const lastLetter = Effect.repeat(Effect.sleep(5), { until: () => bank.timesOf("Declined:\nc59").length > 0 })
-      yield* Effect.forkScoped(Effect.map(lastLetter, kill))
+      yield* Effect.forkScoped(Effect.map(untilLastLetter(bank), kill))
       const { status, store } = yield* bill
       const bookingsOf = (name: string) => bank.statement.filter((entry) => entry.endsWith(name))
       const once = (name: string) => [`+${name}`, `-${name}`, `+Declined:\n${name}`]
