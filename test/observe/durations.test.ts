@@ -33,7 +33,7 @@ it.effect.each([
     })
     const run: Array<RunEvent> = []
     const watching = Observer.layer((event) => Effect.sync(() => run.push(event)))
-    const fiber = yield* Effect.forkChild(Effect.provide(order.run(), watching))
+    const fiber = yield* Effect.forkChild(Effect.provide(order.run(undefined, { id: "order-1" }), watching))
     yield* TestClock.adjust(2 * millis)
     yield* Fiber.join(fiber)
 
