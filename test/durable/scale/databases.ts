@@ -63,12 +63,15 @@ export const databasesOfTests = () => {
         layer({ url: `${url}?application_name=p${++count}`, lease: "5 minutes", ...options }),
       until: (where: string, wanted = 1, timeout?: number) =>
         eventually(async () => (await runs(where)) === wanted, timeout),
-      /** The median ignores new connections, which read the catalog, and the periodic poll. */
+      /**
+       * Returns the third cheapest of 15 rounds. A round costs more if it includes the periodic poll, or if a connection
+       * reads the catalog for its first commit. With ten workers, that can happen in most rounds.
+       */
       typicalBuffers: async (work: (round: number) => Promise<unknown>, only = "") => {
         const all: Array<number> = []
         for (let round = 0; round < 15; round++)
           all.push((await cost(() => work(round), { only, settleMillis: 20 })).buffers)
-        return all.slice(6).sort((a, b) => a - b)[4]!
+        return all.sort((a, b) => a - b)[2]!
       }
     }
   }
