@@ -4,6 +4,7 @@
  */
 import { Clock, Effect, Random, Struct } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
+import { isEnded } from "../../../core/base/status.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
 import { tagOf } from "../../../core/engine/handlerResult.ts"
 import type { Targets } from "../../../core/engine/model.ts"
@@ -83,18 +84,21 @@ const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
  * Interrupts the step if the journal shows that it has already ended.
  *
  * Suppose this process freezes and loses its lease. Another process finishes the step, and later deletes the result
- * row. Without this check, this process would commit the SQL again.
+ * row. Without this check, this process would commit the SQL again. If the other process rolls the run back instead,
+ * nothing would undo a later commit.
  *
  * Call this after inserting the result row, which locks out other processes until the commit. For a signal handler,
  * `signal` is the message number.
  */
 const interruptIfStepEnded = (
-  { host: { journal }, key: run, run: { id, workflow } }: OwnedRun,
+  owned: OwnedRun,
   seq: number,
   key: string,
   signal: number | undefined,
   readsInbox: boolean
 ): Effect.Effect<RunProgress, RetryTransaction> => {
+  const { journal } = owned.host
+  const { id, key: run, workflow } = owned.loaded
   const findBy = (reader: Pick<Journal, "find" | "inbox"> = journal) => {
     const inbox = readsInbox ? reader.inbox([run]) : Effect.succeed([])
     return Effect.zip(reader.find(workflow, id), inbox)
@@ -108,7 +112,9 @@ const interruptIfStepEnded = (
       Effect.fail(new RetryTransaction(Effect.andThen(pause, retryWhileUnavailable(journal, workflow, finding)))),
     onSuccess: ([found, inbox]) => {
       if (found?.key !== run || found.visit.seq !== seq) return Effect.interrupt
-      const { notes } = found
+      const { notes, status } = found
+      // A compensation may run a workflow that uses `once`, so this process's own rollback does not count.
+      if (status !== owned.status && (status === "undoing" || isEnded(status))) return Effect.interrupt
       const untaken = inbox.map(({ n }) => n)
       // A handler that returns `stay` makes no transition. It has ended if the journal shows its signal as consumed, or
       // its timer call as finished.

@@ -2,7 +2,7 @@
  * Debits and their compensating credits, both made with `Durable.once`. Each test checks the rows of a ledger table.
  */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Fiber, Layer, Schema, type Scope } from "effect"
+import { Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -179,6 +179,106 @@ describe("compensating a debit made with `Durable.once`", () => {
         })
         assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
       })
+  )
+})
+
+describe("a debit whose process loses the run", () => {
+  type Database = Layer.Layer<SqlClient.SqlClient>
+  const workerOf = (pay: Debit, database: Database) => Layer.provide(Durable.layer(transferOf(pay)), database)
+  const clientOf = (memory: MemoryDatabase) =>
+    Layer.provide(Durable.client(Transfer), Layer.succeed(Durable.Journal, make(memory)))
+  const start = Effect.andThen(Durable.start(Transfer, undefined, { id }), Effect.ignore(go))
+
+  /** Each read of `sluice_once` takes a minute, so that a command can arrive meanwhile. */
+  const lagging = (sql: SqlClient.SqlClient): SqlClient.SqlClient =>
+    new Proxy(sql, {
+      apply: (_, self, args) => {
+        const statement = Reflect.apply(sql, self, args)
+        return /^select.*sluice_once/s.test(String(args[0])) ? Effect.delay(statement, "1 minute") : statement
+      }
+    })
+
+  describe.each<[string, Debit]>([
+    ["a task", plain],
+    ["a `wait` handler", Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit })],
+    ["an `.on` handler", Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit })]
+  ])("in %s", (_, pay) => {
+    it.effect.each([
+      ["cancel", "1 hour"],
+      ["cancel", "10 seconds"],
+      ["resume", "1 hour"]
+    ] as const)("is refunded once after a crash and a pause (%s after %s)", ([command, delay]) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        const scenario = Effect.fnUntraced(
+          function* (database: Database) {
+            yield* Effect.scoped(
+              Effect.all([keepUp(memory, workerOf(pay, database)), start, Effect.sleep("5 seconds")])
+            )
+            yield* Durable.pause(Transfer, id)
+            const slowReads = Layer.effect(SqlClient.SqlClient, SqlClient.SqlClient.useSync(lagging))
+            yield* keepUp(memory, workerOf(pay, Layer.provide(slowReads, database)))
+            yield* Effect.delay(
+              command === "cancel" ? Durable.cancel(Transfer, id) : Durable.resume(Transfer, id),
+              delay
+            )
+          },
+          Effect.provide(clientOf(memory))
+        )
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
+      })
+    )
+  })
+
+  it.effect("is not committed by a frozen process after another one has cancelled the run", () =>
+    Effect.gen(function* () {
+      const memory = new MemoryDatabase()
+      let hasWoken = false
+      const freeze = Effect.map(Effect.sleep("1 hour"), () => {
+        hasWoken = true
+      })
+      const late = Transfer.task("Debit", (context) => Effect.andThen(freeze, debit(context)))
+      const scenario = Effect.fnUntraced(
+        function* (database: Database) {
+          const journal = make(memory)
+          const lease = yield* Scope.make()
+          const deaf: typeof journal = {
+            ...journal,
+            own: () =>
+              Scope.provide(
+                journal.own(() => {}),
+                lease
+              ),
+            inbox: () => Effect.succeed([]),
+            commit: (change) => (hasWoken ? Effect.succeed("Lost") : journal.commit(change))
+          }
+          yield* Durable.start(Transfer, undefined, { id })
+          const frozen = workerOf(late.compensate({ Send: credit }).catch(stop), database)
+          yield* Layer.build(Layer.provide(frozen, Layer.succeed(Durable.Journal, deaf)))
+          yield* soon(Scope.close(lease, Exit.void))
+          yield* Durable.cancel(Transfer, id)
+          yield* keepUp(memory, workerOf(plain, database))
+          assert.strictEqual((yield* soon(Durable.get(Transfer, id))).status, "cancelled")
+        },
+        Effect.provide(clientOf(memory))
+      )
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [])
+      assert.isTrue(hasWoken)
+    })
+  )
+
+  it.effect("a compensation may still run a workflow that uses `once`", () =>
+    Effect.gen(function* () {
+      class Refund extends Workflow.define("Refund").state("Book", Schema.Void, ["Done"]).exit("Done").start("Book") {}
+      const refund = Refund.implement({ Book: Durable.once(({ to }) => Effect.as(book(100), to.Done())) })
+      const pay = Transfer.task("Debit", debit)
+        .compensate({ Send: () => Effect.asVoid(refund.run()) })
+        .catch(stop)
+      const memory = new MemoryDatabase()
+      const scenario = (database: Database) =>
+        Effect.andThen(keepUp(memory, workerOf(pay, database)), Effect.provide(start, clientOf(memory)))
+      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
+    })
   )
 })
 
