@@ -4,7 +4,6 @@
  */
 import { Clock, Effect, Random, Struct } from "effect"
 import { SqlClient, type SqlError } from "effect/sql"
-import { isEnded } from "../../../core/base/status.ts"
 import { StayResult } from "../../../core/engine/contexts.ts"
 import { tagOf } from "../../../core/engine/handlerResult.ts"
 import type { Targets } from "../../../core/engine/model.ts"
@@ -84,8 +83,8 @@ const realTime = Effect.provideService(Clock.Clock, Clock.Clock.defaultValue())
  * Interrupts the step if the journal shows that it has already ended.
  *
  * Suppose this process freezes and loses its lease. Another process finishes the step, and later deletes the result
- * row. Without this check, this process would commit the SQL again. If the other process rolls the run back instead,
- * nothing would undo a later commit.
+ * row. Without this check, this process would commit the SQL again. If the other process parks the run or rolls it
+ * back instead, nothing would undo a later commit.
  *
  * Call this after inserting the result row, which locks out other processes until the commit. For a signal handler,
  * `signal` is the message number.
@@ -113,8 +112,8 @@ const interruptIfStepEnded = (
     onSuccess: ([found, inbox]) => {
       if (found?.key !== run || found.visit.seq !== seq) return Effect.interrupt
       const { notes, status } = found
-      // A compensation may run a workflow that uses `once`, so this process's own rollback does not count.
-      if (status !== owned.status && (status === "undoing" || isEnded(status))) return Effect.interrupt
+      // A compensation may run a workflow that uses `once`, so a status that this process wrote does not count.
+      if (owned.stop.reason === "lost" || (status !== "running" && status !== owned.status)) return Effect.interrupt
       const untaken = inbox.map(({ n }) => n)
       // A handler that returns `stay` makes no transition. It has ended if the journal shows its signal as consumed, or
       // its timer call as finished.

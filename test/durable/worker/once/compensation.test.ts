@@ -230,41 +230,73 @@ describe("a debit whose process loses the run", () => {
     )
   })
 
-  it.effect("is not committed by a frozen process after another one has cancelled the run", () =>
-    Effect.gen(function* () {
-      const memory = new MemoryDatabase()
-      let hasWoken = false
-      const freeze = Effect.map(Effect.sleep("1 hour"), () => {
-        hasWoken = true
+  const unavailable = (sql: SqlClient.SqlClient): SqlClient.SqlClient =>
+    new Proxy(sql, { apply: () => sql`select * from unavailable` })
+
+  it.effect.each(["cancel", "pause", "none"] as const)(
+    "is refunded after a crash, although the next process shuts down without reaching the database (command: %s)",
+    (command) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        const scenario = Effect.fnUntraced(
+          function* (database: Database) {
+            yield* Effect.scoped(
+              Effect.all([keepUp(memory, workerOf(plain, database)), start, Effect.sleep("5 seconds")])
+            )
+            if (command === "cancel") yield* Durable.cancel(Transfer, id)
+            if (command === "pause") yield* Durable.pause(Transfer, id)
+            const down = Layer.provide(
+              Layer.effect(SqlClient.SqlClient, SqlClient.SqlClient.useSync(unavailable)),
+              database
+            )
+            const second = Layer.provide(workerOf(plain, down), Layer.succeed(Durable.Journal, make(memory)))
+            yield* Effect.provide(Effect.sleep("10 seconds"), second)
+            if (command !== "cancel") yield* Durable.cancel(Transfer, id)
+            yield* keepUp(memory, workerOf(plain, database))
+          },
+          Effect.provide(clientOf(memory))
+        )
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
       })
-      const late = Transfer.task("Debit", (context) => Effect.andThen(freeze, debit(context)))
-      const scenario = Effect.fnUntraced(
-        function* (database: Database) {
-          const journal = make(memory)
-          const lease = yield* Scope.make()
-          const deaf: typeof journal = {
-            ...journal,
-            own: () =>
-              Scope.provide(
-                journal.own(() => {}),
-                lease
-              ),
-            inbox: () => Effect.succeed([]),
-            commit: (change) => (hasWoken ? Effect.succeed("Lost") : journal.commit(change))
-          }
-          yield* Durable.start(Transfer, undefined, { id })
-          const frozen = workerOf(late.compensate({ Send: credit }).catch(stop), database)
-          yield* Layer.build(Layer.provide(frozen, Layer.succeed(Durable.Journal, deaf)))
-          yield* soon(Scope.close(lease, Exit.void))
-          yield* Durable.cancel(Transfer, id)
-          yield* keepUp(memory, workerOf(plain, database))
-          assert.strictEqual((yield* soon(Durable.get(Transfer, id))).status, "cancelled")
-        },
-        Effect.provide(clientOf(memory))
-      )
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [])
-      assert.isTrue(hasWoken)
-    })
+  )
+
+  it.effect.each(["cancelled", "paused"])(
+    "is not committed by a frozen process after another one has %s the run",
+    (status) =>
+      Effect.gen(function* () {
+        const memory = new MemoryDatabase()
+        let hasWoken = false
+        const freeze = Effect.map(Effect.sleep("1 hour"), () => {
+          hasWoken = true
+        })
+        const late = Transfer.task("Debit", (context) => Effect.andThen(freeze, debit(context)))
+        const scenario = Effect.fnUntraced(
+          function* (database: Database) {
+            const journal = make(memory)
+            const lease = yield* Scope.make()
+            const deaf: typeof journal = {
+              ...journal,
+              own: () =>
+                Scope.provide(
+                  journal.own(() => {}),
+                  lease
+                ),
+              inbox: () => Effect.succeed([]),
+              commit: (change) => (hasWoken ? Effect.succeed("Lost") : journal.commit(change))
+            }
+            yield* Durable.start(Transfer, undefined, { id })
+            const frozen = workerOf(late.compensate({ Send: credit }).catch(stop), database)
+            yield* Layer.build(Layer.provide(frozen, Layer.succeed(Durable.Journal, deaf)))
+            yield* soon(Scope.close(lease, Exit.void))
+            yield* status === "paused" ? Durable.pause(Transfer, id) : Durable.cancel(Transfer, id)
+            yield* keepUp(memory, workerOf(plain, database))
+            assert.strictEqual((yield* soon(Durable.get(Transfer, id))).status, status)
+          },
+          Effect.provide(clientOf(memory))
+        )
+        assert.deepStrictEqual(yield* ledgerAfter(scenario), [])
+        assert.isTrue(hasWoken)
+      })
   )
 
   it.effect("a compensation may still run a workflow that uses `once`", () =>
