@@ -154,7 +154,9 @@ const perform = (journal: Journal, step: Step, now: number) =>
       })
       if (step.does === "revise")
         return yield* journal.revise({ ...change, standing: stands }, ["waiting", "failed", "paused"])
-      return yield* journal.commit(step.status === undefined ? change : { ...change, standing: stands })
+      const outcome = yield* journal.commit(step.status === undefined ? change : { ...change, standing: stands })
+      // PostgreSQL releases a run whose transition it has rejected, unless a later write shows that the run goes on.
+      return step.isLate ? [outcome, yield* journal.commit({ run: run.key, seq: run.visit.seq })] : outcome
     }
     if (step.does === "send") {
       const { id, kind, messageId, name } = step
@@ -227,6 +229,28 @@ const play = (make: Effect.Effect<Open, never, Scope.Scope>, steps: ReadonlyArra
     return said
   }).pipe(Effect.scoped)
 
+const claimAfterStaleWrite: Array<Step> = [
+  { does: "send", id: "a", kind: "signal", name: "Approval", starts: true, messageId: undefined },
+  { does: "take", limit: 1 },
+  {
+    does: "commit",
+    id: "a",
+    isLate: true,
+    next: "Charge",
+    cells: {},
+    parts: [],
+    appends: false,
+    emits: false,
+    settles: false,
+    takes: 0,
+    status: undefined,
+    wakeIn: undefined,
+    waitsFor: [],
+    notes: undefined
+  },
+  { does: "take", limit: 1 }
+]
+
 const server = serverOfTests()
 
 const kinds = {
@@ -241,5 +265,5 @@ for (const [place, make] of Object.entries(kinds))
         const expected = await Effect.runPromise(play(memoryJournal, steps))
         expect(await Effect.runPromise(play(make, steps))).toEqual(expected)
       }),
-      { numRuns: 15 }
+      { numRuns: 16, examples: [[claimAfterStaleWrite]] }
     ))
