@@ -196,6 +196,7 @@ export class Cluster {
     if (act === "kill" || hard) die()
     return Effect.gen({ self: this }, function* () {
       if (process.isAlive) {
+        process.isClosing = true
         yield* Effect.timeoutOption(Fiber.await(world.fork(Scope.close(scope, Exit.void), process)), "40 seconds")
         die()
       }

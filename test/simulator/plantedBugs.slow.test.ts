@@ -98,6 +98,24 @@ it.each<[string, Life, () => unknown, string]>([
     "rolled back, and a payment stays"
   ],
   [
+    "a lost refund of a durable child, during the delay before a final state",
+    {
+      steps: [
+        { id: "S0", child: { steps: [{ ...charge, id: "S0a" }] } },
+        { id: "S1", final: true, date: true }
+      ],
+      events: [{ act: "cancel", step: "S0a", after: 3000 }]
+    },
+    dropRefunds,
+    "rolled back, and a payment stays"
+  ],
+  [
+    "a lost refund of a request that was under way when the run was terminated",
+    { steps: [charge, { id: "S1" }], faults: [{ step: "S1" }], events: [{ act: "suspend", step: "S0" }] },
+    dropRefunds,
+    "rolled back, and a payment stays"
+  ],
+  [
     "a duplicate in another round than the one that a warning is about",
     { steps: [{ id: "S0", back: "S0" }] },
     after("o-1/S0:S0", 150, (business) => {

@@ -4,6 +4,7 @@ import type { World } from "../world/World.ts"
 
 interface Call {
   readonly order: string
+  readonly isTip: boolean
   /** False once the engine has abandoned the call. An async function cannot be stopped, so it may still be running. */
   readonly isAwaited: () => boolean
 }
@@ -17,7 +18,7 @@ export class Slots {
   }
 
   /** Records that a handler or compensation has started, and returns a function that records its end. */
-  enter({ run }: Context, isAwaited: () => boolean): () => void {
+  enter({ run, signal }: Context, isAwaited: () => boolean): () => void {
     const { slots, steps } = this.world.life
     // Children have their own workers, and their ids contain a slash.
     if (slots === undefined || run.id.includes("/")) return () => {}
@@ -26,10 +27,18 @@ export class Slots {
     if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
     // A guarded poll stays in memory without a slot during its pauses, and its timers fire there.
     if (steps.some(({ guard, kind, remind }) => guard && kind === "poll" && remind)) return () => {}
-    const call = { order: run.id, isAwaited }
+    const call = { order: run.id, isAwaited, isTip: /^tip/.test(signal ?? "") }
     this.calls.add(call)
-    const orders = new Set([...this.calls].filter((one) => one.isAwaited()).map(({ order }) => order))
-    if (orders.size > slots) this.world.violate("a worker exceeds its concurrency", [...orders].join(", "))
+    const awaited = [...this.calls].filter((one) => one.isAwaited())
+    const orders = new Set(awaited.map(({ order }) => order))
+    const working = new Set(awaited.flatMap(({ isTip, order }) => (isTip ? [] : order)))
+    const hasGuardedPoll = steps.some(({ guard, kind }) => guard && kind === "poll")
+    if (orders.size > slots)
+      this.world.violateUnlessLimit(
+        hasGuardedPoll && working.size <= slots && "a signal between the calls of a guarded poll",
+        "a worker exceeds its concurrency",
+        [...orders].join(", ")
+      )
     return () => this.calls.delete(call)
   }
 }

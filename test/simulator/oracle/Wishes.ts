@@ -114,7 +114,10 @@ export class Wishes {
     const place = this.step(next.step.id) ?? stepFrom(this.currentRelease().steps, next.step.id)
     if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
     if (place?.id !== next.step.id) return true
-    const entry = Math.max(at, next.step.date ? dateOf(next.step) : 0)
+    // The steps of an in-memory child cannot be kept during a delay, so they make the state final at the transition.
+    const { child } = this.first.get(stepOf(decision.visit)) ?? {}
+    const isEarly = child?.inMemory && allSteps(child.steps).some(({ undo }) => undo)
+    const entry = Math.max(at, next.step.date && !isEarly ? dateOf(next.step) : 0)
     if (!isRoot) return !this.business.stops.forbids(decision, entry)
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(

@@ -5,6 +5,7 @@ import type { Release } from "../program/releases.ts"
 import { deadlineOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
+import type { StoredMessage } from "../world/StoredRuns.ts"
 import { judgeCoins } from "./conversions.ts"
 import type { Order } from "./Order.ts"
 
@@ -35,8 +36,12 @@ const judgeTips = ({ diary, world }: Business, order: Order, run: Run): void => 
   }
 }
 
+/** Whether the process that removed the message died before it could learn that its write had succeeded. */
+const wasRemovedInCrash = ({ removedAt = 0, removedBy }: StoredMessage): boolean =>
+  removedBy?.losses.some(({ from, to }) => from <= removedAt && removedAt <= to) === true
+
 const judgeApprovals = (
-  { diary, world }: Business,
+  { diary, runs, world }: Business,
   release: Release,
   order: Order,
   run: Run,
@@ -53,11 +58,22 @@ const judgeApprovals = (
     if (step.kind !== "wait" || order.isMoved) continue
     if (canWake && run.status === "waiting" && run.waitsFor.includes(signal))
       world.violate("approved, and still waiting", payload)
+    const isRemoved = release.steps.every(({ id }) => id !== step.id)
     const isDropped =
-      release.steps.every(({ id }) => id !== step.id) &&
+      isRemoved &&
       world.warnings.some(({ text }) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
     if (endedStatuses.has(run.status) && run.state !== undefined && !isDropped && !isShown(run, signal, payload))
-      world.violate("signal accepted, and shown nowhere", payload)
+      world.violateUnlessLimit(
+        isRemoved &&
+          runs
+            .find(run.id)
+            ?.messages.filter(({ name }) => name === signal)
+            .slice(-1)
+            .some(wasRemovedInCrash) &&
+          "a crash before the warning about a dropped signal",
+        "signal accepted, and shown nowhere",
+        payload
+      )
   }
 }
 

@@ -51,7 +51,9 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
   const remaining = targets.map(idOf).filter((id) => !removed.includes(id))
   if (!isSubsequence(remaining, states.slice(1).map(idOf)))
     world.violate("events kept without their transition", String(targets))
-  if ([...acts, ...events].some(({ act }) => moving.includes(act))) return
+  const has = (name: string) => [...acts, ...events].some(({ act }) => act === name)
+  // `suspend` ends with a retry, which goes back to an earlier step if a cancellation has rolled the run back.
+  if (moving.some(has) || (has("suspend") && has("cancel"))) return
 
   // The handlers that go to `Refused`, and the handlers for a child's outcome, emit no events.
   const calling = steps.filter(({ child, kind }) => child && !kind).map(nameOf)

@@ -16,6 +16,7 @@ export interface Write {
 export interface StoredMessage extends Write, Pick<Message, "kind" | "n" | "name"> {
   /** When the run consumed the message, or its sender withdrew it. */
   removedAt?: number
+  removedBy?: Process | undefined
 }
 
 export interface StoredRun {
@@ -117,7 +118,7 @@ export class StoredRuns {
     const { now } = this.world
     const run = this.runs.get(key)
     if (run === undefined) return
-    this.remove(key, taken)
+    this.remove(key, taken, by)
     run.deadline = deadline ?? run.deadline
     run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
@@ -131,8 +132,11 @@ export class StoredRuns {
     run.statuses.push({ status: run.status, at: now, by })
   }
 
-  private remove(key: number, numbers: ReadonlyArray<number>): void {
+  private remove(key: number, numbers: ReadonlyArray<number>, by?: Process): void {
     for (const message of this.runs.get(key)?.messages ?? [])
-      if (numbers.includes(message.n)) message.removedAt ??= this.world.now
+      if (numbers.includes(message.n) && message.removedAt === undefined) {
+        message.removedAt = this.world.now
+        message.removedBy = by
+      }
   }
 }
