@@ -13,7 +13,7 @@ export const backMatter: ReadonlyArray<Chapter> = [
     pages: [
       "docs/benchmarks.md",
       "docs/reference/compile-time-checks.md",
-      "docs/reference/event-order.md",
+      "docs/reference/rare-cases.md",
       ...findFiles("docs/upgrading-from-*.md").reverse()
     ]
   },

@@ -1,4 +1,4 @@
-/** Checks the rows of `docs/reference/event-order.md` about `split` and `forEach` states. */
+/** Checks the rows of `event-order.md` about `split` and `forEach` states. */
 import { Effect, Schedule } from "effect"
 import { Join } from "sluice"
 import { dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"

@@ -1,4 +1,4 @@
-/** Checks the rows of `docs/reference/event-order.md` about each kind of handler. */
+/** Checks the rows of `event-order.md` about each kind of handler. */
 import { DateTime, Effect, Fiber, Schedule } from "effect"
 import { Workflow } from "sluice"
 import { Boom, failAfter, succeedAfter } from "../../support/runs.ts"

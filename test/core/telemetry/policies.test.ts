@@ -1,4 +1,4 @@
-/** Checks the rows of `docs/reference/event-order.md` about the ways in which any step can end, and about policies. */
+/** Checks the rows of `event-order.md` about the ways in which any step can end, and about policies. */
 import { Effect, Schedule, Schema } from "effect"
 import { Workflow } from "sluice"
 import { Boom, dieAfter, failAfter, succeedAfter } from "../../support/runs.ts"

@@ -1,5 +1,5 @@
 /**
- * Checks the rows of `docs/reference/event-order.md` about rollbacks, after a failure or at an exit that rolls back.
+ * Checks the rows of `event-order.md` about rollbacks, after a failure or at an exit that rolls back.
  */
 import { Effect } from "effect"
 import { Workflow } from "sluice"

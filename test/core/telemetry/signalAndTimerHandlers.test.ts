@@ -1,5 +1,5 @@
 /**
- * Checks the rows of `docs/reference/event-order.md` about signals and timers that a state handles while it is running.
+ * Checks the rows of `event-order.md` about signals and timers that a state handles while it is running.
  */
 import { Effect, Fiber, Schema } from "effect"
 import { Workflow } from "sluice"

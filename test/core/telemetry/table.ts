@@ -7,9 +7,9 @@ import type { RunEvent } from "sluice/types"
 import { eventsOf, step, told } from "../../support/events.ts"
 import { problemsOf } from "../../support/wellFormed.ts"
 
-/** Splits a page of the manual at its headings, and returns each heading with the table rows below it. */
+/** Splits a Markdown file at its headings, and returns each heading with the table rows below it. */
 const sectionsOf = (page: string) =>
-  readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8")
+  readFileSync(join(import.meta.dirname, page), "utf8")
     .split(/^#+ /m)
     .map((section) => {
       const [heading = "", ...lines] = section.split("\n")
@@ -28,7 +28,7 @@ const codeIn = (cell = ""): ReadonlyArray<string> => [...cell.matchAll(/`([^`]+)
 
 /** The documented fields of each event type. */
 export const fields: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
-  sectionsOf("reference/events.md")
+  sectionsOf("../../../docs/reference/events.md")
     .filter(({ heading }) => heading === "Events")
     .flatMap(({ rows }) => rows.map(([event, carries]) => [codeIn(event)[0]!, codeIn(carries)] as const))
 )
@@ -41,7 +41,7 @@ interface Order {
 }
 
 /** The rows of all the tables in `event-order.md`. */
-export const orders: ReadonlyArray<Order> = sectionsOf("reference/event-order.md").flatMap(({ heading, rows }) =>
+export const orders: ReadonlyArray<Order> = sectionsOf("event-order.md").flatMap(({ heading, rows }) =>
   rows.map(([what = "", steps]) => ({ of: heading, what, steps: codeIn(steps) }))
 )
 
