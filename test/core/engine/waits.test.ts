@@ -750,7 +750,7 @@ describe("invalid time limits at run time", () => {
       const [defect] = defectsOf(yield* settle(going(-1)))
       expect(defect).toBeInstanceOf(InvalidLimit)
       expect((defect as InvalidLimit).message).toBe(
-        "State 'Second' of workflow 'Later': `to.Third.after` is less than zero: -1"
+        "State 'Second' of workflow 'Later': `to.Third.after` is less than zero: -1. If this is the time left until a deadline, write `Math.max(0, …)`, or pass the deadline as a Date"
       )
     })
   )

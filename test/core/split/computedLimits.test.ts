@@ -195,3 +195,20 @@ describe("invalid computed limits", () => {
       })
   )
 })
+
+describe("the message of `InvalidLimit`", () => {
+  const all = branches.join(Join.all, ({ to }) => to.Done(0))
+  const [clamp, date] = ["write `Math.max(0, …)`", ", or pass the deadline as a Date"]
+
+  it.effect.each<readonly [limit: string, run: (millis: number) => Effect.Effect<unknown, unknown>, advice: string]>([
+    [".timeout", (millis) => Sized.implement({ Work: all.timeout(() => millis) }).run(1), clamp + date],
+    ["within", (millis) => workflowOf(Join.allSettled({ within: () => millis })).run(1), clamp + date],
+    ["timeout", (timeout) => workflowOf(Join.all).run(1, { timeout }), clamp],
+    ["compensationTimeout", (compensationTimeout) => workflowOf(Join.all).run(1, { compensationTimeout }), clamp]
+  ])("a negative `%s` gets advice, which mentions a date only if one is accepted", ([, run, advice]) =>
+    Effect.gen(function* () {
+      expect(String(defectsOf(yield* settle(run(-1)))).slice(-advice.length)).toBe(advice)
+      expect(String(defectsOf(yield* settle(run(Number.NaN))))).toMatch(/: NaN$/)
+    })
+  )
+})
