@@ -33,6 +33,12 @@ interface Usage {
   readonly usedUntil: Map<string, number>
 }
 
+/** When each limit is free again: as a reservation stored it, and counting only the calls that then started. */
+export interface ReservationUsage {
+  readonly reservedUntil: ReadonlyMap<string, number>
+  readonly usedUntil: Map<string, number>
+}
+
 /**
  * Extra time that we add when we store a `Retry-After` delay. Suppose ten calls get a 429 within a few milliseconds.
  * The first call stores its delay plus this margin. The other nine find a later end time already stored, so they skip
@@ -95,13 +101,21 @@ export class RateNote {
     return { text, now: localNow + this.skewMillis, usedUntil: new Map(entries.map(([name, until]) => [name, until])) }
   })
 
-  readonly read: Effect.Effect<Usage> = Effect.map(this.readStored, (usage) => {
-    for (const [name, { reopensAt, usedUntil }] of this.closed) {
-      if (reopensAt <= usage.now) this.closed.delete(name)
-      else usage.usedUntil.set(name, Math.max(usage.usedUntil.get(name) ?? 0, usedUntil))
-    }
-    return usage
-  })
+  /**
+   * Reads the limits, and frees whatever the caller's last reservation left unused. That is safe only if nobody has
+   * reserved the limit since, because later start times are already fixed.
+   */
+  read({ reservedUntil, usedUntil: actual }: ReservationUsage): Effect.Effect<Usage> {
+    return Effect.map(this.readStored, (usage) => {
+      for (const [name, until] of reservedUntil)
+        if (usage.usedUntil.get(name) === until) usage.usedUntil.set(name, actual.get(name) ?? usage.now)
+      for (const [name, { reopensAt, usedUntil }] of this.closed) {
+        if (reopensAt <= usage.now) this.closed.delete(name)
+        else usage.usedUntil.set(name, Math.max(usage.usedUntil.get(name) ?? 0, usedUntil))
+      }
+      return usage
+    })
+  }
 
   /**
    * Writes back a modified snapshot of the limits. Returns the stored JSON, or `undefined` if the record has changed

@@ -24,6 +24,17 @@ export interface Charge {
   readonly retryAfter: Limits[string]["retryAfter"]
 }
 
+/** Records a call that starts at `at` in `usedUntil`, which says when each limit is free again. */
+export const applyCharges = (usedUntil: Map<string, number>, charges: ReadonlyArray<Charge>, at: number): void => {
+  for (const { millis, name } of charges) usedUntil.set(name, Math.max(usedUntil.get(name) ?? at, at) + millis)
+}
+
+/** Whether a call may use a start time that was reserved for another call, without exceeding any limit. */
+export const fitsWithin = (charges: ReadonlyArray<Charge>, reserved: ReadonlyArray<Charge>): boolean =>
+  charges.every(({ burstMillis, millis, name }) =>
+    reserved.some((other) => other.name === name && millis <= other.millis && burstMillis >= other.burstMillis)
+  )
+
 const rereadIntervalMillis = 1000
 
 /**
