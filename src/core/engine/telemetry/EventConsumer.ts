@@ -1,0 +1,93 @@
+/**
+ * One consumer's position in a run's events.
+ *
+ * If 200 branches each emit ten events at the same moment, even the fastest consumer gets no turn before the log has
+ * overflowed. So a consumer that is waiting when a burst begins keeps its own copy of the burst.
+ */
+import { Array as AtLeastOne, Cause, Effect, type Pull, type Scheduler } from "effect"
+import type { RunEvent } from "../../types/Event.ts"
+import { getDispatcher } from "../effectInternals.ts"
+import { logRunWarning } from "./attributeNames.ts"
+
+/** What a consumer needs of `EventLog`. */
+export interface EventSource {
+  /** How many events there have been, including those that are no longer buffered. */
+  readonly count: number
+  readonly hasEnded: boolean
+  /** Each listener is called synchronously after an event is added. */
+  readonly listeners: Set<(event: RunEvent) => void>
+  eventsAfter(seenCount: number): ReadonlyArray<RunEvent>
+}
+
+const maxBurstEvents = 65_536
+
+export class EventConsumer {
+  private readonly log: EventSource
+  private readonly needsAll: boolean
+  /** How many events have been delivered, missed or copied to `burst`. */
+  private seenCount: number
+  private burst: Array<RunEvent> = []
+  private hasWarned = false
+
+  constructor(log: EventSource, seenCount: number, needsAll: boolean) {
+    this.log = log
+    this.seenCount = seenCount
+    this.needsAll = needsAll
+  }
+
+  readonly pull: Pull.Pull<AtLeastOne.NonEmptyReadonlyArray<RunEvent>> = Effect.suspend(() => {
+    const { log } = this
+    const latest = log.eventsAfter(this.seenCount)
+    const missedCount = log.count - this.seenCount - latest.length
+    const events = this.burst.concat(latest)
+    if (!AtLeastOne.isArrayNonEmpty(events))
+      return log.hasEnded ? Cause.done() : Effect.andThen(this.waitForEvent(), this.pull)
+    this.seenCount = log.count
+    this.burst = []
+    if (missedCount === 0 || !this.needsAll || this.hasWarned) return Effect.succeed(events)
+    this.hasWarned = true
+    const [{ runId, workflow }] = events
+    const message = `A consumer of \`events\` fell behind run '${runId}' of workflow '${workflow}', and missed ${missedCount} events. Emit fewer, larger events, or use an observer with a large \`capacity\``
+    return Effect.as(logRunWarning(workflow, runId, message), events)
+  })
+
+  /**
+   * Waits for a new event. The run calls `wake` synchronously, so we yield first. Otherwise the consumer's code would
+   * execute inside the run's call to `add`.
+   */
+  private waitForEvent(): Effect.Effect<void> {
+    const { listeners } = this.log
+    return Effect.withFiber((fiber) =>
+      Effect.callback((resume) => {
+        if (this.burst.length > 0 || this.log.count > this.seenCount) return resume(Effect.yieldNow)
+        const wake = (): void => {
+          listeners.delete(wake)
+          if (this.needsAll && !listeners.has(this.copy)) this.copyBurst(getDispatcher(fiber))
+          resume(Effect.yieldNow)
+        }
+        listeners.add(wake)
+        return Effect.sync(() => void listeners.delete(wake))
+      })
+    )
+  }
+
+  /** Copies events until the scheduler has gone through a whole turn without any. */
+  private copyBurst(dispatcher: Scheduler.SchedulerDispatcher): void {
+    const { log } = this
+    // The log is iterating over this set, so `copy` also receives the event that began the burst.
+    log.listeners.add(this.copy)
+    let lastCount = this.seenCount
+    const stopIfQuiet = (): void => {
+      if (this.seenCount === lastCount) log.listeners.delete(this.copy)
+      else dispatcher.scheduleTask(stopIfQuiet, 0)
+      lastCount = this.seenCount
+    }
+    dispatcher.scheduleTask(stopIfQuiet, 0)
+  }
+
+  private readonly copy = (event: RunEvent): void => {
+    if (this.burst.length === maxBurstEvents) return
+    this.burst.push(event)
+    this.seenCount++
+  }
+}
