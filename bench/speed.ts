@@ -10,6 +10,7 @@ import { Data, Effect, Fiber, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import { createActor, setup } from "xstate"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
+import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
 import { type Comparison, compare, type Subject } from "./harness.ts"
 import { loadUnwatched, unwatched } from "./unwatched.ts"
 
@@ -155,7 +156,10 @@ const requests: Rows = {
     severalOf(batchOf("Effect"))
   ]),
   ...row("request of the ad exchange, against Promises by hand", 0.7, () => [batchOf("Sluice"), batchOf("Promises")]),
-  ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")])
+  ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")]),
+  ...row("search with four policies, a branch, against Effect by hand", 1.2, guardedSearches),
+  ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
+  ...row("search with tracing, a branch, against spans by hand", 1.5, tracedSearches)
 }
 
 const transitions: Rows = {
