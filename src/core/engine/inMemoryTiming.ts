@@ -8,7 +8,9 @@ import type { Hooks, Timing } from "./model.ts"
 export const inMemoryTiming: Timing = {
   retry: ({ runtime: { hooks } }, { branch }, attempts, options) =>
     Effect.retry(attempts, hooks === undefined || branch ? options : withWaitReporting(hooks, options)),
-  withTimeout: (_visit, _position, duration, work) => work(duration),
+  withTimeout: ({ runtime: run }, _position, { duration, isDate }, work, orElse) =>
+    (isDate ? undefined : run.settings?.undoLog?.withWorkTimeout?.(duration, work(), orElse)) ??
+    Effect.timeoutOrElse(work(), { duration, orElse }),
   repeatPoll: (_visit, pollOnce, schedule) => Effect.repeat(pollOnce, schedule),
   pollProgress: undefined,
   recordBranchFailure: () => {},

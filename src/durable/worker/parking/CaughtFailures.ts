@@ -5,9 +5,11 @@
  * failure, the next process would charge and refund again. Every undo changes the idempotency key, so the customer would
  * get a second voucher.
  */
+
 import { Effect, Function, Record } from "effect"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import { parseFailures } from "../../journal/checkpointData.ts"
+import { offTheClock } from "../../journal/TimedWork.ts"
 import { Checkpoint } from "../owned/Checkpoint.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
@@ -74,7 +76,9 @@ export class CaughtFailures {
   private write(failure: WaitingFailure): Effect.Effect<void> {
     this.waiting ??= []
     this.waiting.push(failure)
-    return Effect.uninterruptible(this.writer.storeWrites.oneAtATime(Effect.suspend(() => this.writeWaiting())))
+    return Effect.uninterruptible(
+      offTheClock(this.writer.storeWrites.oneAtATime(Effect.suspend(() => this.writeWaiting())))
+    )
   }
 
   private writeWaiting(): Effect.Effect<void> {

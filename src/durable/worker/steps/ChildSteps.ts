@@ -3,6 +3,7 @@
  * after a crash. Each step is written before the child does any more work. If the parent's state restarts, it undoes
  * the stored steps that the child does not complete again.
  */
+
 import { Effect, Semaphore } from "effect"
 import { formatChildId, type Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { CompensatedCall, CompletedStep, DropReason, Run, Undo } from "../../../core/engine/model.ts"
@@ -15,6 +16,7 @@ import {
   inMemoryChildMarker,
   usedPartCountName
 } from "../../journal/storedNames.ts"
+import { offTheClock } from "../../journal/TimedWork.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
 import { stepName } from "./RecoveredParts.ts"
@@ -199,7 +201,7 @@ export class ChildSteps {
       const written = this.writer.write({ parts, settled, cells: owned.cells.takeMetadata() })
       return Effect.onExitPrimitive(written, () => void this.writesInFlight--)
     })
-    return Effect.uninterruptible(this.oneAtATime(writing))
+    return Effect.uninterruptible(offTheClock(this.oneAtATime(writing)))
   }
 
   private toPart(step: CompletedStep): Part {

@@ -1,0 +1,24 @@
+/**
+ * A join calls its function only once the losers have stopped and been undone. A time limit keeps counting meanwhile,
+ * because an offer may expire. So a slow loser can cost a race its winner, which is surprising enough for a warning.
+ */
+import { Effect } from "effect"
+import type { Run } from "../model.ts"
+
+/** For each run, the visit in which a join has its winners, and is waiting for its losers. */
+const wonVisits = /* @__PURE__ */ new WeakMap<Run, number>()
+
+export const recordWinners = (run: Run): void => void wonVisits.set(run, run.seq)
+
+export const forgetWinners = (run: Run): void => void wonVisits.delete(run)
+
+/** Returns the warning to log if a limit ends the state's work now, or `undefined` if no winner would be discarded. */
+export const warningIfWon = (run: Run): Effect.Effect<void> | undefined =>
+  wonVisits.get(run) === run.seq
+    ? Effect.map(
+        Effect.logWarning(
+          `Run '${run.id}' of workflow '${run.workflow}' discards the winner of a join in state '${run.state}', because a time limit expired while the losers were being stopped and undone. To keep it, limit each branch instead, or use \`within\``
+        ),
+        () => forgetWinners(run)
+      )
+    : undefined
