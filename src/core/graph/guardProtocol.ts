@@ -1,8 +1,22 @@
 /**
  * A guard, such as a rate limiter, wraps a handler. This module lets built-in guards cooperate with the handler's
- * durable run.
+ * run.
  */
-import { Context, type Effect, Function } from "effect"
+import { Context, type Effect, Function, Option, Predicate } from "effect"
+
+export const HandlerResult: unique symbol = Symbol.for("sluice/HandlerResult")
+
+/** The engine's wrapper for the result of the Effect that a `.guard` policy receives. User code must not see it. */
+export interface WrappedResult {
+  /** `None` if the handler has no result yet, because its durable run is about to be parked. */
+  readonly [HandlerResult]: Option.Option<unknown>
+}
+
+const isWrappedResult = (value: unknown): value is WrappedResult => Predicate.hasProperty(value, HandlerResult)
+
+/** Returns what the handler produced. With `effect.pipe(guard)`, that is the value itself. */
+export const unwrapResult = (value: unknown): Option.Option<unknown> =>
+  isWrappedResult(value) ? value[HandlerResult] : Option.some(value)
 
 /** A call that is queued at a rate limiter. */
 export interface QueuedCall {
