@@ -76,7 +76,9 @@ describe.each([...new Set(programs.map(({ page }) => page))])("the user guide (p
 
   // The README counts as Effect-specific.
   it("the example is written with Effect and, unless the page is Effect-specific, also with async functions", () => {
-    const forms = ["README.md", "docs/guide/effect.md"].includes(page) ? ["Effect"] : ["Effect", "async functions"]
+    const forms = ["README.md", "docs/guide/effect.md", "docs/production/requests.md"].includes(page)
+      ? ["Effect"]
+      : ["Effect", "async functions"]
     expect(own.map(({ form }) => form).sort()).toEqual(forms)
   })
 

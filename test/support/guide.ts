@@ -38,7 +38,10 @@ const programsOf = (page: string): ReadonlyArray<Program> => {
   })
 }
 
-export const programs = globSync(["README.md", "docs/guide/*.md", "docs/cheat-sheet.md"], { cwd: root })
+export const programs = globSync(
+  ["README.md", "docs/guide/*.md", "docs/cheat-sheet.md", "docs/production/requests.md"],
+  { cwd: root }
+)
   .sort()
   .flatMap(programsOf)
 
