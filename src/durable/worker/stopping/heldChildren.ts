@@ -2,6 +2,7 @@
  * Keeps a child that may not start work in the journal. Its parent's next command wakes it. It also checks again from
  * time to time, because the parent may end without undoing it, for example if the `rollback` option says so.
  */
+
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
@@ -9,6 +10,7 @@ import type { Journal, LoadedRun } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork, isSignal } from "../../journal/runStatus.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
+import type { Child } from "./Ancestors.ts"
 import type { StepRequest } from "./parentFirst.ts"
 import { isPauseByParent } from "./stopRule.ts"
 import { timerTimes } from "./storedDeadlines.ts"
@@ -31,7 +33,7 @@ export const beginUnlessHeld = (
   const now = host.now()
   const mayWork = run.status === "running" && isAboutToWork(run, now) && !hasToQueue(run, now)
   if (!mayWork || run.caller === undefined) return void begin(run)
-  const asking = host.ancestors.verdictOn(run, host, stepRequestOf(host, run))
+  const asking = host.ancestors.verdictOn(asChild(host, run), host, stepRequestOf(host, run))
   if (asking === "start") return void begin(run)
   return Effect.gen(function* () {
     const verdict = typeof asking === "string" ? asking : yield* host.waitFor(asking)
@@ -44,6 +46,18 @@ export const beginUnlessHeld = (
     yield* host.waitFor(repeatMissedCommand(host.journal, run))
     host.wake()
   })
+}
+
+export const asChild = (host: WorkerHost, run: LoadedRun): Child => {
+  const { caller, id, key, notes, visit } = run
+  if (readLastFinalVisit(run) > 0) return { caller, id, key, finalSince: -Infinity }
+  const isEnteringFinal = host.code.machine.nodes.get(visit.place)?.isFinal
+  return {
+    caller,
+    id,
+    key,
+    finalSince: isEnteringFinal ? (parseCheckpoint(notes).limits[startLayer] ?? visit.at) : Infinity
+  }
 }
 
 const stepRequestOf = (host: WorkerHost, run: LoadedRun): StepRequest => {

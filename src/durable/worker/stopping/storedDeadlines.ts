@@ -10,14 +10,24 @@ export const limitTimes = (limits: Iterable<readonly [layer: string | number, en
 export const timerTimes = (timers: CheckpointData["heard"]): Array<number> =>
   Object.values(timers?.times ?? {}).flatMap(({ at }) => at ?? [])
 
+/** Tells the children of one branch apart. It is `1.2` for the branch's second call in the state's first generation. */
+export const callNumberOf = (childId: string): string => {
+  const { number, state } = parseCallingGeneration(childId)
+  return `${state}.${number}`
+}
+
 export class BranchDeadlines {
   /** The earliest timeout of each branch that has one. */
   readonly byBranch: Map<string, number> = new Map()
+  /** The earliest timeout that names a call, by the call's number and then its branch. */
+  private readonly byCall = new Map<string, number>()
 
   constructor({ positions = {} }: CheckpointData) {
-    for (const [record, { until }] of Object.entries(positions)) {
+    for (const [record, { call, until }] of Object.entries(positions)) {
       const branch = branchOfTimeoutRecord(record)
-      if (branch !== undefined) this.byBranch.set(branch, Math.min(until, this.byBranch.get(branch) ?? until))
+      if (branch === undefined) continue
+      keepEarliest(this.byBranch, branch, until)
+      if (call !== undefined) keepEarliest(this.byCall, `${call} ${branch}`, until)
     }
   }
 
@@ -26,7 +36,16 @@ export class BranchDeadlines {
     return (branch && this.byBranch.get(branch.name)) ?? Infinity
   }
 
+  /** Like `ofChild`, but ignores a timeout that may belong to an earlier child of the same branch. */
+  namingChild(id: string): number {
+    const branch = this.byCall.size === 0 ? undefined : parseCallingGeneration(id).branch
+    return (branch && this.byCall.get(`${callNumberOf(id)} ${branch.name}`)) ?? Infinity
+  }
+
   earliest(after: number = -Infinity): number {
     return [...this.byBranch.values()].reduce((first, end) => (end > after ? Math.min(first, end) : first), Infinity)
   }
 }
+
+const keepEarliest = (times: Map<string, number>, name: string, at: number): void =>
+  void times.set(name, Math.min(at, times.get(name) ?? at))

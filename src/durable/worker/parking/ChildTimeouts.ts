@@ -1,0 +1,93 @@
+/**
+ * Tells a durable child when its branch times out, so that it starts no more work (see `stopRule.ts`).
+ *
+ * Undoing the child would stop it too. But a run that blocks on failures undoes a failed branch only once its join has
+ * decided, and the child would ship meanwhile.
+ */
+import { Effect } from "effect"
+import { parseCallingGeneration, parseCallingVisit } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import { type BranchSpec, branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import { branchOfTimeoutRecord, branchRecord } from "../../../core/engine/storedNames.ts"
+import type { Position } from "../../journal/checkpointData.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { callNumberOf } from "../stopping/storedDeadlines.ts"
+import type { IdleCheckpoint } from "./IdleCheckpoint.ts"
+
+/** Each write has the whole checkpoint, so the children that time out within this time share one. */
+const writeDelayMillis = 100
+
+export class ChildTimeouts {
+  private readonly owned: OwnedRun
+  private readonly notes: IdleCheckpoint
+  private readonly save: (positions: Readonly<Record<string, Position>>) => Effect.Effect<void>
+  /** The `callNumberOf` each branch's latest child, if the branch has a timeout. */
+  private readonly calls = new Map<string, string>()
+  private readonly unwritten = new Map<string, Position>()
+
+  /** `save` adds positions to the stored checkpoint. */
+  constructor(owned: OwnedRun, notes: IdleCheckpoint, save: ChildTimeouts["save"]) {
+    this.owned = owned
+    this.notes = notes
+    this.save = save
+    // A timeout that a deploy has removed would stop the child for ever.
+    for (const name of notes.positions.all.keys()) {
+      const branch = branchOfTimeoutRecord(name)
+      if (branch !== undefined && !this.timeoutsOf(branch).has(name)) notes.forget(name)
+    }
+  }
+
+  /** Returns when the child's branch times out, or `Infinity`. */
+  expiryOf(childId: string): number {
+    const { activeTimeouts, positions } = this.notes
+    if (positions.all.size === 0 || parseCallingVisit(childId) !== this.owned.seq) return Infinity
+    const { branch } = parseCallingGeneration(childId)
+    const timeouts = branch === undefined ? [] : [...this.timeoutsOf(branch.name).values()]
+    return Math.min(...timeouts.flatMap((limit) => (limit.call || !activeTimeouts.has(limit) ? limit.until : [])))
+  }
+
+  onCall(branch: string, childId: string): void {
+    const timeouts = this.timeoutsOf(branch)
+    if (timeouts.size === 0) return
+    const call = callNumberOf(childId)
+    this.calls.set(branch, call)
+    // An uninterruptible call outlives its timeout, so parent and child would wait for each other. Any guard can make
+    // a call uninterruptible, so such a child stops only once its branch has really ended.
+    const { compensation, policies = [] } = this.specOf(branch) ?? {}
+    if (compensation?.uninterruptible || policies.some(({ _tag }) => _tag === "guard")) return
+    for (const limit of timeouts.values()) Object.assign(limit, { call })
+  }
+
+  /** Stores a timeout that has expired, unless the journal has it already, because the child may be in another process. */
+  onBranchFailed(branch: string): void {
+    const { host, visit } = this.owned
+    const call = this.calls.get(branch)
+    if (call === undefined) return
+    for (const [name, limit] of this.timeoutsOf(branch)) {
+      if (limit.call === call && visit.loaded.positions?.[name] === limit) continue
+      if (this.unwritten.size === 0) host.fork(Effect.flatMap(Effect.sleep(writeDelayMillis), () => this.write()))
+      this.unwritten.set(name, Object.assign(limit, { call }))
+    }
+  }
+
+  private write(): Effect.Effect<void> {
+    const current = [...this.unwritten].filter(([name, limit]) => this.notes.positions.all.get(name) === limit)
+    this.unwritten.clear()
+    return current.length === 0 ? Effect.void : this.save(Object.fromEntries(current))
+  }
+
+  /** Returns the branch's running and expired timeouts by the names of their records. */
+  private timeoutsOf(branch: string): ReadonlyMap<string, Position> {
+    const timeouts = new Map<string, Position>()
+    for (const [index, { _tag }] of this.specOf(branch)?.policies.entries() ?? []) {
+      const name = branchRecord(branch, "timeout", index + 1)
+      const limit = this.notes.positions.all.get(name)
+      if (_tag === "timeout" && limit !== undefined) timeouts.set(name, limit)
+    }
+    return timeouts
+  }
+
+  private specOf(branch: string): BranchSpec | undefined {
+    const { machine, state } = this.owned.run
+    return branchSpec(machine.specs.get(state)?.work, branch)
+  }
+}
