@@ -1,0 +1,31 @@
+/**
+ * Remembers a crash for as long as a request or a commit of the crashed process is unaccounted for. The run's crash count
+ * would not do, because the journal resets it whenever the run is unloaded. A refund could then overtake its charge.
+ *
+ * Sluice 0.6.0 ignores this record. So the places that protect the crash count, or copy the grace period into the
+ * checkpoint, are still needed for a run that such a worker takes over.
+ */
+import type { MetadataName } from "../../core/engine/runMetadata.ts"
+import { crashUsage, usageEntry } from "../../core/engine/storedNames.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+import type { Entries } from "../journal/runEntries.ts"
+import { metadataEntryName } from "../journal/storedNames.ts"
+import { editMetadata, readMetadata } from "./metadata.ts"
+
+export const crashName = ({ visit }: LoadedRun): MetadataName => usageEntry(visit.seq, crashUsage)
+
+const readCrash = (run: LoadedRun): number | undefined =>
+  // The metadata may list thousands of items, so it is parsed only if it has the name.
+  run.cells[metadataEntryName]?.includes(crashName(run)) ? readMetadata(run.cells)[crashName(run)] : undefined
+
+export const hasCrashed = (run: LoadedRun): boolean => run.recoveries > 0 || readCrash(run) !== undefined
+
+/** Returns when a crash in the run's current state was noticed, or `undefined` if there was none. */
+export const crashNoticedAt = (run: LoadedRun, now: number): number | undefined =>
+  run.recoveries > 0 ? now : readCrash(run)
+
+/** Records the crash of a run that goes back to the journal without being executed. */
+export const writeCrash = (run: LoadedRun, now: number): Entries | undefined =>
+  run.recoveries > 0 && run.whyIncomplete === undefined
+    ? editMetadata(run.cells, (metadata) => metadata.set(crashName(run), now))
+    : undefined
