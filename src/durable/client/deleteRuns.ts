@@ -42,12 +42,14 @@ export const deleteRuns = (
     const roots = selected.filter(({ key }) => !deletion.remaining.has(key))
     // Search before deleting. If the slow search were interrupted afterwards, nothing would lead to the children.
     const candidates = yield* findAllDescendants(journal, roots)
+    const unrefunded = descendantsEndedBefore === undefined ? [] : yield* findUnrefunded(journal, roots, candidates)
     yield* deletion.remove(roots)
     const deletedOrigins = new Set([...deletion.deleted.values()].map(({ id, origin = id }) => origin))
     const descendants = candidates.filter(
       (run) => !deletion.deleted.has(run.key) && descendsFromAny(run, deletedOrigins)
     )
-    if (descendantsEndedBefore !== undefined) yield* deletion.removeDescendants(descendants, descendantsEndedBefore)
+    if (descendantsEndedBefore !== undefined)
+      yield* deletion.removeDescendants(descendants, descendantsEndedBefore, unrefunded)
     else for (const run of descendants) deletion.keep(run, `it is a child of a deleted run, and is ${run.status}`)
     const deleted = [...deletion.deleted.values()]
     yield* Effect.forEach(deleted, (run) => deletion.forgetRelatives(run), { concurrency: batchSize, discard: true })
@@ -60,6 +62,35 @@ export const deleteRuns = (
   })
 
 const parentExists = "its parent still exists"
+
+const hasStepsToUndo = "it has steps to undo"
+
+const hasFailed = ({ status }: RunHeader): boolean => status === "failed"
+
+const withStepsToUndo = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<ReadonlyArray<RunHeader>> =>
+  Effect.filter(runs, ({ key }) => Effect.map(journal.toUndo(key, undefined, 1), ({ length }) => length > 0), {
+    concurrency: batchSize
+  })
+
+/** Returns the children that a failed parent's rollback did not reach. Their own status does not show that. */
+const findUnrefunded = (
+  journal: Journal,
+  parents: ReadonlyArray<RunHeader>,
+  descendants: ReadonlyArray<RunHeader>
+): JournalEffect<ReadonlyArray<RunHeader>> =>
+  Effect.gen(function* () {
+    const parentKeys = new Set(descendants.map(({ caller }) => caller))
+    const steps = yield* Effect.forEach(
+      parents.filter((run) => hasFailed(run) && parentKeys.has(run.key)),
+      ({ key }) => journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER),
+      { concurrency: batchSize }
+    )
+    const childIds = new Set(steps.flat().flatMap(({ kind, name }) => (kind === "run" ? name : [])))
+    return yield* withStepsToUndo(
+      journal,
+      descendants.filter(({ id }) => childIds.has(id))
+    )
+  })
 
 /** Tracks, by run key, what one operation has deleted and what it has left. */
 class Deletion {
@@ -85,12 +116,7 @@ class Deletion {
       const windows = new Map<string, number>()
       for (const { workflow } of runs)
         if (!windows.has(workflow)) windows.set(workflow, yield* readRateWindowMillis(this.journal, workflow))
-      const withStepsToUndo = yield* Effect.filter(
-        runs.filter(({ status }) => status === "failed"),
-        ({ key }) => Effect.map(this.journal.toUndo(key, undefined, 1), ({ length }) => length > 0),
-        { concurrency: batchSize }
-      )
-      for (const run of withStepsToUndo) this.keep(run, "it has steps to undo")
+      for (const run of yield* withStepsToUndo(this.journal, runs.filter(hasFailed))) this.keep(run, hasStepsToUndo)
       for (const run of runs)
         if (run.since > now - windows.get(run.workflow)!) this.keep(run, "it still counts towards a rate limit")
     })
@@ -108,7 +134,11 @@ class Deletion {
     })
   }
 
-  removeDescendants(runs: ReadonlyArray<RunHeader>, endedBefore: number): JournalEffect<void> {
+  removeDescendants(
+    runs: ReadonlyArray<RunHeader>,
+    endedBefore: number,
+    unrefunded: ReadonlyArray<RunHeader>
+  ): JournalEffect<void> {
     return Effect.gen({ self: this }, function* () {
       for (const run of runs) {
         // A selected grandchild was kept because of its parent, which may be deleted now.
@@ -116,6 +146,7 @@ class Deletion {
         if (!isEnded(run.status)) this.keep(run, `it is ${run.status}`)
         else if (run.since >= endedBefore) this.keep(run, "it ended too recently")
       }
+      for (const run of unrefunded) if (this.deleted.has(run.caller!)) this.keep(run, hasStepsToUndo)
       yield* this.keepNeeded(runs)
       // The journal protects only called children. But a run that remains may repeat a step, which would then start a
       // deleted run a second time.
