@@ -28,7 +28,7 @@ export interface ChildEnd {
 /** By the name of the branch, or `undefined` for a state's own call. */
 export type ChildEnds = ReadonlyMap<string | undefined, ChildEnd>
 
-const maxConcurrentReads = 16
+export const maxConcurrentReads = 16
 
 export const readChildEnds = Effect.fnUntraced(function* (owned: OwnedRun): Effect.fn.Return<ChildEnds> {
   const { host, loaded, run, seq, visit } = owned

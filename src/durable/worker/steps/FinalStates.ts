@@ -20,10 +20,12 @@ import type { RunWriter } from "../writing/RunWriter.ts"
 export class FinalStates {
   private readonly owned: OwnedRun
   private readonly writer: RunWriter
+  private readonly onFinalChild: (id: string) => void
 
-  constructor(owned: OwnedRun, writer: RunWriter) {
+  constructor(owned: OwnedRun, writer: RunWriter, onFinalChild: (id: string) => void) {
     this.owned = owned
     this.writer = writer
+    this.onFinalChild = onFinalChild
   }
 
   /**
@@ -51,6 +53,7 @@ export class FinalStates {
   recordFinalChild(id: string, replaced: ReadonlyArray<string>): void {
     const { key, pending } = this.owned
     pending.finalCalls = { ...pending.finalCalls, ...Object.fromEntries(writeFinalCall(key, id, replaced)) }
+    this.onFinalChild(id)
   }
 
   get stepsAtTransition(): Effect.Effect<FinalizedSteps> {

@@ -14,7 +14,7 @@ export const maxWaitMillis = 30_000
 const maxWaitForOthersMillis = 5000
 
 /** A parent that is loaded this soon after a signal or timer is on time, and handles it concurrently with its work. */
-const onTimeMillis = 1000
+export const onTimeMillis = 1000
 
 /** What a run has yet to handle. Times are in epoch milliseconds. */
 export interface Agenda {

@@ -1,0 +1,63 @@
+/**
+ * Warns if a catch's request may be repeated under another idempotency key.
+ *
+ * In `.undo(refund).catch(sendVoucher)`, each undo gives the catch a new key. So if the work is tried again, and fails
+ * again, the customer gets a second voucher. Reusing the key is no cure, because it may name a payment that the next undo
+ * refunds.
+ */
+import { Cause, Effect, Exit } from "effect"
+import type { AnyExit } from "../../../core/engine/effectInternals.ts"
+import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
+import type { Run } from "../../../core/engine/model.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
+
+interface CatchCall {
+  readonly key: string
+  hasSucceeded: boolean
+}
+
+export class CatchKeys {
+  private readonly run: Run
+  private readonly host: Pick<WorkerHost, "fork">
+  /** By the name of the branch, or `undefined` for the state's own catch. */
+  private readonly calls = new Map<string | undefined, CatchCall>()
+  private hasWarned = false
+
+  constructor(run: Run, host: Pick<WorkerHost, "fork">) {
+    this.run = run
+    this.host = host
+  }
+
+  onKeyRead(branch: Named | undefined, key: string): void {
+    if (this.calls.get(branch?.name)?.key !== key) this.calls.set(branch?.name, { key, hasSucceeded: false })
+  }
+
+  /** An interruption alone is harmless: a shutdown keeps the key, and a cancellation repeats nothing. */
+  onCatchEnded(branch: Named | undefined, exit: AnyExit): undefined {
+    const call = this.calls.get(branch?.name)
+    if (call === undefined) return
+    call.hasSucceeded = Exit.isSuccess(exit)
+    if (Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause)) this.warn(call)
+  }
+
+  /** A state's `.retry` repeats all of its branches. */
+  onRetry(branch: Named | undefined): void {
+    this.warn(branch === undefined ? this.calls.values().next().value : this.calls.get(branch.name))
+  }
+
+  /** An operator's `retry` reuses the values that catches have returned, and repeats the other work. */
+  onStateFailed(): void {
+    this.warn([...this.calls.values()].find(({ hasSucceeded }) => !hasSucceeded))
+  }
+
+  private warn(call: CatchCall | undefined): void {
+    if (call === undefined || this.hasWarned) return
+    this.hasWarned = true
+    const { id, state, workflow } = this.run
+    this.host.fork(
+      Effect.logWarning(
+        `Run '${id}' of workflow '${workflow}' may repeat a request of a catch in state '${state}': the catch has used the key '${call.key}', and a retry gives it another. Check whether the requests of this state's catches took effect, and send them from a later state instead`
+      )
+    )
+  }
+}
