@@ -7,7 +7,7 @@ import { Effect, Exit, Predicate } from "effect"
 import { InvalidResult, InvalidYield } from "../base/Errors.ts"
 import type { AnyEffect, PerRun } from "../graph/HandlerSpec.ts"
 import { isExit } from "./effectInternals.ts"
-import type { Transition, Visit } from "./model.ts"
+import type { Perform, Transition, Visit } from "./model.ts"
 import { isPromise, PromiseAwaiter } from "./userCode/PromiseAwaiter.ts"
 
 export type Continue = (value: unknown) => AnyEffect
@@ -125,3 +125,11 @@ export const ignoreRejection = (received: unknown): void => {
   for (const value of Array.isArray(received) ? received : [received])
     if (Predicate.isPromise(value)) value.catch(() => {})
 }
+
+export type EffectfulWork = (visit: Visit) => AnyEffect
+
+/** Suspends the work in an Effect, so that a policy can run it more than once. */
+export const repeatable =
+  (perform: Perform): EffectfulWork =>
+  (visit) =>
+    Effect.suspend(() => toEffect(perform(visit)))

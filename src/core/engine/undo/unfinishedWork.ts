@@ -1,0 +1,58 @@
+/** Registers a state's `unfinished` compensation before its work starts, under the idempotency key that the work uses. */
+import { Effect } from "effect"
+import type { AnyEffect } from "../../graph/HandlerSpec.ts"
+import { StayResult } from "../contexts.ts"
+import { type EffectfulWork, repeatable, tagOf } from "../handlerResult.ts"
+import { firstGeneration, type WorkId } from "../idempotency/idempotencyKeys.ts"
+import type { Perform, Undo, Visit } from "../model.ts"
+import { allOrNothing, undoUnlessFinished } from "./compensations.ts"
+import { enclosingGuardAttempt, enclosingUnfinishedWork } from "./frame.ts"
+
+/**
+ * Runs work that has an `unfinished` compensation. The compensation runs as soon as the work ends without returning a
+ * transition or `stay`, except in two cases:
+ * - Interrupted work is undone by the code that interrupted it.
+ * - A concurrent signal or timer handler is undone together with the state's work, once both have ended.
+ */
+export const withUnfinishedUndo = (inner: EffectfulWork, visit: Visit, undo: Undo): AnyEffect => {
+  const { node, payload, runtime: run } = visit
+  const startedWork = { named: undefined, value: undefined, payload, label: {} }
+  const isFinished = (result: unknown) => result instanceof StayResult || node.edges!.has(tagOf(result))
+  const call = visit.frame?.call
+  if (call?.concurrentWork !== undefined)
+    return undoUnlessFinished(
+      isFinished,
+      undo,
+      startedWork,
+      visit.within({ ...run.createFrame(call.concurrentWork), call }),
+      () => inner(visit)
+    )
+  return allOrNothing(visit, (visit) =>
+    undoUnlessFinished(isFinished, undo, startedWork, visit, (_, registered) =>
+      inner(visit.within({ ...run.createFrame(visit.frame), unfinishedWork: registered }))
+    )
+  )
+}
+
+/**
+ * Moves the registered `unfinished` compensation to the work's current idempotency key. The key changes when a timeout
+ * or retry undoes work that had succeeded.
+ */
+export const withUnfinishedOnCurrentKey =
+  (perform: Perform): Perform =>
+  (visit) => {
+    const { frame, node, runtime: run } = visit
+    const unfinishedWork = frame?.call === undefined ? enclosingUnfinishedWork(frame) : undefined
+    if (unfinishedWork === undefined) return perform(visit)
+    const generation = run.keys.currentGeneration(undefined, frame)
+    if (hasSameNumber(unfinishedWork.generation, generation)) return perform(visit)
+    const work = repeatable(perform)
+    // Inside a `.guard` policy, a failed child workflow can change the idempotency key without any undo. The old key
+    // then still needs its compensation. So register a second compensation instead of moving the first.
+    if (node.childWorkflows.length > 0 && enclosingGuardAttempt(frame) !== undefined)
+      return withUnfinishedUndo(work, visit, unfinishedWork.undo)
+    return Effect.andThen(unfinishedWork.moveTo(generation), work(visit))
+  }
+
+export const hasSameNumber = (a: WorkId = firstGeneration, b: WorkId = firstGeneration): boolean =>
+  a.number === b.number
