@@ -4,6 +4,13 @@
  */
 import { Context, type Effect, Function, Option, Predicate } from "effect"
 
+const BuiltIn: unique symbol = Symbol.for("sluice/BuiltInGuard")
+
+/** Marks a guard that only admits, delays or rejects a call, and so does nothing that a compensation must undo. */
+export const markBuiltIn = <G extends object>(guard: G): G => Object.assign(guard, { [BuiltIn]: true })
+
+export const isBuiltIn = (guard: object): boolean => BuiltIn in guard
+
 export const HandlerResult: unique symbol = Symbol.for("sluice/HandlerResult")
 
 /** The engine's wrapper for the result of the Effect that a `.guard` policy receives. User code must not see it. */

@@ -1,10 +1,11 @@
 /** Implements the `.guard` policy. */
 import { Cause, Effect, Exit } from "effect"
+import { isBuiltIn } from "../../graph/guardProtocol.ts"
 import type { AnyEffect, Policy } from "../../graph/HandlerSpec.ts"
 import { type EffectfulWork, invalidResult } from "../handlerResult.ts"
 import type { GuardAttempt } from "../idempotency/idempotencyKeys.ts"
 import type { Visit } from "../model.ts"
-import { enclosingGuardAttempt, enclosingUnfinishedWork, type Frame } from "../undo/frame.ts"
+import { enclosingGuardAttempt, enclosingUnfinishedWork, type Frame, recordStage } from "../undo/frame.ts"
 import { undoFailedWork } from "../undo/undoFailedWork.ts"
 import { hasSameNumber, withUnfinishedUndo } from "../undo/unfinishedWork.ts"
 import {
@@ -31,6 +32,7 @@ export const withGuard = (
     // An attempt with a new idempotency key must register the state's `unfinished` compensation again. A branch needs
     // no such help, because each of its attempts registers the branch's compensation.
     const unfinishedWork = visit.named === undefined ? enclosingUnfinishedWork(visit.frame) : undefined
+    if (unfinishedWork !== undefined) recordStage(visit.frame, isBuiltIn(guard) ? "builtInGuard" : "userCode")
     const hasDifferentKey = (frame: Frame) =>
       unfinishedWork !== undefined &&
       !hasSameNumber(unfinishedWork.generation, run.keys.currentGeneration(visit.named, frame))

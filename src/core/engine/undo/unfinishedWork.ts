@@ -6,7 +6,7 @@ import { type EffectfulWork, repeatable, tagOf } from "../handlerResult.ts"
 import { firstGeneration, type WorkId } from "../idempotency/idempotencyKeys.ts"
 import type { Perform, Undo, Visit } from "../model.ts"
 import { allOrNothing, undoUnlessFinished } from "./compensations.ts"
-import { enclosingGuardAttempt, enclosingUnfinishedWork } from "./frame.ts"
+import { enclosingGuardAttempt, enclosingUnfinishedWork, recordStage } from "./frame.ts"
 
 /**
  * Runs work that has an `unfinished` compensation. The compensation runs as soon as the work ends without returning a
@@ -36,14 +36,15 @@ export const withUnfinishedUndo = (inner: EffectfulWork, visit: Visit, undo: Und
 
 /**
  * Moves the registered `unfinished` compensation to the work's current idempotency key. The key changes when a timeout
- * or retry undoes work that had succeeded.
+ * or retry undoes work that had succeeded. `mayAct` is false if `perform` is known to have no side effects.
  */
 export const withUnfinishedOnCurrentKey =
-  (perform: Perform): Perform =>
+  (perform: Perform, mayAct = true): Perform =>
   (visit) => {
     const { frame, node, runtime: run } = visit
     const unfinishedWork = frame?.call === undefined ? enclosingUnfinishedWork(frame) : undefined
     if (unfinishedWork === undefined) return perform(visit)
+    if (mayAct) recordStage(frame, "userCode")
     const generation = run.keys.currentGeneration(undefined, frame)
     if (hasSameNumber(unfinishedWork.generation, generation)) return perform(visit)
     const work = repeatable(perform)

@@ -1,0 +1,165 @@
+/** A call that no built-in guard admitted is not undone, unless something else may have used its idempotency key. */
+import { describe, expect, it } from "@effect/vitest"
+import { Context, Effect, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
+import { CircuitBreaker } from "effect/persistence"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Guard from "sluice/guard"
+import type { Handler } from "sluice/types"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { Journal } from "../../src/durable/journal/Journal.ts"
+import { type DiesAt, keepUp, passing } from "../support/processes.ts"
+
+class Desk extends Context.Service<Desk, Semaphore.Semaphore>()("Desk") {}
+
+class Booking extends Workflow.define("Booking")
+  .failure(Schema.Unknown)
+  .state("Hold", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Hold") {}
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Unknown)
+  .state("Book", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Book") {}
+
+type Services = CircuitBreaker.CircuitBreaker | Desk
+type Hold = Handler<typeof Booking, "Hold", "Done", unknown, Services>
+
+let ledger: Array<string> = []
+const send = (request: string, key: string) =>
+  Effect.sync(() => void ledger.push(`${request} ${key.split("/").at(-1)}`))
+const release = ({ run }: { readonly run: { readonly workKey: string } }) => send("release", run.workKey)
+const apologize = ({ run, to }: Workflow.Context<typeof Booking, "Hold">) =>
+  Effect.as(send("sorry", run.idempotencyKey), to.Done())
+
+const breaker = Guard.circuitBreaker({ key: "hotel" })
+const openBreaker = Effect.exit(breaker(Effect.fail("down")))
+
+/** Fails a second after it has sent its request. */
+const hold = Booking.task("Hold", ({ run, to }) =>
+  send("hold", run.idempotencyKey).pipe(Effect.andThen(Effect.delay(Effect.fail("down"), 1000)), Effect.as(to.Done()))
+)
+const guarded = hold.guard(breaker).undo(release)
+
+const play = (name: string, scenario: () => Effect.fn.Return<void, unknown, Services | Scope.Scope>) =>
+  it.live(name, () => {
+    ledger = []
+    const guards = [
+      Guard.layer({ failures: 1, openDuration: "30 days" }),
+      Layer.effect(Desk, Semaphore.make(0))
+    ] as const
+    return passing(Effect.provide(Effect.gen(scenario), [...guards, Logger.layer([])]))
+  })
+
+const trip = Trip.implement({ Book: Workflow.call(Booking, () => undefined, { Done: ({ to }) => to.Done() }) })
+
+/** Starts a run with a timeout of a minute. After each crash, a new process executes what `deployed` returns. */
+const start = Effect.fnUntraced(function* (mode: string, deployed: () => Hold, diesAt?: DiesAt) {
+  const booking = () => Booking.implement({ Hold: deployed() })
+  const options = { timeout: "1 minute" } as const
+  if (mode === "in memory") return yield* Effect.as(Effect.forkScoped(booking().run(undefined, options)), () => {})
+  const memory = new MemoryDatabase()
+  const starting =
+    mode === "durable"
+      ? Effect.provide(Durable.start(Booking, undefined, options), Durable.client(Booking))
+      : Effect.provide(Durable.start(Trip, undefined, options), Durable.client(Trip))
+  yield* Effect.provideService(Effect.asVoid<unknown, unknown, Journal>(starting), Journal, make(memory))
+  const worker = Layer.suspend(
+    (): Layer.Layer<never, unknown, Journal | Services> =>
+      mode === "durable" ? Durable.layer(booking()) : Layer.provide(Durable.layer(trip), Workflow.layer(booking()))
+  )
+  const services = Layer.succeedContext(
+    Context.pick(CircuitBreaker.CircuitBreaker, Desk)(yield* Effect.context<Services>())
+  )
+  return yield* keepUp(memory, Layer.provide(worker, services), undefined, diesAt)
+})
+
+const settled = Effect.map(Effect.sleep("3 minutes"), () => ledger)
+
+const chains: Record<string, readonly [Hold, ledger: ReadonlyArray<string>]> = {
+  "a catch gets the next key without a release": [guarded.catch(apologize), ["sorry 0.2"]],
+  "each rejected retry uses up a key without a release": [
+    guarded.retry({ times: 2, delay: "10 seconds" }).catch(apologize),
+    ["sorry 0.4"]
+  ],
+  "a run that times out at a bulkhead releases nothing": [hold.guard(Guard.bulkhead(Desk)).undo(release), []],
+  "`.orDie` releases nothing": [hold.guard(breaker).orDie().undo(release), []],
+  "`unfinished` is not called": [hold.guard(breaker).compensate({ Done: release }, { unfinished: release }), []],
+  "a user's guard that was never reached is not undone": [hold.guard(Effect.delay(1)).guard(breaker).undo(release), []],
+  "a user's guard around the breaker is undone": [
+    hold
+      .guard(breaker)
+      .guard((work, { run }) => Effect.andThen(send("lock", run.idempotencyKey), work))
+      .undo(release),
+    ["lock 0", "release 0"]
+  ],
+  "a user's wrapper of the breaker is undone": [hold.guard((work) => breaker(work)).undo(release), ["release 0"]],
+  "a catch that fails before `unfinished` is undone": [
+    hold
+      .guard(breaker)
+      .catch((context) => Effect.tap(apologize(context), Effect.fail("down")))
+      .compensate({ Done: release }, { unfinished: release }),
+    ["sorry 0", "release 0"]
+  ]
+}
+
+const durableModes = ["durable", "child of a durable run"]
+
+describe.each(["in memory", ...durableModes])("guards that admit no call (%s)", (mode) => {
+  for (const [name, [handler, expected]] of Object.entries(chains))
+    play(name, function* () {
+      yield* openBreaker
+      yield* start(mode, () => handler)
+      expect(yield* settled).toEqual(expected)
+    })
+
+  play("an attempt that opened the breaker is released, although its retry is rejected", function* () {
+    yield* start(mode, () => hold.guard(breaker).retry({ times: 1, delay: "10 seconds" }).undo(release))
+    expect(yield* settled).toEqual(["hold 0", "release 0"])
+  })
+})
+
+describe.each(durableModes)("a breaker that rejects the repetition of a crashed attempt (%s)", (mode) => {
+  for (const [name, before] of Object.entries<Hold>({ "already had": guarded, "did not yet have": hold }))
+    play(`the hold is released if the step ${name} an undo`, function* () {
+      let deployed = before
+      const crash = yield* start(mode, () => deployed)
+      yield* Effect.delay(openBreaker, 500)
+      deployed = guarded
+      crash()
+      expect(yield* settled).toEqual(["hold 0", "release 0"])
+    })
+
+  play("the hold is released if it had a later key", function* () {
+    const lenient = Guard.circuitBreaker({ key: "hotel", classify: () => CircuitBreaker.success })
+    const crash = yield* start(mode, () => hold.guard(lenient).undo(release).retry({ times: 1 }))
+    yield* Effect.delay(openBreaker, 1500)
+    crash()
+    expect((yield* settled).slice(0, 4)).toEqual(["hold 0", "release 0", "hold 0.2", "release 0.2"])
+  })
+})
+
+play("the catch of a rejected call has a single key, wherever the process crashes", function* () {
+  yield* openBreaker
+  // Unlike the breaker's error, a string is stored exactly, which `Workflow.define` requires.
+  const handler = guarded.guard(Effect.mapError(() => "rejected")).catch(apologize)
+  let boundaries = 1
+  for (let crashAt = 0; crashAt < boundaries; crashAt++) {
+    ledger = []
+    boundaries = 0
+    yield* Effect.scoped(
+      Effect.andThen(
+        start(
+          "durable",
+          () => handler,
+          () => boundaries++ === crashAt
+        ),
+        settled
+      )
+    )
+    expect(new Set(ledger.filter((line) => !line.startsWith("release"))).size).toBe(1)
+  }
+  expect(boundaries).toBeGreaterThan(8)
+})
