@@ -10,11 +10,14 @@
  * free, and would starve the others. So a process that reads a write time in its own future adds the difference to its
  * clock.
  */
+
 import { Clock, Effect } from "effect"
 import type { Journal } from "../durable/journal/Journal.ts"
 import { retryAfterFailure, retryWhileUnavailable } from "../durable/journal/retryWhileUnavailable.ts"
 import { rateNoteName } from "../durable/journal/storedNames.ts"
+import { offTheClock, TimedWork } from "../durable/journal/TimedWork.ts"
 import type { Charge } from "./charges.ts"
+import { SharedDelay } from "./SharedDelay.ts"
 
 type Entry = readonly [name: string, usedUntil: number, writtenAt?: number]
 
@@ -48,6 +51,8 @@ const closingMarginMillis = 100
 
 export class RateNote {
   private readonly storage: Storage
+  /** The time that the waiting calls have lost to the journal. */
+  readonly delay: SharedDelay
   /** How far this process's clock is behind the clock of the process that is furthest ahead. */
   private skewMillis = 0
   /**
@@ -56,23 +61,30 @@ export class RateNote {
    */
   private readonly closed = new Map<string, { readonly reopensAt: number; readonly usedUntil: number }>()
 
-  private constructor(storage: Storage) {
+  private constructor(storage: Storage, delay: SharedDelay = new SharedDelay()) {
+    this.delay = delay
     this.storage = storage
   }
 
   static inJournal(journal: Journal, service: string): RateNote {
     const name = rateNoteName(service)
     const read = Effect.suspend(() => journal.note(name))
-    return new RateNote({
+    const delay = new SharedDelay()
+    const holdingUpCalls = <A>(operation: Effect.Effect<A>): Effect.Effect<A> =>
+      Clock.clockWith((clock) => delay.hold(new TimedWork(clock, undefined), offTheClock(operation)))
+    const storage: Storage = {
       // Yield before reading, so that calls which arrive together get their start times in a single journal write.
-      read: Effect.andThen(Effect.yieldNow, retryWhileUnavailable(journal, name, read)),
+      read: Effect.andThen(Effect.yieldNow, holdingUpCalls(retryWhileUnavailable(journal, name, read))),
       replace: (before, text) => {
         const replace = Effect.suspend(() => journal.replaceNote(name, before, text))
         // If the write fails, wait for the journal to recover, and then return `false`. The start times in `text` are
         // out of date by then, so the caller must compute new ones.
-        return Effect.catch(replace, (error) => Effect.as(retryAfterFailure(journal, name, replace, error, {}), false))
+        return holdingUpCalls(
+          Effect.catch(replace, (error) => Effect.as(retryAfterFailure(journal, name, replace, error, {}), false))
+        )
       }
-    })
+    }
+    return new RateNote(storage, delay)
   }
 
   /**
