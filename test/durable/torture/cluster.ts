@@ -1,7 +1,7 @@
 /**
  * A torture test for several workers and one client that share a PostgreSQL server. Each process is randomly killed,
- * stopped, frozen or disconnected, and the server is sometimes restarted. A process that ends is replaced, from halfway
- * on by a later workflow version.
+ * stopped, frozen or disconnected, and the server is sometimes restarted or locked. A process that ends is replaced, from
+ * halfway on by a later workflow version.
  */
 import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -17,7 +17,7 @@ import { nameOf } from "./storage.ts"
 import { killAll, type Program, type Programs, random, start } from "./torture.ts"
 
 /** The disruptions, called strikes, that a process can suffer. */
-const strikes = ["killed", "stopped", "frozen", "cut off", "without server"] as const
+const strikes = ["killed", "stopped", "frozen", "cut off", "without server", "locked out"] as const
 
 type Strike = (typeof strikes)[number]
 
@@ -75,8 +75,10 @@ const deliver = async (
 ): Promise<Report> => {
   const folder = mkdtempSync(join(tmpdir(), "sluice-torture-"))
   await executeSql(server.url, `create database ${database}`)
-  const shared = { url: url.replace(/postgres$/, database), isPooled, lease, of: size }
-  const counts = { killed: 0, stopped: 0, frozen: 0, "cut off": 0, "without server": 0 }
+  // Freezing a process must not use up a timeout, because that time does count.
+  const paymentTimeout = 2 * lease + 2000
+  const shared = { url: url.replace(/postgres$/, database), isPooled, lease, paymentTimeout, of: size }
+  const counts = { killed: 0, stopped: 0, frozen: 0, "cut off": 0, "without server": 0, "locked out": 0 }
   const { ledger } = filesOf(folder)
   const started: Array<Program> = []
   /** Every kind of strike occurs equally often, across all processes. */
@@ -109,6 +111,14 @@ const deliver = async (
     await server.start()
   }
 
+  /** Keeps every process from storing a branch's result, for longer than the timeout of a payment. */
+  const lockTable = () => {
+    for (const { cutOff } of started) cutOff()
+    const seconds = paymentTimeout / 1000 + 1
+    const locking = `do $$ begin lock table sluice.sluice_part; perform pg_sleep(${seconds}); end $$`
+    return executeSql(server.url.replace(/postgres$/, database), locking)
+  }
+
   const strike = async (one: Program & { readonly name: string }, how: Strike): Promise<void> => {
     if (how === "killed") one.kill("SIGKILL")
     else if (how === "stopped") one.kill("SIGTERM")
@@ -120,7 +130,7 @@ const deliver = async (
       one.cutOff()
       const cut = `select pg_terminate_backend(pid) from pg_stat_activity where application_name = '${one.name}'`
       await whenThere(() => executeSql(server.url, cut))
-    } else await whenThere(restart)
+    } else await whenThere(how === "locked out" ? lockTable : restart)
   }
 
   let ready = 0

@@ -39,6 +39,8 @@ export interface Share {
   readonly isPooled?: boolean
   /** Time without a heartbeat after which others continue its runs, in milliseconds. */
   readonly lease: number
+  /** If set, each parcel is paid for by activities with this timeout, in real milliseconds. */
+  readonly paymentTimeout?: number
   /** This process starts the parcels `first`, `first + of`, `first + 2 * of` and so on. */
   readonly first: number
   readonly of: number
