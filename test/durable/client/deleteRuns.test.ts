@@ -10,20 +10,21 @@ interface Fields {
   readonly origin?: string
   readonly caller?: number
   readonly since?: number
+  readonly status?: "cancelled" | "done" | "failed"
   readonly parts?: ReadonlyArray<Part>
 }
 
-const addFailedRun = Effect.fnUntraced(function* (
+const addEndedRun = Effect.fnUntraced(function* (
   journal: Journal,
   id: string,
-  { caller, origin, parts, since = 0 }: Fields = {}
+  { caller, origin, parts, since = 0, status = "failed" }: Fields = {}
 ) {
   const { key } = yield* journal.create({
     ...{ workflow: "Order", version: 1, id, origin, caller, input: "null", place: "Pay", payload: "null", tags: {} },
     ...{ startedAt: 0, wakeAt: 0, deadline: undefined, compensationTimeout: undefined, queue: undefined },
     ...{ priority: 3, trace: undefined }
   })
-  const standing = { status: "failed", since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: "[]" } as const
+  const standing = { status, since, wakeAt: undefined, waitsFor: [], notes: undefined, reason: "[]" } as const
   yield* journal.revise({ run: key, seq: 0, parts, standing }, ["running"])
   return (yield* journal.find("Order", id))!
 })
@@ -35,10 +36,10 @@ it.effect("a descendant remains if it has steps to undo or ended too recently, e
     const journal = make(new MemoryDatabase())
     yield* TestClock.adjust(10)
     const parts = [{ seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true }] as const
-    const root = yield* addFailedRun(journal, "o", { origin: "o/x", parts })
-    yield* addFailedRun(journal, "o/x/0/1", { caller: root.key, parts })
-    yield* addFailedRun(journal, "o/x/1", { since: 7 })
-    yield* addFailedRun(journal, "o/x/2")
+    const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts })
+    yield* addEndedRun(journal, "o/x/0/1", { caller: root.key, parts })
+    yield* addEndedRun(journal, "o/x/1", { since: 7 })
+    yield* addEndedRun(journal, "o/x/2")
     const { leftBehind } = yield* deleteRuns(journal, [root], { isForced: true, descendantsEndedBefore: 5 })
     expect(leftBehind.map(({ why }) => why)).toEqual(["it ended too recently", "it has steps to undo"])
     expect(yield* listIds(journal)).toEqual(["o/x/1", "o/x/0/1"])
@@ -48,12 +49,35 @@ it.effect("a descendant remains if it has steps to undo or ended too recently, e
 it.effect("a run without an origin takes along only the runs that it called, including a selected grandchild", () =>
   Effect.gen(function* () {
     const journal = make(new MemoryDatabase())
-    const root = yield* addFailedRun(journal, "o")
-    const child = yield* addFailedRun(journal, "o/0/1", { caller: root.key })
-    const grandchild = yield* addFailedRun(journal, "o/0/1/0/1", { caller: child.key })
-    yield* addFailedRun(journal, "o/2")
+    const root = yield* addEndedRun(journal, "o")
+    const child = yield* addEndedRun(journal, "o/0/1", { caller: root.key })
+    const grandchild = yield* addEndedRun(journal, "o/0/1/0/1", { caller: child.key })
+    yield* addEndedRun(journal, "o/2")
     const result = yield* deleteRuns(journal, [grandchild, root], { descendantsEndedBefore: 1 })
     expect([result.deleted.length, result.kept, result.leftBehind]).toEqual([3, [], []])
     expect(yield* listIds(journal)).toEqual(["o/2"])
+  })
+)
+
+it.effect.each([
+  ["failed", ["o/x/0/1.b", "o/x/0/1.a"]],
+  ["cancelled", []]
+] as const)("the children that a %s parent has not undone remain only if its rollback failed", ([status, remaining]) =>
+  Effect.gen(function* () {
+    const journal = make(new MemoryDatabase())
+    const step = { seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true } as const
+    const calls = [..."abc"].map((name, n) => ({ ...step, n, kind: "run", name: `o/x/0/1.${name}` }) as const)
+    const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts: calls, status })
+    const child = { caller: root.key, parts: [step] }
+    yield* addEndedRun(journal, "o/x/0/1.a", { ...child, status: "cancelled" })
+    yield* addEndedRun(journal, "o/x/0/1.b", { ...child, status: "done" })
+    // One child has nothing to undo, and the steps of another have become permanent.
+    yield* addEndedRun(journal, "o/x/0/1.c", { caller: root.key, status: "cancelled" })
+    yield* addEndedRun(journal, "o/x/0/1.d", { ...child, status: "done" })
+    for (const isDry of [true, false]) {
+      const { leftBehind } = yield* deleteRuns(journal, [root], { isDry, isForced: true, descendantsEndedBefore: 1 })
+      expect(leftBehind.map(({ why }) => why)).toEqual(remaining.map(() => "it has steps to undo"))
+    }
+    expect(yield* listIds(journal)).toEqual(remaining)
   })
 )

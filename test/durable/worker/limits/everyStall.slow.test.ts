@@ -1,0 +1,120 @@
+/** Whichever operation of the journal stalls, work that fits its timeouts ends as it does on a fast journal. */
+
+import { expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Guard, Join, Workflow } from "sluice"
+import { type LooseHandler, untyped } from "../../../support/loose.ts"
+import { type Bank, everySecond } from "../stopping/business.ts"
+import { activity, Desk, done, type Form, giveUp, items, playStalled, Shop, stallKinds, task } from "./shop.ts"
+
+const rate = Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 1, window: 500 } } }))
+
+class Inner extends Workflow.define("Inner")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Void, { final: true })
+  .start("Pay") {}
+
+const innerOf = (bank: Bank) =>
+  Inner.layer({
+    Pay: Inner.task("Pay", ({ run, to }) => Effect.as(bank.pay("a", run), to.Paid()))
+      .undo(bank.refund)
+      .timeout(3000)
+      .catch(Effect.die)
+  })
+
+const forms: Record<string, readonly [outcome: string, form: Form]> = {
+  "the guide's activity": [
+    "Done +a",
+    (bank) => {
+      const charge = activity(bank)
+        .policy((work) => work.timeout(3000).retry(everySecond(3)))
+        .undo(bank.refund)
+      return Workflow.perform(Shop, "Pay", { a: charge.with(() => "a") }).join(Join.all, done)
+    }
+  ],
+  "a task's timeout around its undo": ["Done +a", (bank) => task(bank).undo(bank.refund).timeout(3000)],
+  "a retried join": [
+    "Done +a +b",
+    (bank) =>
+      untyped<LooseHandler>(items(bank, "ab").undo(bank.refund).join(Join.all, done))
+        .timeout(3000)
+        .retry(everySecond(3))
+  ],
+  "one item at a time": [
+    "Done +a +b",
+    (bank) => items(bank, "ab", 1).undo(bank.refund).join(Join.all, done).timeout(2100)
+  ],
+  "nested timeouts": [
+    "Done +a +b",
+    (bank) =>
+      items(bank, "ab", 1)
+        .policy((item) => item.timeout(1100))
+        .undo(bank.refund)
+        .join(Join.all, done)
+        .timeout(2100)
+  ],
+  "a timeout around a catch after an undo": [
+    "Done +a +b -a",
+    (bank) => {
+      bank.losing.add("a")
+      return items(bank, "a")
+        .policy((item) => item.catch(({ run }) => bank.pay("b", run)).timeout(3000))
+        .undo(bank.refund)
+        .join(Join.all, done)
+    }
+  ],
+  "a breaker around a timeout": [
+    "Done +a +b",
+    (bank) =>
+      items(bank, "ab", 1)
+        .policy((item) => item.timeout(3000).guard(Guard.circuitBreaker({ key: "bank" })))
+        .undo(bank.refund)
+        .join(Join.all, done)
+  ],
+  "a timeout around a bulkhead": [
+    "Done +a +b",
+    (bank) =>
+      items(bank, "ab")
+        .policy((item) => item.guard(Guard.bulkhead(Desk)).timeout(3000))
+        .undo(bank.refund)
+        .join(Join.all, done)
+  ],
+  "a join's timeout around bulkheads": [
+    "Done +a +b",
+    (bank) =>
+      items(bank, "ab")
+        .policy((item) => item.guard(Guard.bulkhead(Desk)))
+        .undo(bank.refund)
+        .join(Join.all, done)
+        .timeout(3000)
+  ],
+  "a timeout around a shared rate": [
+    "Done +a +b",
+    (bank) =>
+      items(bank, "ab")
+        .policy((item) => item.guard(rate).timeout(3000))
+        .undo(bank.refund)
+        .join(Join.all, done)
+  ],
+  "an in-memory child's timeout": [
+    "Done +a",
+    (bank) =>
+      Shop.task(
+        "Pay",
+        Workflow.call(untyped<typeof Shop>(Inner), () => {}, untyped<never>({ Paid: done }))
+      ).guard((call) => Effect.provide(call, innerOf(bank)))
+  ],
+  "a rollback's timeout": ["GaveUp +a +b -a -b", (bank) => items(bank, "ab").undo(bank.refund).join(Join.all, giveUp)]
+}
+
+it.live.each(Object.entries(forms))("no stall changes the outcome of %s", ([, [expected, form]]) =>
+  Effect.gen(function* () {
+    const options = { compensationTimeout: 3000 }
+    const { operations } = yield* playStalled(form, {}, options)
+    const stalls = [...operations.keys()].flatMap((at) => stallKinds.map((kind) => ({ at, kind })))
+    expect(stalls.length).toBeGreaterThan(3)
+    for (const trouble of [{}, { lagMillis: 4000 }, ...stalls])
+      expect((yield* playStalled(form, trouble, options)).outcome, JSON.stringify(trouble)).toBe(expected)
+  })
+)

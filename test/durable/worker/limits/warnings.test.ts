@@ -1,0 +1,160 @@
+/** Two situations that can cost money keep their behaviour, and log one warning that names the run. */
+
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { Join } from "sluice"
+import * as Durable from "sluice/durable"
+import { type LooseHandler, untyped } from "../../../support/loose.ts"
+import { type Bank, boot, everySecond } from "../stopping/business.ts"
+import {
+  done,
+  type Form,
+  giveUp,
+  items,
+  outcomeOf,
+  playShop,
+  playStalled,
+  Shop,
+  shopsOf,
+  startShop,
+  task
+} from "./shop.ts"
+
+const race = (bank: Bank) =>
+  items(bank, "ab")
+    .undo(bank.refund, { retry: { times: 3, delay: 20_000 } })
+    .join(Join.any, done)
+const discarded = [expect.stringMatching(/^Run 's' .* discards the winner/)]
+
+describe.each<[string, Form]>([
+  ["`.timeout`", (bank) => race(bank).timeout(10_000).catch(giveUp)],
+  ["`.after`", (bank) => race(bank).after(10_000, giveUp)]
+])("%s around a race", (_, form) => {
+  it.live.each([
+    ["a slow loser costs the winner, with a warning", 1000, 20_000, "GaveUp +a +b -a -b", discarded],
+    ["a quick loser causes no warning", 1000, 3000, "Done +a +b -b", []],
+    ["a race without a winner causes no warning", 20_000, 20_000, "GaveUp +a +b -a -b", []]
+  ] as const)("%s", ([, a, b, ...expected]) =>
+    Effect.map(
+      playStalled((bank) => bank.slow.set("a", a).set("b", b) && form(bank), {}),
+      ({ outcome, warnings }) => expect([outcome, warnings]).toEqual(expected)
+    )
+  )
+
+  it.live("a run that is parked while its loser's refund waits warns once too", () =>
+    playShop(function* ({ bank, warnings }) {
+      bank.slow.set("b", 2000)
+      bank.down.add("refund")
+      const work = Durable.work(shopsOf(form(bank)), { timeout: "1 minute" })
+      yield* Effect.andThen(startShop(), work)
+      bank.down.clear()
+      yield* Effect.delay(work, 30_000)
+      expect([yield* outcomeOf(bank), warnings]).toEqual(["GaveUp +a +b -a -b", discarded])
+    })
+  )
+})
+
+const voucher =
+  (bank: Bank) =>
+  ({ run }: { readonly run: { readonly idempotencyKey: string } }) =>
+    bank.pay("voucher", { idempotencyKey: `${run.idempotencyKey}/voucher` })
+const caughtTask = (bank: Bank) =>
+  task(bank)
+    .undo(bank.refund)
+    .catch(({ run, to }) => Effect.as(voucher(bank)({ run }), done({ to })))
+const caughtItems = (bank: Bank, letters: string) =>
+  items(bank, letters)
+    .policy((item) =>
+      item.catch(({ error, item, run }) => (item === "d" ? Effect.fail(error) : voucher(bank)({ run })))
+    )
+    .undo(bank.refund)
+    .join(Join.all, done)
+
+describe("a catch that sends a voucher after an undo", () => {
+  const failing =
+    (form: Form): Form =>
+    (bank) => {
+      for (const account of "abd") bank.down.add(account)
+      bank.slow.set("voucher", 4000).set("d", 3000)
+      return form(bank)
+    }
+
+  it.live.each<[string, Form]>([
+    ["it fails", (bank) => bank.losing.add("voucher") && caughtTask(bank)],
+    ["it fails in every attempt", (bank) => bank.losing.add("voucher") && caughtTask(bank).retry(everySecond(2))],
+    ["it fails for several items", (bank) => bank.losing.add("voucher") && caughtItems(bank, "ab")],
+    ["a sibling blocks the run meanwhile", (bank) => caughtItems(bank, "ad")],
+    ["a timeout blocks the run meanwhile", (bank) => caughtTask(bank).timeout(3000)],
+    [
+      "the join is retried",
+      (bank) => bank.slow.set("d", 9000) && untyped<LooseHandler>(caughtItems(bank, "ad")).retry(everySecond(1))
+    ]
+  ])("one warning has the first key if %s", ([, form]) =>
+    Effect.map(playStalled(failing(form), {}), ({ bank, warnings }) => {
+      const key = bank.calls.find(({ to }) => to === "voucher")!.key.replace("/voucher", "")
+      expect(warnings.filter((warning) => warning.startsWith("Run "))).toEqual([
+        expect.stringMatching(`^Run 's' .* has used the key '${key}'.* from a later state`)
+      ])
+    })
+  )
+
+  it.live.each(["nothing", "a shutdown", "a cancellation"])("there is no warning if %s interrupts it", (what) =>
+    playShop(function* ({ bank, warnings }) {
+      const shops = shopsOf(failing(caughtTask)(bank))
+      const stop = yield* boot(shops)
+      yield* Effect.andThen(startShop(), Effect.sleep(3000))
+      if (what === "a shutdown") yield* Effect.andThen(stop, boot(shops))
+      if (what === "a cancellation") yield* Durable.cancel(Shop, "s")
+      expect([yield* outcomeOf(bank), warnings]).toEqual([
+        what === "a cancellation" ? "cancelled" : "Done +voucher",
+        []
+      ])
+    })
+  )
+})
+
+it.live("an operator's retry after an item's failed catch starts the item afresh", () =>
+  playShop(function* ({ bank, warnings }) {
+    bank.losing.add("d")
+    yield* Effect.all([boot(shopsOf(caughtItems(bank, "d"))), startShop(), Effect.sleep(5000)])
+    bank.losing.clear()
+    yield* Durable.retry(Shop, "s")
+    expect([yield* outcomeOf(bank), warnings]).toEqual(["Done +d +d -d", []])
+  })
+)
+
+it.live("a catch that pays by a second card without a suffix leaves one charge after a retry", () =>
+  playShop(function* ({ bank }) {
+    const Pay = task(bank)
+      .undo(bank.refund)
+      .catch(({ run, to }) => Effect.as(bank.pay("card", run), done({ to })))
+    bank.down.add("a")
+    bank.losing.add("card")
+    yield* Effect.all([boot(shopsOf(Pay)), startShop(), Effect.sleep(5000)])
+    bank.losing.clear()
+    yield* Durable.retry(Shop, "s")
+    expect(yield* outcomeOf(bank)).toBe("Done +card +card -card")
+  })
+)
+
+it.live("a catch without an undo gets the failed request's key and causes no warning, even if it fails", () =>
+  Effect.gen(function* () {
+    const form: Form = (bank) =>
+      bank.down.add("a").add("lookup") &&
+      task(bank).catch(({ run, to }) => Effect.as(bank.pay("lookup", run), done({ to })))
+    const { bank, warnings } = yield* playStalled(form, {})
+    expect([bank.calls.length, new Set(bank.calls.map(({ key }) => key)).size, warnings]).toEqual([2, 1, []])
+  })
+)
+
+it.live.each([
+  ["the run's timeout", "failed", discarded],
+  ["a cancellation", "cancelled", []]
+] as const)("%s still ends a race that is waiting for its loser", ([, status, expected]) =>
+  playShop(function* ({ bank, warnings }) {
+    bank.slow.set("b", 20_000)
+    yield* Effect.andThen(boot(shopsOf(race(bank))), Durable.start(Shop, undefined, { id: "s", timeout: 10_000 }))
+    if (status === "cancelled") yield* Effect.delay(Durable.cancel(Shop, "s"), 5000)
+    expect([yield* outcomeOf(bank), warnings]).toEqual([`${status} +a +b -a -b`, expected])
+  })
+)
