@@ -92,6 +92,12 @@ export class Operator {
         return network.cutOff(cluster.worker(slot))
       case "outage":
         return network.fail(act.down ?? 1000)
+      case "slowWrite":
+      case "slowAnswer":
+      case "lock":
+      case "overload":
+        network.stalls.begin(act.act, act.down ?? 1000)
+        return Effect.void
       case "start":
         // Skip a duplicate start while the first is in progress. It would wait for the first transaction in real time,
         // while virtual time is frozen.

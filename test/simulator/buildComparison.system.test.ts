@@ -8,6 +8,7 @@ import { Comparison } from "./beside/Comparison.ts"
 import { type Change, changeOf, isRegression, type Result } from "./beside/change.ts"
 import { OtherBuild } from "./beside/OtherBuild.ts"
 import { replacing } from "./beside/replacing.ts"
+import type { Life } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
@@ -86,6 +87,31 @@ it.each<[keyof typeof results, keyof typeof results, Change["kind"]]>([
     expect(changeOf(results[there], results[here]).kind).toBe(kind)
   }
 )
+
+it("a comparison with `--durable` checks the ledgers of a scenario that blocks equally often in both builds", () => {
+  const kindOf = (here: Result) => changeOf(results.blocked, here, { forward: "retry" }).kind
+  expect(kindOf(results.blocked)).toBe("right on both")
+  expect(kindOf({ ...results.blocked, ledger: ["a"] })).toBe("worse")
+  expect(kindOf(results["blocked twice"])).toBe("blocked")
+})
+
+it("another build plays a durable scenario, and its deploys pass or fail this build's deploy check", async () => {
+  const life: Life = {
+    forward: "retry",
+    durable: true,
+    steps: [{ id: "S0", kind: "split", activity: true, undo: true, byKey: true }],
+    faults: [{ step: "S0" }],
+    acts: [
+      { act: "deploy", change: "otherBranch", of: "S0" },
+      { act: "deploy", change: "field" }
+    ]
+  }
+  await using other = new OtherBuild(replacing(""))
+  const there = await other.play(life)
+  const here = await withStorages((storages) => play(life, storages))
+  expect(there.trace.join().match(/the check \w+/g)).toEqual(["the check objects", "the check passes"])
+  expect(changeOf(there, here, life).kind).toBe("right on both")
+})
 
 it("comparing against a commit that does not exist fails with an error that names the commit", () => {
   expect(() => hashOf("no-release")).toThrow("no commit 'no-release': ")

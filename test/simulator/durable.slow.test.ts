@@ -3,7 +3,7 @@
  * step was interrupted.
  */
 import { expect, it } from "vitest"
-import { generate } from "./life/generate.ts"
+import { firstSeedWithStalls, generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
@@ -18,6 +18,18 @@ it("ten simulated scenarios with `Workflow.durable` violate no invariant and lea
     refunds += outcome.trace.filter((line) => line.endsWith("/refund")).length
   }
   expect(refunds).toBeGreaterThan(5)
+})
+
+it("twenty scenarios with the guide's forms and a slow journal violate no invariant", async () => {
+  let slowWrites = 0
+  for (let seed = firstSeedWithStalls; seed < firstSeedWithStalls + 20; seed++) {
+    const { trace, violation } = await played(
+      generate(seed, { durable: true, journal: "memory", without: ["job", "letters"] })
+    )
+    expect(violation, `seed ${seed}`).toBeUndefined()
+    slowWrites += trace.filter((line) => line.includes("a commit takes")).length
+  }
+  expect(slowWrites).toBeGreaterThan(10)
 })
 
 const forms: ReadonlyArray<[string, Partial<Step>]> = [

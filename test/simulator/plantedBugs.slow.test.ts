@@ -3,15 +3,19 @@ import { Effect } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
 import { Auditor } from "./Auditor.ts"
 import type { Life, Step } from "./life/Life.ts"
+import { Timeouts } from "./oracle/Timeouts.ts"
 import { Unloading } from "./oracle/Unloading.ts"
 import { play } from "./play.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { Bank } from "./world/Bank.ts"
 import { withStorages } from "./world/storages.ts"
+import { World } from "./world/World.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
-const { begin } = Program.prototype
+const { begin, limit } = Program.prototype
+const { judgeJoin } = Timeouts.prototype
+const { log } = World.prototype
 const { report } = Auditor.prototype
 const { judgeAttempt } = Unloading.prototype
 
@@ -53,6 +57,34 @@ const shop = (shipment: Partial<Step>): Life => ({
     { id: "S1" }
   ]
 })
+
+/** Gives the engine another limit than the program has declared. */
+const changeLimits = (kind: Step["timeout"], newMillis?: number) => () =>
+  vi.spyOn(Program.prototype, "limit").mockImplementation(function (this: Program, _, millis) {
+    return limit.call(this, kind, newMillis ?? millis)
+  })
+
+/** A date counts the journal's time, which a duration must not. */
+const countJournalTime = changeLimits("date")
+
+const dropWarnings = () =>
+  vi.spyOn(World.prototype, "log").mockImplementation(function (this: World, text) {
+    this.warnings.length = 0
+    log.call(this, text)
+  })
+
+const activities = (step: Partial<Step>, troubles: Partial<Life> = {}): Life => ({
+  forward: "retry",
+  durable: true,
+  steps: [{ ...charge, kind: "split", activity: true, ...step }],
+  ...troubles
+})
+
+const child = shop({}).steps[0]!.child!
+
+const stallBeforeRequests: Partial<Life> = { events: [{ act: "lock", down: 20_000, step: "", on: "write" }] }
+
+const slowFirstBranch: Partial<Life> = { faults: [{ step: "S0", how: "slow" }] }
 
 it.each<[string, Life, () => unknown, string]>([
   [
@@ -163,6 +195,106 @@ it.each<[string, Life, () => unknown, string]>([
         judgeAttempt.call(this, step, { ...context, run: context.run, attempt: context.attempt % 3 }, id)
       }),
     "attempts start over"
+  ],
+  [
+    "a run that a slow write blocks with a timeout",
+    activities({ eachTimeout: "attempt" }, stallBeforeRequests),
+    countJournalTime,
+    "a timeout was not earned"
+  ],
+  [
+    "such a timeout among a join's failures",
+    activities({ eachTimeout: "attempt", join: "allSettled" }, stallBeforeRequests),
+    countJournalTime,
+    "a timeout was not earned"
+  ],
+  [
+    "such a timeout in an item's catch",
+    activities({ kind: "forEach", name: true, eachTimeout: "attempt", fallback: true }),
+    changeLimits("attempt", 150),
+    "a timeout was not earned"
+  ],
+  [
+    "such a timeout behind a retry",
+    activities({ each: "short" }, stallBeforeRequests),
+    countJournalTime,
+    "a retry was not earned"
+  ],
+  [
+    "such a timeout after a join",
+    activities({ timeout: "all", catch: "next" }, stallBeforeRequests),
+    countJournalTime,
+    "a timeout was not earned"
+  ],
+  [
+    "a date that expires early",
+    activities({ timeout: "date", catch: "next" }),
+    changeLimits("date", 150),
+    "a punctual answer does not count"
+  ],
+  [
+    "a punctual branch that `within` leaves out",
+    activities({ join: "within" }, { events: [{ act: "lock", down: 20_000, step: "S0", on: "answer" }] }),
+    () =>
+      vi.spyOn(Timeouts.prototype, "judgeJoin").mockImplementation(function (this: Timeouts, runId, step, paid) {
+        judgeJoin.call(this, runId, step, paid.slice(1))
+      }),
+    "a punctual answer does not count"
+  ],
+  [
+    "a refund and a new charge in a step whose retry was never used",
+    { forward: "retry", durable: true, steps: [{ ...charge, retry: "short" }, { id: "S1" }] },
+    after("o-1/S1:", 0, (business) => {
+      const payment = { ...business.bank.payments[0]!, key: "second" }
+      refund(business, 0)
+      business.bank.book(payment)
+    }),
+    "charged, refunded and charged again"
+  ],
+  [
+    "a child that ships after its branch's timeout",
+    activities({ child, eachTimeout: "attempt", join: "allSettled" }, slowFirstBranch),
+    changeLimits("attempt", 60_000),
+    "work starts after its branch's timeout"
+  ],
+  [
+    "a race that loses its winner without a warning",
+    activities({ join: "any", timeout: "all", catch: "next" }, slowFirstBranch),
+    dropWarnings,
+    "a punctual answer does not count"
+  ],
+  [
+    "a winning child that is refunded without a warning",
+    activities({ child, join: "any", timeout: "all", catch: "next" }, slowFirstBranch),
+    dropWarnings,
+    "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a late parent that refunds a finished child without a warning",
+    {
+      ...shop({}),
+      events: [
+        { act: "stop", step: "S0z", down: 20_000 },
+        { act: "halt", step: "S0z", after: 3000 }
+      ]
+    },
+    dropWarnings,
+    "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a second voucher without a warning",
+    {
+      forward: "cancel",
+      durable: true,
+      steps: [{ ...charge, catch: "next", voucher: true }],
+      faults: [
+        { step: "S0", times: 2 },
+        { step: "S0", by: "voucher", how: "after" }
+      ],
+      acts: [{ act: "retry", stillDown: true }]
+    },
+    dropWarnings,
+    "paid twice"
   ]
 ])("the simulator notices %s", async (_, life, plant, law) => {
   expect(await violatedLaw(life)).toBeUndefined()

@@ -16,14 +16,18 @@ import { Order } from "./oracle/Order.ts"
 import { Pauses } from "./oracle/Pauses.ts"
 import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
+import { judgeRecharges } from "./oracle/recharges.ts"
 import { Stops } from "./oracle/Stops.ts"
 import { judgeStream } from "./oracle/stream.ts"
+import { Timeouts } from "./oracle/Timeouts.ts"
 import { judgeTicks } from "./oracle/ticks.ts"
 import { Unloading } from "./oracle/Unloading.ts"
 import { Post } from "./Post.ts"
 import { ticks } from "./program/billing.ts"
 import { Diary } from "./program/Diary.ts"
 import { timeoutsOf } from "./program/definitions.ts"
+import type { Business } from "./program/Program.ts"
+import type { Release } from "./program/releases.ts"
 import { Table } from "./program/Table.ts"
 import { Durable } from "./program/untyped.ts"
 import { withoutJournal } from "./program/withoutJournal.ts"
@@ -98,7 +102,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
   const bank = new Bank(world)
   const network = new Network(world, await Effect.runPromise(storages(life)))
   const runs = new StoredRuns(world, network)
-  const business = {
+  const business: Business = {
     world,
     bank,
     books: new Books(bank),
@@ -108,13 +112,14 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     stops: new Stops(world, network, runs),
     pauses: new Pauses(world, network, runs, bank),
     unloading: new Unloading(world, network, runs),
+    timeouts: new Timeouts(world, network, runs, bank, (): Release => cluster.release),
     api: life.noJournal ? withoutJournal() : Durable
   }
   const cluster = new Cluster(business, network)
   const auditor = new Auditor(business, cluster, network)
   const orders = Array.from({ length: life.orders ?? 1 }, (_, index) => new Order(`o-${index + 1}`))
   const money = new Money(business, () => cluster.release, orders)
-  const customers = new Customers(business, money)
+  const customers = new Customers(business, network, money)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
   const post = life.letters && new Post(world, network)
   /** The reports from each time the runs became idle. */
@@ -144,7 +149,8 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     ) {
       const { length } = world.trace
       yield* Effect.sleep(pollIntervalMillis)
-      quiet = operator.pending === 0 && world.trace.length === length ? quiet + pollIntervalMillis : 0
+      quiet =
+        operator.pending === 0 && !network.isStalled && world.trace.length === length ? quiet + pollIntervalMillis : 0
       if (quiet < 2 * pollIntervalMillis || (life.job && world.now < ticks.at(-1)! + 4 * pollIntervalMillis)) continue
       const runs = yield* Effect.forEach(orders, (order) => auditor.run(order))
       for (const [index, run] of runs.entries()) if (run?.status === "paused") yield* operator.resume(orders[index]!)
@@ -153,6 +159,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
   })
 
   const judge = Effect.gen(function* () {
+    business.timeouts.judgeWarnings()
     const reports = yield* Effect.forEach(orders, (order) => auditor.report(order))
     const all = reports.filter((report) => report !== undefined)
     for (const [index, report] of reports.entries()) {
@@ -168,16 +175,17 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run, !lacksSlot(world, report, all))
       judgeList(business, cluster.release, order, report.run)
+      if (life.durable === true) judgeRecharges(business, order)
       judgeCalls(business, order, report)
       judgeProgress(world, order, report, all)
       if (life.forward) judgeFailure(world, order, report)
     }
     judgeLimits(business, orders)
-    judgeRates(business)
+    judgeRates(business, network)
     if (life.durable === true)
       for (const [workflow, timeoutMillis] of timeoutsOf(world))
         for (const run of yield* auditor.storedRuns(workflow)) judgeDeadline(world, run, timeoutMillis)
-    if (life.stream) for (const { run } of all) judgeStream(world, run, yield* auditor.stream(run))
+    if (life.stream) for (const { run } of all) judgeStream(business, run, yield* auditor.stream(run))
     idleReports.push(all)
   })
 

@@ -20,7 +20,7 @@ export class Comparison {
 
   async try(seed: number): Promise<Change> {
     const life = generate(seed, this.choices)
-    const change = changeOf(...(await Promise.all([this.there(life), this.here(life)])))
+    const change = changeOf(...(await Promise.all([this.there(life), this.here(life)])), life)
     this.changes.push({ ...change, seed })
     return change
   }

@@ -1,4 +1,5 @@
 /** Classifies how a scenario's result differs between an earlier release ("there") and this build ("here"). */
+import type { Life } from "../life/Life.ts"
 import type { Outcome } from "../play.ts"
 import type { Violation } from "../world/World.ts"
 
@@ -29,7 +30,7 @@ const describe = ({ detail, law }: Violation): string => `${law}: ${detail}`
 const surplus = (lines: ReadonlyArray<string>, others: ReadonlyArray<string>): ReadonlyArray<string> =>
   others.reduce((left, line) => (left.includes(line) ? left.toSpliced(left.indexOf(line), 1) : left), lines)
 
-export const changeOf = (there: Result, here: Result): Change => {
+export const changeOf = (there: Result, here: Result, { forward }: Pick<Life, "forward"> = {}): Change => {
   if (here.violation) return { kind: there.violation ? "wrong on both" : "worse", why: describe(here.violation) }
   const warned = here.warnedOf.map(describe)
   const [added] = surplus(warned, there.warnedOf.map(describe))
@@ -38,11 +39,13 @@ export const changeOf = (there: Result, here: Result): Change => {
 
   const wasWrong = there.violation !== undefined || there.warnedOf.length > 0
   const block = here.blocks.at(-1)
-  if (block !== undefined) {
+  // With `forward`, a block is the normal result of a failure and the operator ends every run, so ledgers are comparable.
+  const blocksAlike = forward !== undefined && here.blocks.length === there.blocks.length
+  if (block !== undefined && !blocksAlike) {
     if (wasWrong) return { kind: "wrong there, blocked here", why: block }
     return { kind: here.blocks.length > there.blocks.length ? "blocked" : "blocked on both", why: block }
   }
-  if (wasWrong || there.blocks.length > 0) return { kind: "mended" }
+  if (wasWrong || there.blocks.length > here.blocks.length) return { kind: "mended" }
 
   const [onlyThere, onlyHere] = [surplus(there.ledger, here.ledger), surplus(here.ledger, there.ledger)]
   const differences = [

@@ -1,4 +1,5 @@
 /** Detects which features an earlier release lacks, so that a comparison can leave out the scenarios that use them. */
+import type { Choices } from "../life/generate.ts"
 import type { Life } from "../life/Life.ts"
 import type { Player } from "./Comparison.ts"
 
@@ -12,6 +13,7 @@ const done = "o-1 is done"
 const newer: Record<string, readonly [Life, string]> = {
   stream: [{ ...plain, stream: true }, done],
   letters: [{ ...plain, letters: "alone" }, done],
+  activity: [{ steps: [{ id: "S0", kind: "split", activity: true }] }, done],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
   // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [
@@ -52,9 +54,22 @@ const throwUnsupportedCommit = (cause: unknown): never => {
   throw new Error("The simulator cannot play a life of one step on that commit: use e4a4cf55 or a later one", { cause })
 }
 
-export const missingFeatures = async (release: Player): Promise<ReadonlyArray<string>> => {
+export const missingFeatures = async (
+  release: Player,
+  { durable, forward }: Choices
+): Promise<ReadonlyArray<string>> => {
   const { violation } = await release(plain).catch(throwUnsupportedCommit)
   if (violation) throwUnsupportedCommit(violation)
+  if (durable || forward) {
+    const { blocks } = await release({
+      ...plain,
+      faults: [{ step: "S0" }],
+      forward: "retry",
+      ...(durable && { durable })
+    })
+    if (blocks.length === 0)
+      throw new Error(`That commit is too old for \`--${durable ? "durable" : "forward"}\`: use a later one`)
+  }
   const missing: Array<string> = []
   for (const [name, [life, line]] of Object.entries(newer)) {
     const { ledger, violation } = await release(life)

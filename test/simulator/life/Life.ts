@@ -19,7 +19,7 @@ export interface Step {
   readonly id: string
   /** Defaults to a task, or to a child workflow call if the step has a `child`. */
   readonly kind?: "split" | "forEach" | "wait" | "poll" | "once"
-  /** The child workflow that the step calls. In a split or forEach, every branch calls it. */
+  /** The child workflow that the step calls. In a split or forEach, every branch calls it, unless `mixed`. */
   readonly child?: Child
   /** The id of a step that this step loops back to, once. */
   readonly back?: string
@@ -45,10 +45,15 @@ export interface Step {
   readonly undoOnce?: true
 
   readonly retry?: Retry
-  readonly timeout?: "attempt" | "all"
+  /** `attempt` is inside the retry, and the others are around it. `long` outlasts the timeouts of all branches. */
+  readonly timeout?: "attempt" | "all" | "long" | "date"
+  /** If set, an `.after` timer ends the state's work, and either goes on without it or rolls back. */
+  readonly giveUp?: "next" | "refuse"
   readonly guard?: "delay" | "hedge" | "again"
   /** Whether the task, or each branch, is rate-limited by `Guard.sharedRate`. */
   readonly sharedRate?: true
+  /** Another guard of `sluice/guard`, around the task or each branch. */
+  readonly guardedBy?: "breaker" | "bulkhead" | "limiter"
   readonly catch?: "next" | "refuse"
   /** Whether the catch handler makes an extra payment, called a voucher. */
   readonly voucher?: true
@@ -70,7 +75,7 @@ export interface Step {
   readonly request?: "keep" | "drop"
 
   /** Default: `Join.all`. */
-  readonly join?: "allSettled" | "any" | "within"
+  readonly join?: "allSettled" | "any" | "within" | "atLeast"
   /** Gives an `allSettled` or `within` join a condition: two successes, or the success of the second branch. */
   readonly until?: "two" | "second"
   readonly joinPays?: true
@@ -80,7 +85,13 @@ export interface Step {
   readonly concurrency?: number
   /** The retry policy of each branch. */
   readonly each?: Retry
-  /** Whether each branch that makes a payment has its own catch handler. */
+  /** The timeout of each branch. Only `all` is around the retry. A function with `each` has `attempt` by default. */
+  readonly eachTimeout?: "attempt" | "all" | "date"
+  /** Whether the functions of a split are activities. */
+  readonly activity?: true
+  /** Whether the third branch of a split with a `child` makes a payment itself. */
+  readonly mixed?: true
+  /** Whether each branch has its own catch handler. */
   readonly fallback?: true
   /** Whether a split has an extra branch that waits for an approval signal. */
   readonly approval?: true
@@ -155,10 +166,17 @@ export type HandlerChange =
   | ("remind" | "laterTimer" | "moreTimers" | "fewerTimers")
   | ("moreBranches" | "fewerBranches" | "otherBranch")
 
+/**
+ * Ways in which the journal is slow without failing. `slowWrite` delays a worker's next write, and `slowAnswer` only
+ * the answer to it. `lock` holds back all writes for a while, and during `overload` each of them takes two seconds.
+ */
+export type Stall = "slowWrite" | "slowAnswer" | "lock" | "overload"
+
 /** An outside action: an operator's command, a customer's signal, or an infrastructure failure. */
 export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
+    | Stall
     | ("suspend" | "skipSignal" | "retryChild" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
@@ -171,8 +189,8 @@ export interface Act {
   /** If set, the signal is resent with the same id after this many milliseconds. */
   readonly again?: number
   /**
-   * How long a process or the journal stays down, in milliseconds. For `retryChild`, the delay between retrying the
-   * child and retrying its parent.
+   * How long a process or the journal stays down or slow, in milliseconds. For `retryChild`, the delay between
+   * retrying the child and retrying its parent.
    */
   readonly down?: number
   readonly change?: Change | HandlerChange | "switch"
@@ -262,6 +280,8 @@ export interface Life {
   readonly limit?: 1 | 2 | "rate"
   /** The `concurrency` of each worker that executes orders. */
   readonly slots?: 1 | 2
+  /** The `concurrency` of each worker that executes children which have no children themselves. */
+  readonly childSlots?: 1 | 2
   /** Whether each failure of a rate-limited call pauses the shared rate for a while, through `retryAfter`. */
   readonly backsOff?: true
   readonly localStart?: true
@@ -294,13 +314,26 @@ export const allSteps = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
 /** Returns a step as the first release defines it. */
 export const stepIn = ({ steps }: Life, id: string): Step | undefined => allSteps(steps).find((step) => step.id === id)
 
+/** Returns a step's retry policy, taking it to be `long` if a deploy adds or changes it. */
+export const retryOf = (life: Life, id: string): Retry | undefined =>
+  [...(life.events ?? []), ...(life.acts ?? [])].some(({ change, of }) => change === "retry" && of === id)
+    ? "long"
+    : stepIn(life, id)?.retry
+
 /** Whether the step sends a parcel. The ledger records a parcel as a payment that has no compensation. */
 export const isShipment = ({ id }: Step): boolean => id.endsWith("z")
 
 /** Whether the join may go on without some of its branches. */
-export const isRace = ({ join, until }: Step): boolean => join === "any" || join === "within" || until !== undefined
+export const isRace = ({ join, until }: Step): boolean =>
+  join === "any" || join === "atLeast" || join === "within" || until !== undefined
 
 export const hasBranches = ({ kind }: Step): boolean => kind === "split" || kind === "forEach"
 
 export const needsApproval = ({ approval, join, kind }: Step): boolean =>
   kind === "wait" || (kind === "split" && approval === true && join === undefined)
+
+export const mixedPart = "2"
+
+/** Whether a part of the step calls the child. Any other part makes its payment itself. */
+export const callsChild = ({ child, kind, mixed }: Step, part: string): boolean =>
+  child !== undefined && !(mixed && kind === "split" && part === mixedPart)

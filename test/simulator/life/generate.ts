@@ -7,10 +7,13 @@ import { withFirstDeadline } from "./firstDeadlines.ts"
 import { goingForward } from "./forward.ts"
 import { withJoinConditions } from "./joinConditions.ts"
 import type { Job, Life } from "./Life.ts"
+import { withFullWorkers, withStalls } from "./load.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
 import { withShop } from "./shops.ts"
 import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
+import { withTaughtForms } from "./taughtForms.ts"
+import { withTimedShop } from "./timedShops.ts"
 
 export const journals = ["none", "memory", "SQLite", "PostgreSQL"] as const
 type Journal = (typeof journals)[number]
@@ -73,9 +76,21 @@ export const firstSeedWithUntil = 1_000_000_000
 const firstSeedWithStops = 1_100_000_000
 
 /** Only seeds from here on may become one of the small programs of shops.ts. */
-export const firstSeedWithShops = 1_700_000_000
+const firstSeedWithShops = 1_700_000_000
+
+/** Only seeds from here on use timedShops.ts, taughtForms.ts and load.ts, and only with `durable`. */
+export const firstSeedWithStalls = 2_300_000_000
 
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithShops(seed, choices)
+  if (seed < firstSeedWithStalls || !choices.durable) return life
+  return [withTimedShop, withTaughtForms, withStalls, withFullWorkers].reduce(
+    (changed, change, index) => change(changed, new Dice(seed ^ (0x4b4b4b4b >> index), choices.without ?? [])),
+    life
+  )
+}
+
+const generateWithShops = (seed: number, choices: Choices): Life => {
   const life = generateWithStops(seed, choices)
   return seed < firstSeedWithShops ? life : withShop(life, new Dice(seed ^ 0x3c3c3c3c, choices.without ?? []))
 }

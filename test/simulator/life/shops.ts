@@ -8,17 +8,17 @@ import { type Event, type Fault, hasBranches, type Life, type Step } from "./Lif
 
 type Trigger = Pick<Event, "step" | "on">
 
-interface Shop {
+export interface Shop {
   readonly step: Step
   readonly faults: ReadonlyArray<Fault>
   /** The moments at which a disturbance can make a difference. */
   readonly triggers: ReadonlyArray<Trigger>
 }
 
-const undoable = { undo: true, unfinished: true, byKey: true } as const
+export const undoable = { undo: true, unfinished: true, byKey: true } as const
 
 /** One child or three, each of which charges a customer and then ships. */
-const batch = (dice: Dice): Shop => {
+export const batch = (dice: Dice): Shop => {
   const charge: Step = { id: "S0a", ...undoable, ...dice.features<Step>({ async: [0.4], retry: [0.4, "long"] }) }
   const shipment: Step = {
     id: "S0z",
@@ -67,7 +67,7 @@ const billing = (dice: Dice): Shop => {
 }
 
 /** A downtime, a command, or a command during a downtime. */
-const disturbance = (dice: Dice, trigger: Trigger): ReadonlyArray<Event> => {
+export const disturbance = (dice: Dice, trigger: Trigger): ReadonlyArray<Event> => {
   const after = dice.pick([0, 0, 50, 1000])
   const downtime: Event = {
     ...trigger,
@@ -84,16 +84,18 @@ const disturbance = (dice: Dice, trigger: Trigger): ReadonlyArray<Event> => {
   return dice.pick([[downtime], [command], [downtime, command]])
 }
 
-/** Replaces the program and the troubles of some `Workflow.durable` scenarios, and keeps their infrastructure. */
+/** Replaces the program and the troubles of a scenario, and keeps its infrastructure. */
+export const asShop = (life: Life, dice: Dice, { faults, step }: Shop, events: ReadonlyArray<Event>): Life => ({
+  ...Struct.pick(life, ["durable", "forward", "database", "lag", "twoWorkers", "grace", "runTimeout", "undoTimeout"]),
+  ...(life.work && { work: step.slowJoin ? 10_000 : life.work }),
+  steps: [step, { id: "S1" }],
+  faults,
+  events: events.filter(({ act }) => dice.allows(`act=${act}`))
+})
+
+/** Turns some `Workflow.durable` scenarios into shops. */
 export const withShop = (life: Life, dice: Dice): Life => {
   if (life.durable !== true || !dice.has("shop", 0.75)) return life
-  const { faults, step, triggers } = dice.pick([batch, batch, batch, billing])(dice)
-  const events = dice.some(1, 2, () => disturbance(dice, dice.pick(triggers))).flat()
-  return {
-    ...Struct.pick(life, ["durable", "forward", "database", "lag", "twoWorkers", "grace", "runTimeout", "undoTimeout"]),
-    ...(life.work && { work: step.slowJoin ? 10_000 : life.work }),
-    steps: [step, { id: "S1" }],
-    faults,
-    events: events.filter(({ act }) => dice.allows(`act=${act}`))
-  }
+  const shop = dice.pick([batch, batch, batch, billing])(dice)
+  return asShop(life, dice, shop, dice.some(1, 2, () => disturbance(dice, dice.pick(shop.triggers))).flat())
 }

@@ -5,26 +5,36 @@
  * What the customer got is read from the ledger. What the engine told a join function or a catch is not trusted, because
  * a parent that wrongly takes its child for late is otherwise consistent.
  */
-import { hasBranches, isShipment, type Step } from "../life/Life.ts"
+import { callsChild, hasBranches, isShipment, type Step } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
-import { timeLimitOf } from "../program/timeLimits.ts"
+import { partsOf } from "../program/Table.ts"
+import { branchTimeoutOf, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
+import type { Network } from "../world/Network.ts"
 import { lineOf, type StoredRun } from "../world/StoredRuns.ts"
+import { decisionTime } from "./decisionTime.ts"
 import type { Money } from "./Money.ts"
 import type { Order } from "./Order.ts"
+import { StepRecord } from "./StepRecord.ts"
 import { commandsTo } from "./Stops.ts"
+import { warnedLimit } from "./warnings.ts"
 
 const doneAt = ({ statuses }: StoredRun): number =>
   statuses.find(({ status }) => status === "done")?.at ?? Number.POSITIVE_INFINITY
 
+/** The engine takes a parent for punctual if it is loaded within a second. */
+const minLateMillis = 1500
+
 export class Customers {
   private readonly business: Business
+  private readonly network: Network
   private readonly money: Money
 
-  constructor(business: Business, money: Money) {
+  constructor(business: Business, network: Network, money: Money) {
     this.business = business
+    this.network = network
     this.money = money
   }
 
@@ -60,7 +70,8 @@ export class Customers {
     if (order.attempt.isTerminated) return "neither: an operator chose to undo nothing"
     if (!this.money.isOwed(order, charge)) return "neither: the charge was final before the stop, or cannot be undone"
     const last = this.business.diary.decisions.findLast(({ runId }) => runId === run.id)!
-    const isSkipped = run.status === "done" && !isShipment({ id: framesOf(last.visit).at(-1)!.step })
+    const isSkipped =
+      run.status === "done" && (!isShipment({ id: framesOf(last.visit).at(-1)!.step }) || last.paid.length === 0)
     return isSkipped && "neither: the program skips the shipment"
   }
 
@@ -69,35 +80,94 @@ export class Customers {
     // `Stops` checks that such a shipment began before the stop.
     if (doneAt(run) > refundedAt) return "both: the child was stopped while it shipped"
     for (const one of lineOf(run)) {
-      const excuse = one.parent ? this.whyDiscarded(one, refundedAt) : this.whyRolledBack(one, refundedAt)
+      const excuse = one.parent
+        ? this.whyDiscarded(one, refundedAt)
+        : this.whyRolledBack(one, lineOf(run).at(-2)!, refundedAt)
       if (excuse) return `both: ${excuse}`
     }
     return undefined
   }
 
-  private whyRolledBack(root: StoredRun, refundedAt: number): Excuse {
-    const halts = root.messages.filter(({ name }) => name === "Halt")
-    const times = [...[...commandsTo(root), ...halts].map(({ at }) => at), root.deadline ?? Number.POSITIVE_INFINITY]
-    return Math.min(...times) <= refundedAt && "the order was rolled back"
+  private whyRolledBack(root: StoredRun, child: StoredRun, refundedAt: number): Excuse {
+    const haltedAt = root.messages.find(({ name }) => name === "Halt")?.at ?? Infinity
+    const stoppedAt = Math.min(...commandsTo(root).map(({ at }) => at), root.deadline ?? Infinity)
+    if (haltedAt < Math.min(stoppedAt, refundedAt) && this.missedEnd(root, child, haltedAt))
+      return warnedLimit(this.business.world, root.id, "lateParent")
+    return Math.min(haltedAt, stoppedAt) <= refundedAt && "the order was rolled back"
+  }
+
+  /** Whether a `Halt` found the order in the calling state only because no process had seen that the step had ended. */
+  private missedEnd(root: StoredRun, child: StoredRun, haltedAt: number): boolean {
+    const { diary, world } = this.business
+    const { settledAt, succeededAt } = this.branchesBeside(child, haltedAt)
+    const endedAt = decisionTime(callerOf(world.life, child.path)!, succeededAt, settledAt)
+    const loadedAt = root.reloadTimes.find((at) => at >= endedAt) ?? 0
+    const hasMovedOn = diary.decisions.some(({ visit }) => visit === framesOf(child.path)[0]!.visit)
+    return endedAt < haltedAt && loadedAt >= Math.max(haltedAt, endedAt + minLateMillis) && !hasMovedOn
   }
 
   /** Returns the rule by which the calling step goes on without this child. */
   private whyDiscarded(run: StoredRun, refundedAt: number): Excuse {
-    const { life } = this.business.world
+    const { world } = this.business
+    const { life } = world
     const step = callerOf(life, run.path)!
-    const siblings = this.business.runs.calledWith(run)
-    const deadline = run.calledSince + timeLimitOf(step)
-    const isMissing = (one: StoredRun) => doneAt(one) >= deadline || doneAt(one) > refundedAt
-    if (isMissing(run)) return "the child or its parent did not end in time"
-    if ((step.join === "any" || step.until) && siblings.some((one) => one !== run && doneAt(one) <= refundedAt))
-      return "the child lost a race"
-    if (needsAll(step) && (siblings.length < 3 || siblings.some(isMissing))) return "a sibling failed or was late"
+    const deadline = run.calledSince + timeLimitOf(step, partOf(run))
+    if (doneAt(run) >= deadline || doneAt(run) > refundedAt) return "the child or its parent did not end in time"
+    const { settledAt, succeededAt } = this.branchesBeside(run, refundedAt)
+    const hasLosers = step.join === "any" || step.join === "atLeast" || step.until !== undefined
+    const decidedAt = decisionTime(step, succeededAt, settledAt)
+    const parentId = run.parent!.id
+    const stateDeadline = run.calledSince + stateLimitOf(step)
+    if (canFail(step) && decidedAt >= Math.min(refundedAt, stateDeadline)) return "a sibling failed or was late"
+    if (hasLosers && this.hasRival(run, refundedAt, settledAt)) return "the child lost a race"
+    const warned =
+      (step.join && warnedLimit(world, parentId, "discardedWinner")) || warnedLimit(world, parentId, "lateParent")
+    if (warned) return warned
+    const lastNeededAt = Math.max(doneAt(run), decidedAt < stateDeadline ? decidedAt : 0)
+    if (deadline <= refundedAt && lastNeededAt + this.network.delayWithin(run.calledSince, deadline) >= deadline)
+      return "a limit around a child counts the journal's time"
     const isChanged = [...(life.events ?? []), ...(life.acts ?? [])].some(
       ({ change = "", of }) => of === step.id && /remove|Branch/.test(change)
     )
     return isChanged && "a deploy removed the call"
   }
+
+  /** Whether another branch may have won the race, because it had ended and was not undone before this child was. */
+  private hasRival(run: StoredRun, refundedAt: number, settledAt: (part: string) => number): boolean {
+    const { bank, world } = this.business
+    const isUndone = (part: string) => {
+      const prefix = `${framesOf(run.path).at(-1)!.visit}/${part}`
+      const charges = bank.payments.filter(({ at, id, undo }) => undo && at < refundedAt && id.startsWith(prefix))
+      return charges.length > 0 && charges.every((charge) => (charge.refundedAt ?? Infinity) < refundedAt)
+    }
+    const step = callerOf(world.life, run.path)!
+    // A branch's catch turns any failure into a success.
+    return partsOf(step).some(
+      (part) => part !== partOf(run) && (step.fallback || (settledAt(part) <= refundedAt && !isUndone(part)))
+    )
+  }
+
+  /** Returns when each branch of the calling step succeeded within its own timeout, and when it had ended in any way. */
+  private branchesBeside(run: StoredRun, until: number) {
+    const { bank, runs, world } = this.business
+    const step = callerOf(world.life, run.path)!
+    const record = new StepRecord(bank, run.parent!.path, step, run.calledSince, until)
+    const childDoneAt = (part: string) => {
+      const child = runs.calledWith(run).findLast((one) => partOf(one) === part && one.createdAt < until)
+      return child ? doneAt(child) : Infinity
+    }
+    return {
+      settledAt: (part: string) => (callsChild(step, part) ? childDoneAt(part) : record.settledAt(part)),
+      succeededAt: (part: string) => {
+        const at = callsChild(step, part) ? childDoneAt(part) : record.succeededAt(part)
+        return at < run.calledSince + branchTimeoutOf(step, part) ? at : Infinity
+      }
+    }
+  }
 }
 
-/** Whether one child can make the whole step fail. */
-const needsAll = (step: Step): boolean => hasBranches(step) && (step.join === undefined || step.timeout !== undefined)
+const partOf = ({ path }: StoredRun): string => framesOf(path).at(-1)!.part
+
+/** Whether other branches can make the whole step fail. */
+const canFail = (step: Step): boolean =>
+  hasBranches(step) && (step.join === undefined || step.join === "atLeast" || stateLimitOf(step) < Infinity)

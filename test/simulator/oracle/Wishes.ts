@@ -1,5 +1,5 @@
 /** Works out which payments should exist, from the transitions that the workflow's handlers have chosen. */
-import { allSteps, hasBranches, type Step } from "../life/Life.ts"
+import { allSteps, callsChild, hasBranches, type Step } from "../life/Life.ts"
 import { framesOf, orderOf, stepOf, visitOf } from "../program/businessIds.ts"
 import type { Decision } from "../program/Diary.ts"
 import type { Business } from "../program/Program.ts"
@@ -31,8 +31,10 @@ export class Wishes {
     }
     business.diary.onDecision = (decision) => {
       this.latest.set(decision.visit, decision)
-      if (this.first.get(stepOf(decision.visit))?.child?.finalExit)
-        for (const id of this.idsOf(decision)) this.permanent.add(id)
+      const step = this.first.get(stepOf(decision.visit))
+      if (!step?.child?.finalExit) return
+      const paid = decision.paid.filter((part) => callsChild(step, part))
+      for (const id of this.idsOf({ ...decision, paid })) this.permanent.add(id)
     }
   }
 
@@ -129,8 +131,8 @@ export class Wishes {
   }
 
   private idsOf({ paid, visit }: Decision): ReadonlyArray<string> {
-    const calls = this.first.get(stepOf(visit))?.child !== undefined
-    return paid.flatMap((part) => (calls ? this.along(`${visit}/${part}`).ids : `${visit}/${part}`))
+    const step = this.first.get(stepOf(visit))!
+    return paid.flatMap((part) => (callsChild(step, part) ? this.along(`${visit}/${part}`).ids : `${visit}/${part}`))
   }
 
   private parentStepOf(path: string): Step | undefined {

@@ -5,16 +5,19 @@
 import { Array } from "effect"
 import type { Business } from "../program/Program.ts"
 import { backOffMillis, windowMillis } from "../program/sharedRate.ts"
+import type { Network } from "../world/Network.ts"
 
 const maxLagMillis = 200
 
-export const judgeRates = ({ diary: { closings, turns }, world }: Business): void => {
+export const judgeRates = ({ diary: { closings, turns }, world }: Business, network: Network): void => {
   // A call starts late if the journal is slow to confirm its reservation, which brings it closer to the next one.
   // So does a branch whose undo record, which is written after its turn, has to wait for an outage to end.
   const hasOutage = world.life.events?.some(({ act }) => act === "outage" || act === "cutOff")
   const toleranceMillis = world.life.slowReads || hasOutage ? Number.POSITIVE_INFINITY : maxLagMillis
   // SQLite has one writer, so a call that directly follows an application's transaction may have waited for it.
-  const punctual = turns.filter(({ at }) => !world.unlockTimes.some((time) => at >= time && at <= time + maxLagMillis))
+  // The same goes for a call that directly follows a slow write.
+  const releaseTimes = [...world.unlockTimes, ...network.slowWrites.map(({ to }) => to)]
+  const punctual = turns.filter(({ at }) => !releaseTimes.some((time) => at >= time && at <= time + maxLagMillis))
   for (const [before, { at }] of Array.zip(punctual, punctual.slice(1)))
     if (at - before.at < windowMillis - toleranceMillis)
       world.violate("calls exceed a shared rate", `at ${before.at} and ${at}`)

@@ -5,16 +5,17 @@
 import { Result } from "effect"
 import { groupsOf } from "../../support/streams.ts"
 import type { StreamReport } from "../Auditor.ts"
+import { activityAccount } from "../program/activities.ts"
 import { begins, type Returned } from "../program/events.ts"
+import type { Business } from "../program/Program.ts"
 import { nameOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
-import type { World } from "../world/World.ts"
 
 /** Actions that can give a run steps or store values that none of its handlers produced. */
 const moving = ["deploy", "retry", "retryChild", "retryFrom", "retryVisit", "fork"]
 
-export const judgeStream = (world: World, run: Run, { entries, states }: StreamReport): void => {
+export const judgeStream = ({ bank, world }: Business, run: Run, { entries, states }: StreamReport): void => {
   const { acts = [], events = [], keepVisits, steps } = world.life
   const groups = Result.getOrElse(
     Result.try(() => groupsOf(entries)),
@@ -38,6 +39,8 @@ export const judgeStream = (world: World, run: Run, { entries, states }: StreamR
   const firstJoin = isCut ? kept.find(({ receipt }) => receipt === undefined) : undefined
   const counted = kept
     .flatMap((call) => call.counted.filter((one) => call !== firstJoin || branchReceipts.includes(one)))
+    // An activity cannot emit events.
+    .filter((receipt) => bank.find(receipt)?.account !== activityAccount)
     .sort()
   if (String(branchReceipts) !== String(counted))
     world.violate("kept branches are not the counted ones", `[${branchReceipts}], and [${counted}]`)

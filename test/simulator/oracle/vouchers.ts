@@ -4,6 +4,7 @@ import { framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
 import { wasBlockedOrEnded } from "../world/StoredRuns.ts"
+import { warnedLimit } from "./warnings.ts"
 
 /** Returns the stated limit that explains why this payment repeats a voucher, if there is one. */
 export const whyVoucherRepeats = ({ bank, runs, world }: Business, payment: Payment): string | undefined => {
@@ -12,7 +13,9 @@ export const whyVoucherRepeats = ({ bank, runs, world }: Business, payment: Paym
   if (earlier === undefined || !payment.followsUndo) return undefined
   const run = runs.find(payment.runId!)
   if (earlier.runId !== payment.runId || (run && wasBlockedOrEnded(run, earlier.at, payment.at)))
-    return "a catch after an undo, in a state that was retried"
+    return world.life.durable !== true || warnedLimit(world, earlier.runId!, "repeatedCatch")
+      ? "a catch after an undo, in a state that was retried"
+      : undefined
   if (run === undefined) return "a catch after an undo, in an in-memory child"
   const losesClass = world.life.durable !== true && (stepIn(world.life, step)?.async || world.life.anyFailure)
   const hasCrashed = earlier.by !== payment.by || earlier.by.losses.length > 0

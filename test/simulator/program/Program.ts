@@ -5,6 +5,7 @@ import { judgePrices } from "../oracle/conversions.ts"
 import type { Pauses } from "../oracle/Pauses.ts"
 import { Slots } from "../oracle/Slots.ts"
 import type { Stops } from "../oracle/Stops.ts"
+import type { Timeouts } from "../oracle/Timeouts.ts"
 import type { Unloading } from "../oracle/Unloading.ts"
 import type { Bank, Request } from "../world/Bank.ts"
 import type { Books } from "../world/Books.ts"
@@ -28,6 +29,7 @@ export interface Business {
   readonly stops: Stops
   readonly pauses: Pauses
   readonly unloading: Unloading
+  readonly timeouts: Timeouts
   /** The functions that start, signal and read runs. */
   readonly api: typeof Durable
 }
@@ -38,7 +40,7 @@ type Operation = { readonly request: Effect.Effect<unknown, unknown> } | Effect.
 /** A handler's body, written as a generator so that it can run either as an Effect or as an async function. */
 export type Body = (context: Context) => Generator<Operation, unknown, string>
 
-export const retries = { short: { times: 2, delay: "300 millis" }, long: { times: 2, delay: "7 seconds" } }
+export const retries = { short: { times: 2, delay: 300 }, long: { times: 2, delay: 7000 } }
 
 export const undoOf = ({ byKey, undo, unfinished }: Step): Request["undo"] =>
   undo && (unfinished || byKey ? "unfinished" : "finished")
@@ -120,6 +122,16 @@ export class Program {
     world.step = step.id
     world.onMoment("begin", step.id, this.process)
     return visit
+  }
+
+  /** Returns the argument of a `.timeout`. */
+  limit(kind: Step["timeout"], millis: number): unknown {
+    return kind === "date" ? () => new Date(this.business.world.now + millis) : millis
+  }
+
+  /** Shows the oracle a failure that the engine has passed to a catch or a join. */
+  reportFailure(context: Context, error: unknown): void {
+    if (this.counts({}, context)) this.business.timeouts.judgeFailure(context.run.id, String(error))
   }
 
   pay(request: Omit<Request, "by">): Operation {

@@ -13,6 +13,8 @@ export class State {
   readonly step: Step
   /** The definition of the child workflow that the step calls, if any. */
   readonly child: Definition | undefined
+  /** The step that a timer has ended, for each time that this process has loaded a run. */
+  private readonly abandoned = new Map<object | undefined, string>()
 
   constructor(program: Program, definition: Definition, steps: ReadonlyArray<Step>, step: Step, child?: Definition) {
     this.program = program
@@ -64,17 +66,31 @@ export class State {
     return { path, looped: [], fee: 0, rows: context.item ? [context.item] : context.payload.rows }
   }
 
+  /** Returns the transition of the timer that ends the state's work. */
+  giveUp(context: Context) {
+    const { program, step } = this
+    const { runs, timeouts, world } = program.business
+    const visit = visitIn(context, step)
+    world.log(`${visit} gives up`)
+    if (program.counts({}, context)) timeouts.judgeTimer(context.run.id, step.id)
+    const transition = step.giveUp === "next" ? this.transition(context, "caught", []) : refuse(context)
+    this.abandoned.set(runs.find(context.run.id)?.loaded, visit)
+    return transition
+  }
+
   /** Returns the transition to the next step, and records which branches or items the handler believes are paid. */
   transition(context: Context, outcome: "paid" | "caught", paid: ReadonlyArray<string>, receipt?: string) {
     const { program, step } = this
-    const { diary, table, world } = program.business
+    const { diary, runs, table, world } = program.business
     const { path } = context.payload
     const visit = visitIn(context, step)
     const { looped, next } = choose(this.steps, step, context.payload.looped, outcome)
     // The grace period of `.undo` lets a `Durable.once` step commit after its process has lost the run. The next owner
     // then uses the committed result.
     const mayCommit = step.kind === "once" && program.usesUndo(step) && program.process.isAlive
-    if (program.counts(step, context) || mayCommit) {
+    // Work may still return during its grace period, but the timer's transition stands.
+    const isAbandoned = step.giveUp && this.abandoned.get(runs.find(context.run.id)?.loaded) === visit
+    if ((program.counts(step, context) || mayCommit) && !isAbandoned) {
       world.log(`${visit} has paid [${paid}], and chooses ${nameOf(next)}`)
       diary.decide({
         visit,

@@ -5,6 +5,12 @@ import type { Row } from "./untyped.ts"
 
 export const parts = ["0", "1", "2"]
 
+/** Returns the branches of a split, which a deploy may have changed. */
+export const partsOf = ({ fewerBranches, moreBranches }: Step): ReadonlyArray<string> => [
+  ...parts.slice(fewerBranches ? 1 : 0),
+  ...(moreBranches ? ["3"] : [])
+]
+
 export const readsTable = ({ kind, source }: Step): boolean =>
   kind === "forEach" && (source === "table" || source === "stream")
 

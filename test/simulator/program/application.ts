@@ -2,6 +2,7 @@
 import { Cause, Layer } from "effect"
 import type { Step } from "../life/Life.ts"
 import { defineChild, defineOrder, hasSharedSignals, tagsOf } from "./definitions.ts"
+import { provideGuards } from "./guards.ts"
 import { migrationsTo } from "./migrations.ts"
 import type { Program } from "./Program.ts"
 import { sharedSignals, withPolicies } from "./policies.ts"
@@ -53,11 +54,14 @@ export const application = (program: Program): Application => {
     const definition = defineChild(world, release, step)
     const { handlers, provide } = assemble(definition, step.child!.steps)
     const workflow = definition.implement(handlers, onFailure)
+    const concurrency = step.child!.steps.some(({ child }) => child) ? undefined : life.childSlots
     called.push(workflow)
     return {
       definition,
       layer: provide(
-        step.child!.inMemory || life.noJournal ? Workflow.layer(workflow) : Durable.layer(workflow, options)
+        step.child!.inMemory || life.noJournal
+          ? Workflow.layer(workflow)
+          : Durable.layer(workflow, { ...options, concurrency })
       )
     }
   }
@@ -83,7 +87,7 @@ export const application = (program: Program): Application => {
       })
   return {
     Order,
-    layer: Layer.provide(provide(layer), business.books.layer(process)),
+    layer: Layer.provide(provideGuards(life, provide(layer)), business.books.layer(process)),
     workflows: [order, ...called],
     migrations
   }

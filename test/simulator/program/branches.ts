@@ -1,18 +1,25 @@
 /** Builds the handler of a split or forEach state, including its join. */
 import { Effect, Stream } from "effect"
 import { Join } from "sluice"
-import { needsApproval, type Step } from "../life/Life.ts"
+import { callsChild, needsApproval, type Step } from "../life/Life.ts"
 import { Down } from "../world/Bank.ts"
+import { activityAccount, activityBranch } from "./activities.ts"
 import { framesOf } from "./businessIds.ts"
 import { schemasOf } from "./definitions.ts"
+import { guarded } from "./guards.ts"
 import { retries, undoOf, visitIn } from "./Program.ts"
 import type { State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
-import { parts, readsTable, readsUnpaid } from "./Table.ts"
-import { withinMillis } from "./timeLimits.ts"
-import { type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
+import { parts, partsOf, readsTable, readsUnpaid } from "./Table.ts"
+import { branchTimeoutOf, slowJoinMillis, withinMillis } from "./timeLimits.ts"
+import { type Branches, type Context, type Handler, type Result, type Value, Workflow } from "./untyped.ts"
 
-type PartOf = (context: Context) => string
+/** Stands for the part in a forEach, where one declaration serves all items. */
+const anyItem = "item"
+
+const partIn = (context: Context, part: string): string => (part === anyItem ? context.item!.id : part)
+
+const hasActivities = ({ activity, kind }: Step): boolean => activity === true && kind === "split"
 
 export const joinPays = ({ child, join, joinPays, list }: Step): boolean =>
   joinPays === true && !join && !child && !list
@@ -20,6 +27,7 @@ export const joinPays = ({ child, join, joinPays, list }: Step): boolean =>
 const rules = {
   all: Join.all,
   any: Join.any,
+  atLeast: Join.atLeast(2),
   allSettled: Join.allSettled,
   within: Join.allSettled({ within: withinMillis })
 }
@@ -50,12 +58,11 @@ const keepsFallbacks = ({ program, step }: State): boolean => {
   return isStored && !noJournal && !isRepeated
 }
 
-const branch = (state: State, partOf: PartOf): unknown => {
-  const { child, program, step } = state
-  if (child) return Workflow.call(child, (context: Context) => state.inputOf(context, partOf(context)))
+const paying = (state: State, part: string) => {
+  const { program, step } = state
   return program.function(step, function* (context) {
     const { item, run } = context
-    const id = `${program.begin(step, context)}/${partOf(context)}`
+    const id = `${program.begin(step, context)}/${partIn(context, part)}`
     const { diary, world } = program.business
     if (
       step.fallback &&
@@ -65,12 +72,13 @@ const branch = (state: State, partOf: PartOf): unknown => {
     )
       world.violate("work beside its fallback", id)
     program.business.unloading.judgeAttempt(step, context, id)
+    if (program.counts(step, context)) program.business.timeouts.judgeAttempt(context, id)
     if (step.mutates && item) item.note = "sent"
-    const line = yield* state.addLine(context)
+    const line = hasActivities(step) ? undefined : yield* state.addLine(context)
     if (line !== undefined) diary.ofBranches.set(id, [...(diary.ofBranches.get(id) ?? []), line])
-    const account = item?.account ?? (yield* state.account(context))
+    const account = hasActivities(step) ? activityAccount : (item?.account ?? (yield* state.account(context)))
     const receipt = yield program.charge(step, { id, key: run.idempotencyKey, runId: run.id, account })
-    return { receipt, fee: state.isRefused && partOf(context) === "1" ? 0.5 : 1 }
+    return { receipt, fee: state.isRefused && partIn(context, part) === "1" ? 0.5 : 1 }
   })
 }
 
@@ -129,66 +137,114 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
   return [...new Set([...paid, ...(readsUnpaid(step) ? parts : [])])].filter((part) => !refused.has(part))
 }
 
-export const branches = (state: State): Handler => {
-  const { child, definition, name, program, step } = state
-  const currentParts = [...parts.slice(step.fewerBranches ? 1 : 0), ...(step.moreBranches ? ["3"] : [])]
-  const ordered = step.reversed ? currentParts.toReversed() : currentParts
-  /** For a split, returns a record with one value per branch. For a forEach, returns a single value for all items. */
-  const each = <A>(make: (partOf: PartOf) => A) =>
-    step.kind === "split"
-      ? Object.fromEntries(ordered.map((part) => [`p${part}`, make(() => part)]))
-      : make(({ item }) => item!.id)
-  const work = each((partOf) => branch(state, partOf))
-  const limit = step.concurrency ? { concurrency: step.concurrency } : {}
-  let all =
-    step.kind === "split"
-      ? definition.split(
-          name,
-          { ...(work as object), ...(needsApproval(step) && { approval: Workflow.signal(`Ok${step.id}`) }) },
-          limit
-        )
-      : definition.forEach(name, (context: Context) => items(state, context), work, {
-          ...limit,
-          ...(step.name && { name: ({ item }: Context) => item!.id })
-        })
-  const catches = step.fallback && !child && !readsUnpaid(step)
-  if (step.each || step.sharedRate || catches)
-    all = all.policy(
-      each((partOf) => (one: Handler) => {
-        const timed = step.each && !child ? one.timeout("5 seconds") : one
-        const limited = step.sharedRate ? timed.guard(sharedRate(program)) : timed
-        const retried = step.each ? limited.retry(retries[step.each]) : limited
-        return catches
-          ? retried.catch((context: Context) => ({ caughtKey: context.run.idempotencyKey, part: partOf(context) }))
-          : retried
-      })
-    )
-  if (!child && (step.journal || step.undo)) all = all.journal(each(() => schemasOf(program.business.world.life).value))
-  if (!child && step.undo) {
-    const refunds = each((partOf) =>
-      program.refund(
-        step,
-        (context) => `${visitIn(context, step)}/${partOf(context)}`,
-        (context) => step.byKey === true || context.value !== undefined
-      )
-    )
-    const options = step.undoRetry && { retry: retries[step.undoRetry] }
-    all = program.usesUndo(step)
-      ? all.undo(refunds, options)
-      : all.compensate(refunds, { ...options, ...(undoOf(step) === "unfinished" && { unfinished: true }) })
+const policyOf = ({ program, step }: State, part: string) => {
+  const { each, eachTimeout } = step
+  const catches = step.fallback && !readsUnpaid(step)
+  if (!(each || eachTimeout || step.sharedRate || step.guardedBy || catches)) return undefined
+  const millis = branchTimeoutOf(step, part)
+  return (work: Handler): Handler => {
+    let branch = millis < Infinity && eachTimeout !== "all" ? work.timeout(program.limit(eachTimeout, millis)) : work
+    if (step.sharedRate) branch = branch.guard(sharedRate(program))
+    branch = guarded(step, branch)
+    if (each) branch = branch.retry(retries[each])
+    if (eachTimeout === "all") branch = branch.timeout(millis)
+    if (!catches) return branch
+    return branch.catch((context: Context) => {
+      program.reportFailure(context, context.error)
+      return { caughtKey: context.run.idempotencyKey, part: partIn(context, part) }
+    })
   }
+}
+
+const refundOf = ({ program, step }: State, part: string) =>
+  program.refund(
+    step,
+    (context) => `${visitIn(context, step)}/${partIn(context, part)}`,
+    (context) => step.byKey === true || context.value !== undefined
+  )
+
+/** Declares the branches, with their policies, schemas and compensations. */
+const declare = (state: State): Branches => {
+  const { child, definition, name, program, step } = state
+  const isSplit = step.kind === "split"
+  const ordered = isSplit ? (step.reversed ? partsOf(step).toReversed() : partsOf(step)) : [anyItem]
+  const functions = ordered.filter((part) => !callsChild(step, part))
+  const activities = hasActivities(step) ? functions : []
+  const notActivities = (some: ReadonlyArray<string>) => some.filter((part) => !activities.includes(part))
+  const byBranch = (some: ReadonlyArray<string>, make: (part: string) => unknown) =>
+    Object.fromEntries(some.map((part) => [`p${part}`, make(part)]))
+  const result = schemasOf(program.business.world.life).value
+  const undoOptions = step.undoRetry && { retry: retries[step.undoRetry] }
+  const refund = (part: string) => refundOf(state, part)
+  const policy = (part: string) => policyOf(state, part)
+  const workOf = (part: string) => {
+    if (callsChild(step, part))
+      return Workflow.call(child, (context: Context) => state.inputOf(context, partIn(context, part)))
+    const work = paying(state, part)
+    if (!activities.includes(part)) return work
+    const undo = program.usesUndo(step) ? refund(part) : undefined
+    return activityBranch({ work, result, policy: policy(part), undo, undoOptions })
+  }
+  const limit = step.concurrency ? { concurrency: step.concurrency } : {}
+  const split = () => {
+    const named = {
+      ...byBranch(ordered, workOf),
+      ...(needsApproval(step) && { approval: Workflow.signal(`Ok${step.id}`) })
+    }
+    return step.activity ? Workflow.perform(definition, name, named, limit) : definition.split(name, named, limit)
+  }
+  let all = isSplit
+    ? split()
+    : definition.forEach(name, (context: Context) => items(state, context), workOf(anyItem), {
+        ...limit,
+        ...(step.name && { name: ({ item }: Context) => item!.id })
+      })
+  const add = (
+    method: Exclude<keyof Branches, "join">,
+    some: ReadonlyArray<string>,
+    make: (part: string) => unknown,
+    options?: object
+  ) => {
+    if (some.length > 0) all = all[method](isSplit ? byBranch(some, make) : make(anyItem), options)
+  }
+  add("policy", notActivities(ordered).filter(policy), policy)
+  if (step.journal || step.undo) add("journal", notActivities(functions), () => result)
+  if (program.usesUndo(step)) add("undo", notActivities(functions), refund, undoOptions)
+  else if (step.undo)
+    add("compensate", functions, refund, { ...undoOptions, ...(undoOf(step) === "unfinished" && { unfinished: true }) })
+  return all
+}
+
+/** Reports the failures in a join's results, or in the error of a join that has too few successes. */
+const reportFailures = ({ program }: State, context: Context, source: unknown): void => {
+  const { failures = [] }: { readonly failures?: ReadonlyArray<{ readonly error: unknown }> } = Object(source)
+  for (const { error } of failures) program.reportFailure(context, error)
+}
+
+export const branches = (state: State): Handler => {
+  const { program, step } = state
   const join = program.function(step, function* (context) {
     const paid = paidParts(state, context)
+    reportFailures(state, context, context.results)
+    if (program.counts(step, context)) program.business.timeouts.judgeJoin(context.run.id, step.id, paid)
     if (step.slowJoin) {
       program.business.world.onMoment("join", step.id, program.process)
-      yield { request: Effect.sleep("4 seconds") }
+      yield { request: Effect.sleep(slowJoinMillis) }
     }
     if (!joinPays(step)) return state.transition(context, "paid", paid)
     const id = `${visitIn(context, step)}/join`
     yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })
     return state.transition(context, "paid", [...paid, "join"])
   })
-  const joined = all.join(ruleOf(step), join)
-  // A durable run cannot store `AllBranchesFailed`, so convert it to a declared failure.
-  return step.join === "any" ? joined.catchTag("AllBranchesFailed", () => Effect.fail(new Down())) : joined
+  const joined = declare(state).join(ruleOf(step), join)
+  if (step.join !== "any" && step.join !== "atLeast") return joined
+  // A durable run cannot store these errors, so convert them to a declared failure. The engine reads the function's
+  // parameter, so it has one only if there can be a timeout to report.
+  const convert = step.eachTimeout
+    ? (context: Context) => {
+        reportFailures(state, context, context.error)
+        return Effect.fail(new Down())
+      }
+    : () => Effect.fail(new Down())
+  return joined.catchTag(step.join === "any" ? "AllBranchesFailed" : "QuorumNotReached", convert)
 }

@@ -1,6 +1,6 @@
 /** Builds the chain of migrations from every earlier version to a given release. */
 import { Effect } from "effect"
-import { hasBranches, type Step } from "../life/Life.ts"
+import { callsChild, hasBranches, mixedPart, type Step } from "../life/Life.ts"
 import { defineOrder } from "./definitions.ts"
 import type { Program } from "./Program.ts"
 import type { Release } from "./releases.ts"
@@ -32,7 +32,7 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     const place = stepFrom(next.steps, step.id)
     const isGone = nameOf(place) !== name
     if (isGone || isConverted) states![name] = ({ payload, to }: Context) => to[nameOf(place)]!(convert(payload))
-    if (step.child || !(release.steps.find(({ id }) => id === step.id) ?? step).undo) continue
+    if (callsChild(step, mixedPart) || !(release.steps.find(({ id }) => id === step.id) ?? step).undo) continue
     if (isGone && hasBranches(step)) undoBranches![name] = refund(step)
     if (isGone || targetsOf(old.steps, step).some((target) => !targetsOf(next.steps, place!).includes(target)))
       undo![name] = refund(step)

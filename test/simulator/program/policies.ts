@@ -3,11 +3,12 @@ import { Effect } from "effect"
 import { allSteps, hasBranches, needsApproval } from "../life/Life.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
+import { guarded } from "./guards.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
 import { targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
-import { timeoutOf } from "./timeLimits.ts"
+import { giveUpMillis, timeoutOf } from "./timeLimits.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
 type Work = Effect.Effect<unknown, unknown>
@@ -70,16 +71,27 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   let handler = step.undoFirst ? compensated(state, work) : work
   if (step.timeout === "attempt" && isLimited) handler = handler.timeout(timeoutOf(step))
   if (step.sharedRate && !hasBranches(step)) handler = handler.guard(sharedRate(program))
+  if (!hasBranches(step)) handler = guarded(step, handler)
   if (step.guard && isLimited) handler = handler.guard(guards[step.guard])
   if (step.retry) handler = handler.retry(retries[step.retry])
-  if (step.timeout === "all" && isLimited) handler = handler.timeout(timeoutOf(step))
+  if (step.timeout && step.timeout !== "attempt" && isLimited)
+    handler = handler.timeout(program.limit(step.timeout, timeoutOf(step)))
   if (!step.undoFirst) handler = compensated(state, handler)
   if (step.catch)
     handler = handler.catch(
       program.function(step, function* (context) {
         program.business.unloading.recordCatch(context, visitIn(context, step))
+        program.reportFailure(context, context.error)
         if (step.voucher) yield send(context, "voucher")
         return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
+      })
+    )
+  if (step.giveUp)
+    handler = handler.after(
+      giveUpMillis,
+      // biome-ignore lint/correctness/useYield: a body is a generator, even if it sends no request.
+      program.function({}, function* (context) {
+        return state.giveUp(context)
       })
     )
   const reminding = (part: string) =>

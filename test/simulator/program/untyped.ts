@@ -73,6 +73,7 @@ export interface Context {
   readonly item?: Row
   readonly value?: unknown
   readonly results: unknown
+  readonly error?: unknown
   readonly signal: string
   readonly pending: unknown
   stay(reply?: string): unknown
@@ -88,6 +89,10 @@ export interface Handler
 
 export interface Branches extends Record<"policy" | "journal" | "compensate" | "undo", Method<Branches>> {
   readonly join: Method<Handler>
+}
+
+interface Activity extends Record<"policy" | "undo", Method<Activity>> {
+  readonly with: Method<unknown>
 }
 
 export interface Definition
@@ -138,14 +143,16 @@ export type AnyLayer = Layer.Layer<never, unknown>
 
 type Operation = "start" | "signal" | "cancel" | "pause" | "resume" | "retry" | "fork" | "undoAgain" | "resolve"
 
-// The casts only remove types.
-export const Workflow = Sluice.Workflow as unknown as {
+// The casts only remove types. The modules are copied so that a test can replace their functions.
+export const Workflow = { ...Sluice.Workflow } as unknown as {
   readonly define: Method<Builder>
   readonly durable: Method<Builder>
   readonly layer: Method<AnyLayer>
+  readonly activity: Method<Activity>
+  readonly perform: Method<Branches>
 } & Record<"call" | "signal", Method<unknown>>
 
-export const Durable = DurableApi as unknown as Record<Operation, Method<Call>> & {
+export const Durable = { ...DurableApi } as unknown as Record<Operation, Method<Call>> & {
   readonly get: Method<Call<Run>>
   readonly list: Method<Call<ReadonlyArray<Run>>>
   readonly toUndo: Method<Call<ReadonlyArray<StepToUndo>>>

@@ -9,6 +9,7 @@ import { begins, describeResult, say } from "./events.ts"
 import { asEffect, undoOf, visitIn } from "./Program.ts"
 import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
+import { pollPauseMillis } from "./timeLimits.ts"
 import { type Context, Durable, type Handler, Workflow } from "./untyped.ts"
 
 /** Creates a handler that makes one payment and then calls `then`. */
@@ -22,6 +23,7 @@ const paying = (
     const part = partOf(context)
     const id = `${program.begin(step, context)}/${part}`
     program.business.unloading.judgeAttempt(step, context, id)
+    if (program.counts(step, context)) program.business.timeouts.judgeAttempt(context, id)
     yield* state.addLine(context)
     const account = yield* state.account(context)
     return then(
@@ -103,7 +105,7 @@ const poll = (state: State): Handler => {
       return context.pending
     }
   )
-  return state.definition.poll(state.name, ask, { schedule: "6 seconds" })
+  return state.definition.poll(state.name, ask, { schedule: pollPauseMillis })
 }
 
 const once = (state: State): Handler => {
@@ -113,6 +115,7 @@ const once = (state: State): Handler => {
   const undo = step.undo && !state.isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
+    if (program.counts({}, context)) program.business.timeouts.judgeAttempt(context, id)
     yield* say(context, begins)
     const line = yield* asEffect(state.addLine(context))
     if (line !== undefined && step.guard !== "hedge") program.business.books.unbooked.add(line)

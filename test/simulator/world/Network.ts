@@ -6,6 +6,7 @@
 import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
 import type { Created, Delivery, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
+import { Stalls } from "./Stalls.ts"
 import { clientSlot, type Journal, type Storage } from "./storages.ts"
 import type { Process, World } from "./World.ts"
 
@@ -43,6 +44,9 @@ export class Network {
   private readonly oneTransaction = Semaphore.makeUnsafe(1)
   private readonly ending = Latch.makeUnsafe()
   readonly observers: Array<JournalObserver> = []
+  readonly stalls: Stalls
+  /** The periods in which a write, or its answer, was held back. */
+  readonly slowWrites: Array<{ readonly from: number; readonly to: number }> = []
   private reads = 0
   /** The periods in which the journal was slow, locked or unreachable, for one process or for all. */
   private readonly delays: Array<{ readonly from: number; readonly to: number; readonly only: Process | undefined }> =
@@ -52,11 +56,16 @@ export class Network {
   constructor(world: World, storage: Storage) {
     this.world = world
     this.storage = storage
+    this.stalls = new Stalls(world)
   }
 
   /** If a process died now, anything it learned since this time might be missing from the journal. */
   get unwrittenSince(): number {
-    return this.isRecovering ? this.outage.from : this.world.now - 1000
+    // A write may have been queued behind a slow one, which may itself have been queued.
+    return this.slowWrites.reduceRight(
+      (since, { from, to }) => (to >= since ? Math.min(since, from - 1000) : since),
+      this.isRecovering ? this.outage.from : this.world.now - 1000
+    )
   }
 
   /** Returns the journal as seen by a process. If no process is given, the connection is immune to outages. */
@@ -92,6 +101,16 @@ export class Network {
   /** Whether a process may be unaware of a recent write, because it could not read the journal in time. */
   mayDelayNews(process: Process, at = this.world.now): boolean {
     return this.delays.some(({ from, only = process, to }) => only === process && from <= at && at < to)
+  }
+
+  /** Returns an upper bound on how long the journal was slow or down within a period. */
+  delayWithin(start: number, end = this.world.now): number {
+    return this.delays.reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, end) - Math.max(from, start)), 0)
+  }
+
+  /** Whether a write is being held back, so that the runs only seem to be idle. */
+  get isStalled(): boolean {
+    return this.slowWrites.some(({ to }) => to >= this.world.now)
   }
 
   /** A process needs up to a second more to catch up. */
@@ -260,13 +279,24 @@ export class Network {
     const written = Effect.sync(() => this.notify(process, change))
     return Effect.gen({ self: this }, function* () {
       if (isByWorker) world.onMoment("write", world.step, process)
+      const [beforeMillis, afterMillis] = process ? this.stalls.takeDelays(isByWorker) : [0, 0]
+      if (beforeMillis > 0) yield* this.holdBack(`a ${name}`, beforeMillis)
       yield* lag
       yield* this.reach(process)
       const result = yield* Fiber.join(world.fork(Effect.tap(this.query(Effect.tap(call, settle)), written)))
       if (isByWorker) world.onMoment("written", world.step, process)
+      if (afterMillis > 0) yield* this.holdBack(`the answer to a ${name}`, afterMillis)
       yield* lag
       return result
     }).pipe(Effect.uninterruptible)
+  }
+
+  private holdBack(what: string, millis: number): Effect.Effect<void> {
+    const { now } = this.world
+    this.world.log(`${what} takes ${millis} ms`)
+    this.slowWrites.push({ from: now, to: now + millis })
+    this.delayNews(millis)
+    return Effect.sleep(millis)
   }
 
   private notify(writer?: Process, change?: Change): void {

@@ -31,6 +31,9 @@ export interface StoredRun {
   readonly messages: Array<StoredMessage>
   /** When a process last created or took the run. */
   loaded?: Write
+  /** When a process took the run after an earlier execution had written to it. */
+  readonly reloadTimes: Array<number>
+  isWritten?: true
   /** When the run's last wait was due to end. */
   dueAt?: number | undefined
   /** Whether the run has made steps permanent. */
@@ -64,7 +67,9 @@ export class StoredRuns {
     network.observers.push({
       loaded: (key, run, by) => {
         this.add(key, run)
-        this.runs.get(key)!.loaded = { at: world.now, by }
+        const stored = this.runs.get(key)!
+        stored.loaded = { at: world.now, by }
+        if (stored.isWritten) stored.reloadTimes.push(world.now)
       },
       changed: (change, by) => this.apply(change, by),
       sent: ({ kind, n, name, run }, by) => this.runs.get(run)?.messages.push({ kind, n, name, at: world.now, by }),
@@ -106,6 +111,7 @@ export class StoredRuns {
       calledSince: parent?.enteredAt ?? now,
       statuses: [],
       messages: [],
+      reloadTimes: [],
       status: "running",
       deadline,
       enteredAt: now,
@@ -119,6 +125,7 @@ export class StoredRuns {
     const run = this.runs.get(key)
     if (run === undefined) return
     this.remove(key, taken, by)
+    run.isWritten = true
     run.deadline = deadline ?? run.deadline
     run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
