@@ -158,3 +158,19 @@ it.live.each([
     expect([yield* outcomeOf(bank), warnings]).toEqual([`${status} +a +b -a -b`, expected])
   })
 )
+
+it.live("a shutdown that cuts off the undo for a signal with a reply warns that the work starts again", () =>
+  playShop(function* ({ bank, warnings }) {
+    const Pay = task(bank)
+      .undo(bank.refund, { retry: { delay: 20_000 } })
+      .on({ Halt: ({ to }) => to.GaveUp().reply("ok") })
+    bank.down.add("refund")
+    const stop = yield* boot(shopsOf(Pay))
+    const halt = Effect.flip(Effect.delay(Durable.signal(Shop, "s", { signal: "Halt" }), 500))
+    const [, error] = yield* Effect.all([startShop(), halt, Effect.delay(stop, 3000)], { concurrency: 3 })
+    bank.down.clear()
+    yield* boot(shopsOf(Pay))
+    expect([error._tag, yield* outcomeOf(bank)]).toEqual(["NotWaiting", "Done +a +a -a"])
+    expect(warnings).toEqual([expect.stringMatching(/^Run 's' .* signal 'Halt' .* starts again under new keys/)])
+  })
+)
