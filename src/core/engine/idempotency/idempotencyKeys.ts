@@ -154,6 +154,8 @@ export class Generations {
    * idempotency keys.
    */
   private readonly openAttempts = new Set<GuardAttempt>()
+  /** The open attempts that have reserved a value of each counter, so that a branch need not search all the others. */
+  private readonly attemptsByCounter = new Map<string, Set<GuardAttempt>>()
 
   constructor(ended: EndedGenerations = {}) {
     this.ended = new Map(Object.entries(ended))
@@ -218,7 +220,7 @@ export class Generations {
     const { branch, number } = generation
     const name = counterName(branch)
     const next = withNumber(generation, number + 1)
-    const attemptNumbers = [...this.openAttempts].map(({ numbers }) => numbers)
+    const attemptNumbers = this.attemptsUsing(name).map(({ numbers }) => numbers)
     // Normally, the caller moves to the next counter value and keeps its idempotency key. However, another attempt may
     // have reserved or used up that value. The caller then gets a new key.
     if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
@@ -278,6 +280,14 @@ export class Generations {
 
   closeAttempt(attempt: GuardAttempt): void {
     this.openAttempts.delete(attempt)
+    for (const name of attempt.numbers.keys()) {
+      const attempts = this.attemptsByCounter.get(name)
+      if (attempts?.delete(attempt) && attempts.size === 0) this.attemptsByCounter.delete(name)
+    }
+  }
+
+  private attemptsUsing(name: string): ReadonlyArray<GuardAttempt> {
+    return [...(this.attemptsByCounter.get(name) ?? [])]
   }
 
   /**
@@ -291,6 +301,8 @@ export class Generations {
       attempt?.outer === undefined ? (this.ended.get(name)?.[0] ?? 0) + 1 : this.currentNumber(name, attempt.outer)
     while (this.hasNumberEnded(name, number) || (attempt !== undefined && this.isTaken(name, number, attempt))) number++
     attempt?.numbers.set(name, number)
+    if (attempt !== undefined && this.openAttempts.has(attempt))
+      this.attemptsByCounter.set(name, (this.attemptsByCounter.get(name) ?? new Set<GuardAttempt>()).add(attempt))
     return number
   }
 
@@ -300,7 +312,7 @@ export class Generations {
   }
 
   private isTaken(name: string, number: number, requester: GuardAttempt): boolean {
-    return [...this.openAttempts].some(
+    return this.attemptsUsing(name).some(
       (attempt) => attempt.numbers.get(name) === number && !isWithin(requester, attempt)
     )
   }
