@@ -6,10 +6,17 @@ import { Context, type Effect, Function, Option, Predicate } from "effect"
 
 const BuiltIn: unique symbol = Symbol.for("sluice/BuiltInGuard")
 
-/** Marks a guard that only admits, delays or rejects a call, and so does nothing that a compensation must undo. */
-export const markBuiltIn = <G extends object>(guard: G): G => Object.assign(guard, { [BuiltIn]: true })
+interface BuiltInInfo {
+  /** The option, such as `key`, that receives the handler's context if it is a function. Nothing else reads the context. */
+  readonly option: unknown
+}
 
-export const isBuiltIn = (guard: object): boolean => BuiltIn in guard
+/** Marks a guard that only admits, delays or rejects a call, and so does nothing that a compensation must undo. */
+export const markBuiltIn = <G extends object>(guard: G, option?: unknown): G =>
+  Object.assign(guard, { [BuiltIn]: { option } })
+
+export const builtInInfoOf = (guard: object & { readonly [BuiltIn]?: BuiltInInfo }): BuiltInInfo | undefined =>
+  guard[BuiltIn]
 
 export const HandlerResult: unique symbol = Symbol.for("sluice/HandlerResult")
 

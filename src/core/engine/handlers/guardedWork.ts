@@ -1,129 +1,70 @@
-/** Implements the `.guard` policy. */
-import { Cause, Effect, Exit } from "effect"
-import { isBuiltIn } from "../../graph/guardProtocol.ts"
+/** Implements the `.guard` policy. A guard can be any function from Effect to Effect. */
+import { Effect } from "effect"
+import { builtInInfoOf } from "../../graph/guardProtocol.ts"
 import type { AnyEffect, Policy } from "../../graph/HandlerSpec.ts"
+import { someHaveTrait } from "../../graph/policyTraits.ts"
 import { type EffectfulWork, invalidResult } from "../handlerResult.ts"
-import type { GuardAttempt } from "../idempotency/idempotencyKeys.ts"
 import type { Visit } from "../model.ts"
-import { enclosingGuardAttempt, enclosingUnfinishedWork, type Frame, recordStage } from "../undo/frame.ts"
-import { undoFailedWork } from "../undo/undoFailedWork.ts"
-import { hasSameNumber, withUnfinishedUndo } from "../undo/unfinishedWork.ts"
-import {
-  coordinateAttempts,
-  GuardAttemptResult,
-  type StartAttempt,
-  withRepeatWarning
-} from "./concurrentGuardAttempts.ts"
+import { recordStage } from "../undo/frame.ts"
+import { stopUnclaimed } from "../userCode/PromiseAwaiter.ts"
+import { analyzeContextUsage, onlyDestructuresSecondParameter } from "../userCode/sourceAnalysis.ts"
+import { mustTrackAttempts, withTrackedAttempts } from "./guardAttempts.ts"
 
-/**
- * Runs work inside a guard, which can be any function from Effect to Effect. It may interrupt the work, restart it or
- * run several attempts at once. We keep the result that the guard returns, and undo all other attempts.
- */
+type Guard = (Policy & { _tag: "guard" })["guard"]
+
+/** Runs work inside a guard. The guard's function is called again for each attempt of an outer retry. */
 export const withGuard = (
   inner: EffectfulWork,
   visit: Visit,
-  { guard }: Policy & { _tag: "guard" },
+  guard: Guard,
   contextOf: (visit: Visit) => Visit
 ): AnyEffect =>
   Effect.suspend(() => {
-    const { node, runtime: run } = visit
-    const guardFrame = run.createFrame(visit.frame)
-    const concurrency = node.guardConcurrency(visit.named)
-    // An attempt with a new idempotency key must register the state's `unfinished` compensation again. A branch needs
-    // no such help, because each of its attempts registers the branch's compensation.
-    const unfinishedWork = visit.named === undefined ? enclosingUnfinishedWork(visit.frame) : undefined
-    if (unfinishedWork !== undefined) recordStage(visit.frame, isBuiltIn(guard) ? "builtInGuard" : "userCode")
-    const hasDifferentKey = (frame: Frame) =>
-      unfinishedWork !== undefined &&
-      !hasSameNumber(unfinishedWork.generation, run.keys.currentGeneration(visit.named, frame))
-    // The attempts that ended without a result and have not been undone yet.
-    let failedAttempts: ReadonlyArray<readonly [frame: Frame, cause: Cause.Cause<unknown>]> = []
-    let hasGuardEnded = false
-    // Set while the attempts share one idempotency key. In `oneKey` mode they always do. In `untilCalleeActs` mode they
-    // race until one attempt's child workflow could cause a side effect. The other attempts then stop.
-    let sharedAttempt: GuardAttempt | undefined
-    const inProgress: Array<GuardAttempt> = []
-    // Successful attempts keep their idempotency keys reserved until the `.guard` function has picked a winner.
-    const succeeded: Array<GuardAttempt> = []
-    const { generations } = run.keys
-    const attemptLog = run.timing.guardAttemptLog(visit)
-    const branch = visit.named && { state: attemptLog?.stateGeneration }
-    const trackUndo = (undo: Effect.Effect<void> | undefined) => (undo && attemptLog?.undoEnded(undo)) ?? undo
-    const discardFailedAttempts = () => {
-      const undos = failedAttempts.map(([frame, cause]) => trackUndo(run.discard(frame, cause)) ?? Effect.void)
-      failedAttempts = []
-      return Effect.all(undos, { discard: true })
-    }
-    const runAttempt: StartAttempt = (takeTurn) =>
-      Effect.suspend(() => {
-        const attempt = sharedAttempt ?? generations.openAttempt(enclosingGuardAttempt(visit.frame), branch)
-        if (concurrency === "oneKey" || concurrency === "untilCalleeActs") sharedAttempt = attempt
-        inProgress.push(attempt)
-        // Release this attempt's idempotency keys for other attempts to use. Sharing them is safe if the state has
-        // nothing to undo.
-        if (!node.compensates) generations.closeAttempt(attempt)
-        const frame = { ...run.createFrame(guardFrame), start: attempt, takeTurn }
-        // The registered `unfinished` compensation covers only one idempotency key. If this attempt has a different
-        // key, register the compensation for that key too.
-        const work = hasDifferentKey(frame)
-          ? withUnfinishedUndo(inner, visit.within(frame), unfinishedWork!.undo)
-          : inner(visit.within(frame))
-        // Set if this attempt was undone before a restart, and now only replays its outcome. A second undo would hit
-        // the next attempt's steps instead.
-        let isUndone = false
-        const resumed = attemptLog?.runNextAttempt(work, () => {
-          isUndone = true
-        })
-        const attemptEffect = Effect.map(resumed ?? work, (result) => new GuardAttemptResult(result, frame))
-        return Effect.onExitPrimitive(attemptEffect, (exit) => {
-          inProgress.splice(inProgress.indexOf(attempt), 1)
-          const isRacing = concurrency === "untilCalleeActs"
-          if (Exit.isSuccess(exit) && !hasGuardEnded) succeeded.push(attempt)
-          const isNeeded = isRacing
-            ? inProgress.includes(attempt) || (succeeded.includes(attempt) && !hasGuardEnded)
-            : Exit.isSuccess(exit) && !hasGuardEnded
-          if (!isNeeded) generations.closeAttempt(attempt)
-          // If the `.guard` function starts another attempt after this one succeeded, it wants the work done again. The
-          // new attempt therefore needs new idempotency keys.
-          if (isRacing && sharedAttempt === attempt && (Exit.isSuccess(exit) || !isNeeded)) sharedAttempt = undefined
-          if (hasGuardEnded) return run.discard(frame, Exit.isFailure(exit) ? exit.cause : Cause.interrupt())
-          // Postpone undoing this attempt, because only the `.guard` function's final result tells us why the attempt
-          // ended. If a new attempt starts first, `startAttempt` does the undo.
-          if (Exit.isFailure(exit) && !isUndone) failedAttempts = [...failedAttempts, [frame, exit.cause]]
-          return undefined
-        })
-      })
-    const startAttempt: StartAttempt = (takeTurn) =>
-      Effect.suspend(() =>
-        failedAttempts.length === 0
-          ? runAttempt(takeTurn)
-          : Effect.andThen(discardFailedAttempts(), runAttempt(takeTurn))
+    const { named, node, runtime: run } = visit
+    const { contextUse, isBuiltIn } = traitsOf(guard)
+    if (named === undefined) recordStage(visit.frame, isBuiltIn ? "builtInGuard" : "userCode")
+    // Building the whole context reserves a tracked attempt's idempotency key, so it must not depend on the guard's source.
+    if (mustTrackAttempts(visit))
+      return withTrackedAttempts(inner, visit, (work, log) =>
+        callGuard(visit, log?.withWaitReporting(guard) ?? guard, work, contextOf(visit).context)
       )
-    const work = withRepeatWarning(
-      visit,
-      concurrency,
-      coordinateAttempts(visit, concurrency, startAttempt, attemptLog?.hasChosenWinner === true)
-    )
-    // We call the user's `.guard` function again for each attempt of an outer retry. The cast is sound because the
-    // context has every property that the function's type expects.
-    const guardResult: unknown = (attemptLog?.withWaitReporting(guard) ?? guard)(
-      work,
-      contextOf(visit).context as never
-    )
-    if (!Effect.isEffect(guardResult)) throw invalidResult(run.workflow, node.name, "the guard", guardResult)
-    const guardEffect = Effect.onExitPrimitive(guardResult as AnyEffect, (exit) => {
-      hasGuardEnded = true
-      for (const attempt of succeeded) generations.closeAttempt(attempt)
-      if (Exit.isFailure(exit))
-        return undoFailedWork(exit, (cause) => trackUndo(run.discardFailed(guardFrame, cause, visit.named)))
-      const winner = exit.value instanceof GuardAttemptResult ? exit.value.frame : undefined
-      // Undo every attempt except the winner. The `unfinished` compensation belongs to the first attempt's idempotency
-      // key. If the winner has another key, the first attempt lost, so that compensation must also run.
-      const losingFrame = winner !== undefined && hasDifferentKey(winner) ? unfinishedWork!.frame! : guardFrame
-      const pendingUndo = run.discard(losingFrame, Cause.interrupt(), winner)
-      return (pendingUndo && attemptLog?.undoLosers(pendingUndo)) ?? pendingUndo
-    })
-    return Effect.map(attemptLog?.runGuard(guardEffect) ?? guardEffect, (result) =>
-      result instanceof GuardAttemptResult ? result.result : result
+    // An item is named lazily, after its content. If the state's work may be repeated, name it now. A guard that mutates
+    // the item would otherwise give it another idempotency key each time.
+    if (run.keys.sharesGenerations || someHaveTrait(node.policies, "repeats")) void named?.name
+    const context =
+      contextUse === "none" ? visit : contextUse === "destructured" ? contextOf(visit) : contextOf(visit).context
+    if (isBuiltIn) return callGuard(visit, guard, inner(visit), context)
+    // The user's guard may interrupt an attempt that has called an async function, but is not awaiting it yet.
+    const frame = run.createFrame(visit.frame)
+    return Effect.onExitPrimitive(callGuard(visit, guard, inner(visit.within(frame)), context), () =>
+      stopUnclaimed(run, frame)
     )
   })
+
+const callGuard = ({ node, runtime: run }: Visit, guard: Guard, work: AnyEffect, context: object): AnyEffect => {
+  // The cast is sound because the context has every property that the function's type expects.
+  const result = guard(work, context as never)
+  if (!Effect.isEffect(result)) throw invalidResult(run.workflow, node.name, "the guard", result)
+  return result
+}
+
+interface GuardTraits {
+  readonly isBuiltIn: boolean
+  /** Unless it needs the whole context, a guard gets a `Visit`, which builds only the properties that are read. */
+  readonly contextUse: "none" | "destructured" | "whole"
+}
+
+const traitsByGuard = /* @__PURE__ */ new WeakMap<Guard, GuardTraits>()
+
+const traitsOf = (guard: Guard): GuardTraits =>
+  traitsByGuard.get(guard) ?? traitsByGuard.set(guard, analyzeGuard(guard)).get(guard)!
+
+const analyzeGuard = (guard: Guard): GuardTraits => {
+  const info = builtInInfoOf(guard)
+  if (info === undefined) {
+    if (!onlyDestructuresSecondParameter(guard)) return { isBuiltIn: false, contextUse: "whole" }
+    return { isBuiltIn: false, contextUse: guard.length === 1 ? "none" : "destructured" }
+  }
+  if (typeof info.option !== "function") return { isBuiltIn: true, contextUse: "none" }
+  return { isBuiltIn: true, contextUse: analyzeContextUsage(info.option).onlyDestructures ? "destructured" : "whole" }
+}

@@ -26,10 +26,21 @@ const destructuringHead = /^(?:async\s+)?(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(
 /** Matches `(context) =>`, `context =>` and `*Charge(context) {`. */
 const singleParameterHead = /^(?:async\s+)?(?:(?:function\b\s*)?\*?\s*[\w$]*\s*\(\s*(\w+)\s*\)\s*(?:=>|\{)|(\w+)\s*=>)/
 
-export const analyzeContextUsage = (f: AnyFunction): ContextUsage => {
+/** Matches `work =>`, `(work, { item }) =>` and `function hedge(work) {`. */
+const guardHead = /^(?:(?:function\b\s*)?[\w$]*\s*\(\s*[\w$]+\s*(?:,\s*\{[\w$\s,:{}]*\}\s*)?\)\s*(?:=>|\{)|[\w$]+\s*=>)/
+
+const hiddenUse = /\b(?:arguments|eval)\b|\[native code\]/
+
+/** Like `ContextUsage.onlyDestructures`, for a guard, which takes its work first. */
+export const onlyDestructuresSecondParameter = (guard: object): boolean => {
+  const source = Function.prototype.toString.call(guard)
+  return guardHead.test(source) && !hiddenUse.test(source)
+}
+
+export const analyzeContextUsage = (f: object): ContextUsage => {
   const source = Function.prototype.toString.call(f)
   const isGenerator = Object.prototype.toString.call(f) === "[object GeneratorFunction]"
-  const isHidden = /\b(?:arguments|eval)\b|\[native code\]/.test(source)
+  const isHidden = hiddenUse.test(source)
   const head = isHidden ? undefined : destructuringHead.exec(source)?.[0]
   const properties = isHidden ? undefined : (head?.split(/\W+/) ?? propertiesRead(source))
   const onlyCallsStoreMethods =
