@@ -439,6 +439,28 @@ export const programs = {
     observe: (t) => Effect.map(Effect.andThen(t.until(71), t.run), ({ queuedFor }) => queuedFor?.includes("bank")),
     expected: [true, true, true, true, true, true, true]
   },
+  "a step that keeps failing inside a guard": {
+    rows: ["guardedDelay", "warnings"],
+    work: (W, t) =>
+      failing(W, t)
+        .retry({ times: 5, delay: "20 seconds", maxDelay: "20 seconds" })
+        .retry({ times: 1, delay: "2 hours" })
+        .guard((work) => Effect.suspend(() => work)),
+    observe: (t) =>
+      Effect.map(Effect.andThen(t.until(80), Effect.tap(wakeMinute(t), t.until(400))), (minute) => [
+        minute,
+        t.warnings.filter((warning) => warning.includes("still being retried")).length
+      ]),
+    expected: [
+      [121, 1],
+      [121, 1],
+      [121, 1],
+      [191, 2],
+      [191, 2],
+      [191, 2],
+      [191, 2]
+    ]
+  },
   "a Promise that outlives its timeout and its process": {
     rows: ["overdueFunction", "lateWork"],
     work: (W, t) =>

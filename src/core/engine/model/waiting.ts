@@ -119,6 +119,8 @@ export interface VisitCheckpoint extends WaitCheckpoint {
   readonly limits: Map<number, number>
   /** The earliest deadline in `limits`. */
   readonly end: number
+  /** The failures that have been logged as still being retried. */
+  warnings: ReadonlyArray<string> | undefined
   timer(name: string): TimerIdentity
   heard: TimerCheckpoint | undefined
   /** The timer whose handler an earlier process was calling. Cleared when this process calls that handler again. */

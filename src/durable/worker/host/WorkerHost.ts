@@ -14,6 +14,7 @@ import type { ChildWorker } from "../stopping/parentFirst.ts"
 import type { AbandonedFunctions } from "./AbandonedFunctions.ts"
 import type { CompiledWorkflow } from "./CompiledWorkflow.ts"
 import type { EventWriter } from "./EventWriter.ts"
+import type { IdleSlots } from "./IdleSlots.ts"
 import type { Invocation } from "./Invocation.ts"
 import type { WorkerOptions } from "./options.ts"
 import type { SlotReservations } from "./SlotReservations.ts"
@@ -85,6 +86,7 @@ export interface WorkerHost extends ChildWorker {
   /** Whether the run is suspected of crashing its earlier processes, and has not made any progress in this one yet. */
   isSuspect(run: number): boolean
   readonly slots: SlotReservations
+  readonly idleSlots: IdleSlots
   /**
    * Records whether a run is only waiting for durable children or a shared rate limit. Such a run needs no concurrency
    * slot.

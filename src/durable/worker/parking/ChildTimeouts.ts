@@ -45,6 +45,14 @@ export class ChildTimeouts {
     return Math.min(...timeouts.flatMap((limit) => (limit.call || !activeTimeouts.has(limit) ? limit.until : [])))
   }
 
+  /** Like `expiryOf`, but also counts a timeout that the child may outlive. */
+  firstTimeoutOf(childId: string): number {
+    const { branch } = parseCallingGeneration(childId)
+    return branch === undefined
+      ? Infinity
+      : Math.min(...[...this.timeoutsOf(branch.name).values()].map(({ until }) => until))
+  }
+
   onCall(branch: string, childId: string): void {
     const timeouts = this.timeoutsOf(branch)
     if (timeouts.size === 0) return

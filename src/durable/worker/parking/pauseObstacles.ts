@@ -28,10 +28,19 @@ export const timeLimitObstacle = "a timeout, timer or `within` would expire duri
  * branches are left to the caller, because they may end with the requests that are in flight.
  */
 export const findObstacle = (owned: OwnedRun, waits: StateWaits): string | undefined => {
-  const { usesSharedRate, waitSet } = waits
   if (owned.status === "undoing") return "it is rolling back"
-  if (hasTimeLimit(owned, usesSharedRate)) return timeLimitObstacle
-  if (waitSet.restartObstacle !== undefined) return waitSet.restartObstacle
+  return hasTimeLimit(owned, waits.usesSharedRate) ? timeLimitObstacle : findRestartObstacle(owned, waits)
+}
+
+/** Returns what restarting the state would repeat, lose or release. For `retrying`, see `OpenSplit.restartObstacle`. */
+export const findRestartObstacle = (
+  owned: OwnedRun,
+  waits: StateWaits,
+  retrying?: ReadonlySet<string>
+): string | undefined => {
+  const { usesSharedRate, waitSet } = waits
+  const obstacle = waitSet.restartObstacle(retrying)
+  if (obstacle !== undefined) return obstacle
   if (waitsInsideGuard(owned, waits)) return "its `.guard` would start over"
   if (usesSharedRate && waitSet.parents.size > 0) return "it has both children and a shared rate"
   // A backlog at a shared rate can take hours, so such a run pauses even if that costs its list or an error's class.

@@ -1,0 +1,111 @@
+/**
+ * Parks a split whose unfinished branches only wait to retry, once its worker is full.
+ *
+ * The next process restarts the state, as after a pause, so nothing may be repeated, lost or released. A forEach stays
+ * in memory, because every retry would replay all of its items.
+ */
+import { Effect, type Scope } from "effect"
+import { isUnused } from "../../../core/engine/effectInternals.ts"
+import { isChildRun } from "../../journal/runStatus.ts"
+import { mayHaveUnrecordedCommit } from "../once/recoverAfterCrash.ts"
+import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { findRestartObstacle, type StateWaits } from "./pauseObstacles.ts"
+
+/** A parked run queues behind other due runs. That must not cost it an attempt that it would have made in memory. */
+const queueingAllowanceMillis = 3_600_000
+
+/** A run whose next attempt is closer than this would be loaded again right away. */
+const minRemainingMillis = 1000
+
+/** An ancestor does not announce changes to its time limits, so we look again, at intervals that double. */
+const firstRecheckMillis = 1000
+
+interface Waits extends StateWaits {
+  readonly canPark: boolean
+  suspend(): void
+}
+
+export class RetryParking {
+  private readonly owned: OwnedRun
+  private readonly waits: Waits
+  private isChecking = false
+  private recheckMillis = firstRecheckMillis
+  /** When each branch makes its next attempt. Set once the run is being parked. */
+  private parkedUntil: ReadonlyMap<string, number> | undefined
+
+  constructor(owned: OwnedRun, waits: Waits) {
+    this.owned = owned
+    this.waits = waits
+  }
+
+  offerSlot(): void {
+    if (!this.isIdleSplit) return
+    const { host, key } = this.owned
+    host.idleSlots.offer(key, () => {
+      if (this.isChecking) return
+      this.isChecking = true
+      // Yield first, because our caller may still be updating the run's list of waits.
+      host.fork(Effect.flatMap(Effect.yieldNow, () => this.parkIfPossible()))
+    })
+  }
+
+  parkedMillisOf(branch: string): number | undefined {
+    const until = this.parkedUntil?.get(branch)
+    return until && until - this.owned.host.now()
+  }
+
+  private get isIdleSplit(): boolean {
+    const { host, run, status, stop } = this.owned
+    const goesOn = status === "running" && stop.reason === undefined && host.invocation === undefined
+    return goesOn && run.machine.specs.get(run.state)?.work._tag === "split" && this.waits.canPark
+  }
+
+  private parkIfPossible(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const { owned, waits } = this
+      const { host, loaded } = owned
+      const ancestorLimit =
+        isChildRun(loaded) && this.findParkableAttempts(Infinity)
+          ? yield* Effect.orElseSucceed(host.ancestors.readFirstLimit(loaded, host), () => -Infinity)
+          : Infinity
+      this.parkedUntil = this.findParkableAttempts(ancestorLimit)
+      if (this.parkedUntil !== undefined) return waits.suspend()
+      if (ancestorLimit < Infinity) {
+        const woken = waits.waitSet.waitUntil(() => !this.isIdleSplit)
+        yield* Effect.timeoutOption(woken, this.recheckMillis)
+        this.recheckMillis = this.isIdleSplit ? 2 * this.recheckMillis : firstRecheckMillis
+      }
+      this.isChecking = false
+      if (ancestorLimit < Infinity) this.offerSlot()
+    })
+  }
+
+  /** Returns the time of each branch's next attempt, or `undefined` if the run has to stay in memory. */
+  private findParkableAttempts(ancestorLimit: number): ReadonlyMap<string, number> | undefined {
+    if (!this.isIdleSplit) return undefined
+    const { owned, waits } = this
+    const { host, loaded, run, visit } = owned
+    const attempts = new Map<string, number>()
+    for (const { branch, retry, until } of waits.waitSet.waits) {
+      if (branch === undefined || retry === undefined || until === undefined || holdsResource(retry)) return undefined
+      attempts.set(branch.name, until)
+    }
+    const nextAttempt = Math.min(...attempts.values())
+    const firstLimit = Math.min(
+      ancestorLimit,
+      loaded.deadline ?? Infinity,
+      visit.firstLimit,
+      ...[...waits.notes.activeTimeouts].map(({ until }) => until)
+    )
+    const isWorthwhile = nextAttempt >= host.now() + minRemainingMillis && waits.waitSet.signals?.length === 0
+    const wouldWakeImmediately = mayHaveUnrecordedCommit(owned) || run.signalsIfAny?.mailbox.has(run.node.policySignals)
+    const isSafe =
+      firstLimit > nextAttempt + queueingAllowanceMillis &&
+      !holdsResource(run) &&
+      findRestartObstacle(owned, waits, new Set(attempts.keys())) === undefined
+    return isWorthwhile && isSafe && !wouldWakeImmediately ? attempts : undefined
+  }
+}
+
+const holdsResource = ({ scope }: { readonly scope: Scope.Scope | undefined }): boolean =>
+  scope !== undefined && !isUnused(scope)
