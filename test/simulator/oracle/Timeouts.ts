@@ -14,7 +14,7 @@ import type { Release } from "../program/releases.ts"
 import { partsOf } from "../program/Table.ts"
 import { branchTimeoutOf, giveUpMillis, timeLimitOf, timeoutOf } from "../program/timeLimits.ts"
 import type { Context } from "../program/untyped.ts"
-import type { Bank } from "../world/Bank.ts"
+import { type Bank, isTroubled, type Service } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import type { Network } from "../world/Network.ts"
 import type { StoredRun, StoredRuns } from "../world/StoredRuns.ts"
@@ -185,7 +185,7 @@ export class Timeouts {
     const isGuardBusy =
       step.sharedRate || step.guardedBy === "limiter" || (step.guardedBy && this.hasTroubledBank(step))
     if (hasGuardInside && isGuardBusy) return "the timeout includes the wait for a guard"
-    const isBooking = ({ id, to }: Bank["services"][number]) => {
+    const isBooking = ({ id, to }: Service) => {
       const frame = framesOf(id).at(-1)
       return to > run.enteredAt && frame?.path !== run.path && this.step(frame?.step)?.kind === "once"
     }
@@ -194,9 +194,7 @@ export class Timeouts {
 
   /** Whether the bank was slow or failed in this step, for any of the runs that share the step's guard. */
   private hasTroubledBank(step: Step): boolean {
-    return this.bank.services.some(
-      ({ fails, from, id, to }) => (fails || to - from > toleranceMillis) && id.includes(`/${step.id}:`)
-    )
+    return this.bank.services.some((one) => isTroubled(one) && one.id.includes(`/${step.id}:`))
   }
 
   /** Whether every branch had begun and stored a deadline before the join's, so that downtime cannot fail the join. */

@@ -2,7 +2,7 @@
 import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
-import type { Payment } from "../world/Bank.ts"
+import { isTroubled, type Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import { lineOf, wasBlockedOrEnded } from "../world/StoredRuns.ts"
 import type { Order } from "./Order.ts"
@@ -24,12 +24,17 @@ const repeatedCallers = (life: Life, earlier: Payment, later: Payment): Readonly
         .slice(0, -1)
         .map(({ step }) => stepIn(life, step)!)
 
-const whyRepeated = ({ diary, runs, world }: Business, earlier: Payment, later: Payment): Excuse => {
+const whyRepeated = ({ bank, diary, runs, world }: Business, earlier: Payment, later: Payment): Excuse => {
   const line = lineOf(runs.find(later.runId!))
   const isBetween = (at: number) => earlier.at <= at && at <= later.at
   if (!line.some(({ reloadTimes }) => reloadTimes.some(isBetween))) return undefined
   if ([...diary.heard].some(([signal, at]) => signal.startsWith("halt") && at <= earlier.refundedAt!))
     return "a restart interrupted a `Halt`, which its sender then withdrew"
+  const { visit } = framesOf(later.id)[0]!
+  const hasFailed = bank.services.some(
+    (one) => isTroubled(one) && one.id.startsWith(`${visit}/`) && one.from < earlier.refundedAt!
+  )
+  if (hasFailed && world.forgottenUntil >= earlier.at) return "a crash lost the failure that was being undone"
   return repeatedCallers(world.life, earlier, later).some(isRace) && "children race again after a restart"
 }
 
