@@ -159,7 +159,8 @@ const requests: Rows = {
   ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")]),
   ...row("search with four policies, a branch, against Effect by hand", 1.2, guardedSearches),
   ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
-  ...row("search with tracing, a branch, against spans by hand", 1.5, tracedSearches)
+  // A guard against regression: a run also has spans for its states and attempts, and records error types.
+  ...row("search with tracing, a branch, against spans by hand", 2.5, tracedSearches)
 }
 
 const transitions: Rows = {
