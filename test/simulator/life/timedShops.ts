@@ -3,7 +3,7 @@
  * one of the many injected faults would explain almost any timeout.
  */
 import type { Dice } from "./Dice.ts"
-import type { Fault, Life, Step } from "./Life.ts"
+import type { Event, Fault, Life, Step } from "./Life.ts"
 import { asShop, batch, disturbance, type Shop, undoable } from "./shops.ts"
 
 const limitsOfState = (dice: Dice): Partial<Step> => ({
@@ -61,23 +61,46 @@ const deliveries = (dice: Dice): Shop => ({
   triggers: [{ step: "S0a" }, { step: "S0z", on: "pay" }, { step: "S0z", on: "answer" }]
 })
 
+/** Children of which some outlast their branch's timeout, while the join still waits for others. */
+const slowDeliveries = (dice: Dice): Shop => {
+  const { step, triggers } = deliveries(dice)
+  const fault = dice.pick<Fault>([{ step: "S0a", how: "slow" }, { step: "S0z" }])
+  return {
+    step: {
+      ...(dice.allows("eachTimeout") && { eachTimeout: "attempt" }),
+      join: "allSettled",
+      concurrency: 2,
+      ...step
+    },
+    faults: [{ ...fault, times: 3 }],
+    triggers
+  }
+}
+
 /** A join that has a timeout, and can do without the branch that keeps failing. */
 const withOptionalBranch = (dice: Dice): Shop => {
-  const { step, triggers } = deliveries(dice)
   const branches = dice.pick<Partial<Step>>([
     { each: "long", ...(dice.allows("eachTimeout") && { eachTimeout: "all" }), timeout: "long" },
-    { child: step.child!, ...(dice.allows("mixed") && { mixed: true }), timeout: "all" }
+    {
+      child: { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] },
+      ...(dice.allows("mixed") && { mixed: true }),
+      timeout: "all"
+    }
   ])
   return {
     step: { id: "S0", kind: "split", ...undoable, ...branches, join: "allSettled", catch: "next" },
     faults: [{ step: "S0", part: 2, times: 99 }],
-    triggers: branches.child ? triggers : [{ step: "S0", on: "answer" }]
+    triggers: [branches.child ? { step: "S0z", on: "pay" } : { step: "S0", on: "answer" }]
   }
 }
 
 export const withTimedShop = (life: Life, dice: Dice): Life => {
   if (!dice.has("shop", 0.6)) return life
-  const shop = dice.pick([checkout, checkout, checkout, deliveries, deliveries, withOptionalBranch])(dice)
-  const events = dice.some(0, 1, () => disturbance(dice, dice.pick(shop.triggers))).flat()
-  return asShop({ ...life, durable: true }, dice, shop, events)
+  const shop = dice.pick([checkout, checkout, checkout, deliveries, slowDeliveries, withOptionalBranch])(dice)
+  const trigger = dice.pick(shop.triggers)
+  // A quick shutdown leaves the step unfinished, and the next process finds all of its limits expired.
+  const downtime: Event = { ...trigger, act: "stop", down: 100_000 }
+  return dice.next() < 0.2
+    ? asShop({ ...life, durable: true, grace: 100 }, dice, shop, [downtime])
+    : asShop({ ...life, durable: true }, dice, shop, dice.some(0, 1, () => disturbance(dice, trigger)).flat())
 }

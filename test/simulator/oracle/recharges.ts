@@ -6,6 +6,7 @@ import { isTroubled, type Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import { lineOf, wasBlockedOrEnded } from "../world/StoredRuns.ts"
 import type { Order } from "./Order.ts"
+import { warnedLimit } from "./warnings.ts"
 
 /**
  * Whether a retry policy or an operator has repeated the work, or a call that leads to it. `Timeouts` checks that the
@@ -28,13 +29,17 @@ const whyRepeated = ({ bank, diary, runs, world }: Business, earlier: Payment, l
   const line = lineOf(runs.find(later.runId!))
   const isBetween = (at: number) => earlier.at <= at && at <= later.at
   if (!line.some(({ reloadTimes }) => reloadTimes.some(isBetween))) return undefined
-  if ([...diary.heard].some(([signal, at]) => signal.startsWith("halt") && at <= earlier.refundedAt!))
-    return "a restart interrupted a `Halt`, which its sender then withdrew"
+  const hasCrashed = world.forgottenUntil >= earlier.at
+  const isHalted = [...diary.heard].some(([signal, at]) => signal.startsWith("halt") && at <= earlier.refundedAt!)
+  const cutOffHalt =
+    warnedLimit(world, line.at(-1)!.id, "cutOffSignal") ||
+    (hasCrashed && "a crash cut off a signal that was undoing the work")
+  if (isHalted && cutOffHalt) return cutOffHalt
   const { visit } = framesOf(later.id)[0]!
   const hasFailed = bank.services.some(
     (one) => isTroubled(one) && one.id.startsWith(`${visit}/`) && one.from < earlier.refundedAt!
   )
-  if (hasFailed && world.forgottenUntil >= earlier.at) return "a crash lost the failure that was being undone"
+  if (hasFailed && hasCrashed) return "a crash lost the failure that was being undone"
   return repeatedCallers(world.life, earlier, later).some(isRace) && "children race again after a restart"
 }
 

@@ -6,6 +6,10 @@ const limits = {
   discardedWinner: [/discards the winner of a join/, "a limit discarded a race's winner"],
   lateParent: [/late, and undoes its child/, "a late parent undid its child"],
   repeatedCatch: [/may repeat a request of a catch/, "a catch got another key"],
+  cutOffSignal: [
+    /is unloaded while signal .* is undoing the work/,
+    "a shutdown cut off a signal that was undoing the work"
+  ],
   longStall: [/has waited over 30 seconds for the journal/, "a stall of over 30 seconds while a sibling worked"]
 } as const
 

@@ -20,7 +20,7 @@ export const timeoutOf = ({ child, kind, timeout }: Step): number => {
 export const branchTimeoutOf = (step: Step, part: string): number => {
   if (!hasBranches(step)) return Infinity
   if (step.eachTimeout === "all") return 9000
-  if (callsChild(step, part)) return step.eachTimeout ? 7000 : Infinity
+  if (callsChild(step, part)) return step.eachTimeout ? 5500 : Infinity
   return step.eachTimeout || step.each ? 5000 : Infinity
 }
 
