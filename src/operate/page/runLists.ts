@@ -10,7 +10,8 @@ import type { RunFilter } from "../../durable/client/DurableRun.ts"
 import type { Counts, LoadedRun } from "../../durable/journal/Journal.ts"
 import { shortcutsOf } from "../../durable/journal/shortcuts.ts"
 import {
-  errorContains,
+  hasTimeRange,
+  makeRunMatcher,
   parseFilter,
   readReasonSearch,
   restrictStatuses,
@@ -27,7 +28,7 @@ export const pageSize = 50
 export const maxCounted = 10_000
 
 /**
- * When the operator searches by error message, at most this many runs per `Scan` are read for one page, because an
+ * When the operator searches by error or time, at most this many runs per `Scan` are read for one page, because an
  * open page repeats the search every second.
  */
 const maxSearchedRuns = 1000
@@ -57,7 +58,7 @@ interface RunList {
   readonly listed: ReadonlyArray<ListEntry>
   /** Whether the list may have older runs that did not fit on the page. */
   readonly isTruncated: boolean
-  /** The last run scanned, if a search by error message reached its limit before filling the page. */
+  /** The last run scanned, if a search by error or time reached its limit before filling the page. */
   readonly searchedTo: LoadedRun | undefined
 }
 
@@ -131,8 +132,8 @@ const loadList = (scan: Scan, query: URLSearchParams): JournalEffect<RunList> =>
     // see them all.
     const collapsesChildren = !isFiltered(query) && !query.get("workflow")
     const isFolded = ({ caller }: LoadedRun): boolean => collapsesChildren && caller !== undefined
-    const searchText = readReasonSearch(query)
-    let limit = searchText === "" ? pageSize + 1 : maxSearchedRuns
+    const isSearch = readReasonSearch(query) !== "" || hasTimeRange(query)
+    let limit = isSearch ? maxSearchedRuns : pageSize + 1
     const scanned = [...(yield* scan.read(query.get(scan.cursor) ?? undefined, limit))]
     while (
       scanned.length === limit &&
@@ -142,11 +143,8 @@ const loadList = (scan: Scan, query: URLSearchParams): JournalEffect<RunList> =>
       limit = Math.min(2 * limit, maxRunsWithChildren)
       scanned.push(...(yield* scan.read(scan.cursorAt(scanned.at(-1)!), limit - scanned.length)))
     }
-    const now = yield* Clock.currentTimeMillis
-    const runs =
-      searchText === ""
-        ? scanned
-        : scanned.filter((run) => errorContains(scan.clientOf(run), run, searchText, now)).slice(0, pageSize + 1)
+    const isMatch = makeRunMatcher(query, yield* Clock.currentTimeMillis)
+    const runs = isSearch ? scanned.filter((run) => isMatch(scan.clientOf(run), run)).slice(0, pageSize + 1) : scanned
     const entries = new Map<LoadedRun, ListEntry>()
     for (const client of new Set(runs.map(scan.clientOf))) {
       const own = runs.filter((run) => scan.clientOf(run) === client)

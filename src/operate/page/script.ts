@@ -98,6 +98,14 @@ const disconnect = () => {
   events?.close()
 }
 
+// A bulk action can take a while. Until its response replaces this page, count the runs that it has yet to reach.
+const progress = document.getElementById("progress")
+const showProgress = (page) => {
+  progress.textContent = page.getElementById("progress").dataset.text
+  setTimeout(() => loadPage().then(showProgress, () => showStatus("Not up to date")), 2000)
+}
+if (progress !== null) document.addEventListener("submit", () => showProgress(document), { once: true })
+
 // Disconnect while the tab is hidden, so that it causes no load on the server.
 if (version !== undefined) {
   document.addEventListener("visibilitychange", () => (document.hidden ? disconnect() : connect()))

@@ -1,0 +1,66 @@
+/** The flags that filter runs by tag and time. The CLI applies them while it pages through the journal. */
+import { Clock, Console, Effect, Option, Result } from "effect"
+import { type Command, Flag } from "effect/cli"
+import type { Journal, LoadedRun, RunFilter } from "../../durable/journal/Journal.ts"
+import type { JournalEffect } from "../../durable/records/declareRecord.ts"
+import { describeTimeRange, isInRange, parseTimeRange } from "../page/timeRange.ts"
+import { cliErrors, type UserError } from "./userErrors.ts"
+
+const timeFlag = (name: string, relation: string): Flag.Flag<Option.Option<string>> =>
+  Flag.String(name).pipe(
+    Flag.withMetavar("time"),
+    Flag.withDescription(
+      `Runs that entered their status at or ${relation} this date, timestamp or age, such as 2h. Default zone: UTC`
+    ),
+    Flag.optional
+  )
+
+export const scanFlags = {
+  tags: Flag.KeyValuePair("tag").pipe(
+    Flag.withDescription("Runs with this tag, such as customer=c-7"),
+    Flag.withDefault({})
+  ),
+  since: timeFlag("since", "after"),
+  until: timeFlag("until", "before")
+}
+
+type ScanFilters = Command.Command.Config.Infer<typeof scanFlags>
+
+const hasTimeFilter = ({ since, until }: ScanFilters): boolean => Option.isSome(since) || Option.isSome(until)
+
+export const hasScanFilter = (filters: ScanFilters): boolean =>
+  hasTimeFilter(filters) || Object.keys(filters.tags).length > 0
+
+export const makeRunMatcher = (filters: ScanFilters): Effect.Effect<(run: LoadedRun) => boolean, UserError> =>
+  Effect.gen(function* () {
+    const { since, tags, until } = filters
+    const range = parseTimeRange(
+      Option.getOrUndefined(since),
+      Option.getOrUndefined(until),
+      yield* Clock.currentTimeMillis
+    )
+    if (Result.isFailure(range)) return yield* cliErrors.invalidTime(range.failure)
+    if (hasTimeFilter(filters)) yield* Console.error(describeTimeRange(range.success))
+    return (run) =>
+      isInRange(range.success, run) &&
+      Object.entries(tags).every(([name, value]) => [value, JSON.stringify(value)].includes(run.tags[name] ?? ""))
+  })
+
+const pageSize = 200
+
+/** Returns the newest `limit` matches, and reads no further. */
+export const listMatches = (
+  journal: Journal,
+  filter: RunFilter,
+  isMatch: (run: LoadedRun) => boolean,
+  limit: number
+): JournalEffect<ReadonlyArray<LoadedRun>> =>
+  Effect.gen(function* () {
+    const matches: Array<LoadedRun> = []
+    let page: ReadonlyArray<LoadedRun> = []
+    do {
+      page = yield* journal.list(filter, page.at(-1)?.key, pageSize, true)
+      matches.push(...page.filter(isMatch))
+    } while (page.length === pageSize && matches.length < limit)
+    return matches.slice(0, limit)
+  })

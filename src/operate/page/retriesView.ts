@@ -1,0 +1,34 @@
+/** Shows on a workflow's page in which states runs keep failing, and with which errors. Their status does not show it. */
+import { Clock, Effect } from "effect"
+import { statusesWithDelays } from "../../durable/client/endableDelays.ts"
+import { readPendingRetry } from "../../durable/client/pendingRetry.ts"
+import { withClient } from "../../durable/client/service.ts"
+import { tally } from "../../observe/history/labels.ts"
+import { type Html, html, truncate } from "./html.ts"
+import { buildUrl, type DashboardWorkflow, type JournalEffect, type Site } from "./Site.ts"
+
+/** Each state is read separately, so that the runs which wait in one state do not hide the failures in another. */
+const maxRunsPerState = 1000
+
+export const drawRetries = (
+  site: Site,
+  workflow: DashboardWorkflow,
+  states: ReadonlyArray<string>
+): JournalEffect<Html> =>
+  Effect.gen(function* () {
+    const now = yield* Clock.currentTimeMillis
+    const lines: Array<Html> = []
+    for (const state of states) {
+      const filter = { state, status: statusesWithDelays, limit: maxRunsPerState }
+      const runs = yield* withClient(workflow, (client) => client.list(filter, true))
+      for (const [error, count] of tally(runs.flatMap((run) => readPendingRetry(run, now)?.error ?? []))) {
+        const address = buildUrl(site, [], new URLSearchParams({ workflow: workflow.graph.name, state, reason: error }))
+        lines.push(
+          html`<p><a href="${address}">${count}${runs.length === maxRunsPerState && "+"} × ${truncate(error)} in ${state}</a></p>`
+        )
+      }
+    }
+    return html`<section id="retrying" data-live aria-label="Runs that wait to retry">${
+      lines.length > 0 && html`<div class="card"><h2>Waiting to retry</h2>${lines}</div>`
+    }</section>`
+  })
