@@ -118,6 +118,8 @@ export class Operator {
       case "undoChild":
       case "resolveChild":
         return this.repairChild(order, act)
+      case "retryNow":
+        return this.retryNow(order, callOptions)
       case "suspend":
         return this.suspend(order)
       case "pause":
@@ -339,6 +341,18 @@ export class Operator {
       )
       if (answer === "accepted" && endedStatuses.has(report.run.status))
         business.world.violate("ended, and retried", order.id)
+    })
+  }
+
+  /** Ends the delays of the order and its children. The oracles are told nothing, because this excuses nothing. */
+  private retryNow(order: Order, callOptions: CallOptions): Effect.Effect<void> {
+    const { auditor, cluster } = this.parts
+    return Effect.gen(function* () {
+      yield* cluster.call(`retry ${order.id} now`, callOptions, (Order) =>
+        Durable.retry(Order, order.runId, { now: true })
+      )
+      for (const { definition, run } of yield* auditor.children(order))
+        yield* auditor.ask(definition, Effect.ignore(Durable.retry(definition, run.id, { now: true })))
     })
   }
 

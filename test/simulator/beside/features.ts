@@ -40,6 +40,18 @@ const newer: Record<string, readonly [Life, string]> = {
     { steps: [{ id: "S0", kind: "split", join: "allSettled", until: "two", undo: true, byKey: true }] },
     "o-1/S0:/2 to first is refunded"
   ],
+  // An older release refuses the request, so the run is still waiting when it is cancelled.
+  "act=retryNow": [
+    {
+      steps: [{ id: "S0", retry: "long" }],
+      faults: [{ step: "S0", times: 1 }],
+      events: [
+        { act: "retryNow", step: "S0", after: 1000 },
+        { act: "cancel", step: "S0", after: 5000 }
+      ]
+    },
+    done
+  ],
   byKey: [
     { steps: [{ id: "S0", undo: true, byKey: true }, { id: "S1" }], faults: [{ step: "S1" }] },
     "o-1/S0:/x to first is refunded"

@@ -177,7 +177,7 @@ export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
     | Stall
-    | ("suspend" | "skipSignal" | "retryChild" | "undoChild" | "resolveChild")
+    | ("suspend" | "skipSignal" | "retryNow" | "retryChild" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** The zero-based index of the order to act on. */

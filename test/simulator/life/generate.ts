@@ -3,6 +3,7 @@ import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
 import { withDurable, withUndo } from "./durable.ts"
+import { withEarlyRetries } from "./earlyRetries.ts"
 import { withFirstDeadline } from "./firstDeadlines.ts"
 import { goingForward } from "./forward.ts"
 import { withJoinConditions } from "./joinConditions.ts"
@@ -81,7 +82,17 @@ const firstSeedWithShops = 1_700_000_000
 /** Only seeds from here on use timedShops.ts, taughtForms.ts and load.ts, and only with `durable`. */
 export const firstSeedWithStalls = 2_300_000_000
 
+/** Only seeds from here on call `retry` with `now`. */
+export const firstSeedWithEarlyRetries = 2_900_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithStalls(seed, choices)
+  return seed < firstSeedWithEarlyRetries
+    ? life
+    : withEarlyRetries(life, new Dice(seed ^ 0x5a5a5a5a, choices.without ?? []))
+}
+
+const generateWithStalls = (seed: number, choices: Choices): Life => {
   const life = generateWithShops(seed, choices)
   if (seed < firstSeedWithStalls || !choices.durable) return life
   return [withTimedShop, withTaughtForms, withStalls, withFullWorkers].reduce(
