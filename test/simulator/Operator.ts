@@ -346,13 +346,15 @@ export class Operator {
 
   /** Ends the delays of the order and its children. The oracles are told nothing, because this excuses nothing. */
   private retryNow(order: Order, callOptions: CallOptions): Effect.Effect<void> {
-    const { auditor, cluster } = this.parts
+    const { auditor, business, cluster } = this.parts
     return Effect.gen(function* () {
       yield* cluster.call(`retry ${order.id} now`, callOptions, (Order) =>
         Durable.retry(Order, order.runId, { now: true })
       )
-      for (const { definition, run } of yield* auditor.children(order))
-        yield* auditor.ask(definition, Effect.ignore(Durable.retry(definition, run.id, { now: true })))
+      for (const { definition, run } of yield* auditor.children(order)) {
+        const retrying = Effect.isSuccess(Durable.retry(definition, run.id, { now: true }))
+        if (yield* auditor.ask(definition, retrying)) business.world.log(`retry ${run.input?.path} now: accepted`)
+      }
     })
   }
 
