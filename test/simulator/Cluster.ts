@@ -197,7 +197,12 @@ export class Cluster {
     return Effect.gen({ self: this }, function* () {
       if (process.isAlive) {
         process.isClosing = true
-        yield* Effect.timeoutOption(Fiber.await(world.fork(Scope.close(scope, Exit.void), process)), "40 seconds")
+        const closed = yield* Effect.timeoutOption(
+          Fiber.await(world.fork(Scope.close(scope, Exit.void), process)),
+          "40 seconds"
+        )
+        // A process that is killed while it still waits for the journal has crashed.
+        if (Option.isNone(closed) && this.network.isStalled) world.forget()
         die()
       }
       yield* Effect.sleep(200)

@@ -62,9 +62,8 @@ export class Timeouts {
     const { id = "", part } = timeoutMessage.exec(message)?.groups ?? {}
     const execution = this.executionOf(runId, id)
     if (execution === undefined) return
-    const { run, step } = execution
-    this.world.log(`${run.path}/${id} ${part === undefined ? "" : `branch ${part} `}has timed out`)
-    if (callsChild(step, part ?? "")) this.world.cases.admit("Timeouts, earned", "the timeout is around a child")
+    if (callsChild(execution.step, part ?? ""))
+      this.world.cases.admit("Timeouts, earned", "the timeout is around a child")
     else if (part === undefined) this.judgeStateTimeout(execution)
     else this.judgeBranchTimeout(execution, part)
   }
@@ -86,7 +85,8 @@ export class Timeouts {
       step.eachTimeout === "date" && record.charges(part).length < attempt - 1 && "a date passed before the request",
       repeatsState && step.child && "a child may have failed the state",
       isTimed && this.whyUnseenWait(execution),
-      whyUnloaded(execution)
+      // A single request is never parked, and gets its whole timeout again after a restart.
+      ((isTimed && step.kind !== undefined) || step.eachTimeout === "date") && whyUnloaded(execution)
     ])
   }
 
@@ -125,8 +125,7 @@ export class Timeouts {
     if (step.eachTimeout === "date") this.judgeAnswer(execution, record.succeededAt(part), run.enteredAt + limitMillis)
     else
       this.judgeEarned(execution, record.branchMillis(part), limitMillis, [
-        step.eachTimeout === "all" && this.whyUnseenWait(execution),
-        whyUnloaded(execution)
+        step.eachTimeout === "all" && (this.whyUnseenWait(execution) || whyUnloaded(execution))
       ])
   }
 

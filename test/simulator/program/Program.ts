@@ -131,7 +131,9 @@ export class Program {
 
   /** Shows the oracle a failure that the engine has passed to a catch or a join. */
   reportFailure(context: Context, error: unknown): void {
-    if (this.counts({}, context)) this.business.timeouts.judgeFailure(context.run.id, String(error))
+    if (!this.counts({}, context)) return
+    this.business.world.log(`${context.run.id} handles ${error}`)
+    this.business.timeouts.judgeFailure(context.run.id, String(error))
   }
 
   pay(request: Omit<Request, "by">): Operation {
