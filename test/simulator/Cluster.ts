@@ -135,7 +135,7 @@ export class Cluster {
       const { job, letters, work } = world.life
       if (this.isEnded) return
       world.log(`worker ${slot} starts with version ${this.release.version}`)
-      const process = new Process(slot)
+      const process = new Process(slot, world.now)
       const program = new Program(this.business, this.release, process)
       const { layer: orders, Order } = application(program)
       const layer = letters ? Layer.merge(orders, deskLayer(world)) : orders

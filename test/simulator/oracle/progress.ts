@@ -2,8 +2,9 @@
  * Checks that no run is silently stuck: once the system is idle, each run has either ended or reports what it is
  * waiting for.
  */
-import type { Report } from "../Auditor.ts"
+import type { Report, Statement } from "../Auditor.ts"
 import { allSteps, hasBranches, type Step } from "../life/Life.ts"
+import { bulkheadPermits } from "../program/guards.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
 import type { Order } from "./Order.ts"
@@ -45,6 +46,20 @@ export const lacksSlot = (world: World, report: Report, all: ReadonlyArray<Repor
   return slots !== undefined && slotsKept >= slots * (twoWorkers ? 2 : 1)
 }
 
+/** Whether the order needs a bulkhead whose permits other orders hold while they wait for their blocked children. */
+const lacksPermit = ({ life }: World, report: Report, all: ReadonlyArray<Report>): boolean =>
+  allSteps(life.steps).some(({ child, guardedBy, id }) => {
+    const isInStep = ({ run: { status, stored, state = stored?.state } }: Statement) =>
+      !endedStatuses.has(status) && state?.replaceAll("_", "") === id
+    const holdsPermit = ({ run }: Statement) => run.status === "blocked" && run.input?.path.includes(`/${id}:`)
+    return (
+      child &&
+      guardedBy === "bulkhead" &&
+      [report, ...report.children].some(isInStep) &&
+      all.flatMap(({ children }) => children).filter(holdsPermit).length >= bulkheadPermits
+    )
+  })
+
 export const judgeProgress = (world: World, order: Order, report: Report, all: ReadonlyArray<Report>): void => {
   const { queuedFor, state, status } = report.run
   const { limit } = world.life
@@ -58,6 +73,8 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
   if (lacksSlot(world, report, all)) return
-  if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
+  if (order.attempt.cancelledAt === undefined && lacksPermit(world, report, all))
+    world.cases.admit("Progress", "blocked children of other orders fill a bulkhead", order.id)
+  else if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
     world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
 }

@@ -4,6 +4,8 @@ import * as Guard from "sluice/guard"
 import { allSteps, type Life, type Step } from "../life/Life.ts"
 import type { AnyLayer, Handler } from "./untyped.ts"
 
+export const bulkheadPermits = 2
+
 const permitsOf = (step: string) => Context.Service<Semaphore.Semaphore>(`simulator/permits/${step}`)
 
 const guards = {
@@ -17,7 +19,7 @@ export const guarded = ({ guardedBy, id }: Step, work: Handler): Handler =>
 
 export const provideGuards = ({ steps }: Life, layer: AnyLayer): AnyLayer => {
   const permits = allSteps(steps).flatMap(({ guardedBy, id }) =>
-    guardedBy ? [Layer.effect(permitsOf(id), Semaphore.make(2))] : []
+    guardedBy ? [Layer.effect(permitsOf(id), Semaphore.make(bulkheadPermits))] : []
   )
   return permits.length === 0
     ? layer
