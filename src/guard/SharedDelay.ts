@@ -2,13 +2,19 @@
  * Passes the journal's delays on to the calls that queue behind a guard. If a bulkhead's permit is held by a call whose
  * result is being written, the next call is waiting for the journal too, and its timeout must leave that time out.
  */
-import { Effect, type Semaphore } from "effect"
+
+import { Clock, Effect, type Semaphore } from "effect"
 import { CurrentTimedWork, TimedWork } from "../durable/journal/TimedWork.ts"
+import { WithinRun } from "../durable/journal/WithinRun.ts"
 
 export class SharedDelay {
   /** The work that the queue is waiting for, each with the loss that has been counted so far. */
   private readonly holders = new Map<TimedWork, number>()
-  private totalMillis = 0
+  /** The functions that end the waits in the queue. */
+  private readonly waits = new Set<() => undefined>()
+  private readonly measured = { totalMillis: 0, stallMillis: 0 }
+  /** Set while a holder is being measured. It may contain a call that waits in this same queue. */
+  private current: { waitsHere: boolean } | undefined
 
   /** Runs `effect` as `work`, which holds up the queue meanwhile. */
   hold<A, E, R>(work: TimedWork, effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
@@ -17,7 +23,7 @@ export class SharedDelay {
       return work.run(effect)
     })
     return Effect.onExitPrimitive(holding, () => {
-      this.measureMillis()
+      if (this.waits.size > 0) this.measure()
       return void this.holders.delete(work)
     })
   }
@@ -26,39 +32,53 @@ export class SharedDelay {
   waitIn<A, E, R>(work: TimedWork, queue: (leave: () => void) => Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
     let leave: (() => undefined) | undefined
     const waiting = Effect.suspend(() => {
-      const before = this.measureMillis()
-      leave = work.beginWait(() => Math.ceil(this.measureMillis() - before))
+      const before = this.measure().totalMillis
+      const elapsedMillis = (): number => Math.ceil(this.measure().totalMillis - before)
+      const endWait = work.beginWait(elapsedMillis, () => Math.min(elapsedMillis(), this.measured.stallMillis))
+      this.waits.add(endWait)
+      leave = () => (this.waits.delete(endWait) ? endWait() : undefined)
       return queue(leave)
     })
     return Effect.onExitPrimitive(waiting, () => leave?.())
   }
 
   /** If one of ten holders stalls, the queue moves a tenth more slowly. */
-  private measureMillis(): number {
-    for (const [work, countedMillis] of this.holders) {
-      const lostMillis = work.measureLostMillis()
-      this.totalMillis += (lostMillis - countedMillis) / this.holders.size
-      this.holders.set(work, lostMillis)
+  private measure(): SharedDelay["measured"] {
+    if (this.current !== undefined) {
+      this.current.waitsHere = true
+      return this.measured
     }
-    return this.totalMillis
+    let [count, newMillis, longestMillis] = [0, 0, 0]
+    for (const [work, countedMillis] of this.holders) {
+      this.current = { waitsHere: false }
+      const [lostMillis, { stallMillis }] = [work.measureLostMillis(), work]
+      this.holders.set(work, lostMillis)
+      // Such a holder has its loss from this queue, so counting it again would feed the delay back into itself.
+      if (this.current.waitsHere) continue
+      count++
+      newMillis += lostMillis - countedMillis
+      longestMillis = Math.max(longestMillis, stallMillis)
+    }
+    this.current = undefined
+    this.measured.totalMillis += newMillis / Math.max(count, 1)
+    this.measured.stallMillis = longestMillis
+    return this.measured
   }
 }
 
 const delaysBySemaphore = new WeakMap<Semaphore.Semaphore, SharedDelay>()
 
-/** Runs `effect` with a permit. Only a durable run with a time limit around the wait measures anything. */
+/** Runs `effect` with a permit. A durable call without a time limit is measured too, because it holds others up. */
 export const withTimedPermit = <A, E, R>(
   semaphore: Semaphore.Semaphore,
   effect: Effect.Effect<A, E, R>
 ): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
+    if (fiber.getRef(WithinRun) === undefined) return semaphore.withPermit(effect)
     const work = fiber.getRef(CurrentTimedWork)
-    if (work === undefined) return semaphore.withPermit(effect)
     const delay = delaysBySemaphore.get(semaphore) ?? new SharedDelay()
     delaysBySemaphore.set(semaphore, delay)
-    return delay.waitIn(work, (leave) =>
-      semaphore.withPermit(
-        Effect.flatMap(Effect.sync(leave), () => delay.hold(new TimedWork(work.clock, work), effect))
-      )
-    )
+    const holding = Effect.suspend(() => delay.hold(new TimedWork(fiber.getRef(Clock.Clock), work), effect))
+    if (work === undefined) return semaphore.withPermit(holding)
+    return delay.waitIn(work, (leave) => semaphore.withPermit(Effect.andThen(Effect.sync(leave), holding)))
   })

@@ -12,6 +12,8 @@ interface JournalWait {
   /** What the work had lost when the wait began. */
   readonly baseMillis: number
   readonly elapsedMillis: () => number
+  /** A wait in a queue adds up many stalls. This is the length of the current one. */
+  readonly stallMillis: () => number
 }
 
 export const CurrentTimedWork: Context.Reference<TimedWork | undefined> = Context.Reference<TimedWork | undefined>(
@@ -56,8 +58,11 @@ export class TimedWork {
   }
 
   /** Returns the function that ends the wait. By default, all of the time until then is lost. */
-  beginWait(elapsedMillis: () => number = startStopwatch(this.clock)): () => undefined {
-    const wait = { baseMillis: this.totalMillis, elapsedMillis }
+  beginWait(
+    elapsedMillis: () => number = startStopwatch(this.clock),
+    stallMillis: () => number = elapsedMillis
+  ): () => undefined {
+    const wait = { baseMillis: this.totalMillis, elapsedMillis, stallMillis }
     this.waits.add(wait)
     return () => (this.waits.delete(wait) ? this.countEnded(wait) : undefined)
   }
@@ -75,9 +80,9 @@ export class TimedWork {
     return this.totalMillis - this.inheritedMillis
   }
 
-  /** How long the longest wait that is still under way has lasted. */
+  /** How long the longest stall that is still under way has lasted. */
   get stallMillis(): number {
-    const own = Iterable.reduce(this.waits, 0, (longest, { elapsedMillis }) => Math.max(longest, elapsedMillis()))
+    const own = Iterable.reduce(this.waits, 0, (longest, { stallMillis }) => Math.max(longest, stallMillis()))
     return Iterable.reduce(this.inner, own, (longest, { stallMillis }) => Math.max(longest, stallMillis))
   }
 
@@ -86,7 +91,7 @@ export class TimedWork {
     return this.inner.size === 0 ? this.waits.size === 0 : Iterable.some(this.inner, ({ isWorking }) => isWorking)
   }
 
-  private countEnded({ baseMillis, elapsedMillis }: JournalWait): undefined {
+  private countEnded({ baseMillis, elapsedMillis }: Omit<JournalWait, "stallMillis">): undefined {
     this.raiseTotal(baseMillis + elapsedMillis())
     this.nextInheritedMillis = this.totalMillis
   }

@@ -61,12 +61,6 @@ export const Invocation: Context.Reference<Invocation | undefined> = Context.Ref
   { defaultValue: () => undefined }
 )
 
-/** The name of the workflow whose durable run the current fiber belongs to, if any. */
-export const WithinRun: Context.Reference<string | undefined> = Context.Reference<string | undefined>(
-  "sluice/WithinRun",
-  { defaultValue: () => undefined }
-)
-
 export const rejectWorkOptions = (...problems: ReadonlyArray<string>): void => {
   if (problems.length > 0) throw new InvalidOptions({ of: "Durable.work", problems })
 }

@@ -5,7 +5,19 @@ import { Effect, Schema } from "effect"
 import { Guard, Join, Workflow } from "sluice"
 import { type LooseHandler, untyped } from "../../../support/loose.ts"
 import { type Bank, everySecond } from "../stopping/business.ts"
-import { activity, Desk, done, type Form, giveUp, items, playStalled, Shop, stallKinds, task } from "./shop.ts"
+import {
+  activity,
+  Counters,
+  Desk,
+  done,
+  type Form,
+  giveUp,
+  items,
+  playStalled,
+  Shop,
+  stallKinds,
+  task
+} from "./shop.ts"
 
 const rate = Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 1, window: 500 } } }))
 
@@ -89,6 +101,25 @@ const forms: Record<string, readonly [outcome: string, form: Form]> = {
         .join(Join.all, done)
         .timeout(3000)
   ],
+  "one bulkhead around both a join and its items": [
+    "Done +a +b +c",
+    (bank) =>
+      items(bank, "abc")
+        .policy((item) => item.guard(Guard.bulkhead(Counters)))
+        .undo(bank.refund)
+        .join(Join.all, done)
+        .guard(Guard.bulkhead(Counters))
+        .timeout(4000)
+  ],
+  "a timeout behind a call that has none": [
+    "Done +a +b",
+    (bank) => {
+      const charge = activity(bank).policy((work) => work.guard(Guard.bulkhead(Desk)))
+      return Workflow.perform(Shop, "Pay", { a: charge.with(() => "a"), b: charge.with(() => "b") })
+        .policy({ b: (work) => work.timeout(3000) })
+        .join(Join.all, done)
+    }
+  ],
   "a timeout around a shared rate": [
     "Done +a +b",
     (bank) =>
@@ -116,5 +147,31 @@ it.live.each(Object.entries(forms))("no stall changes the outcome of %s", ([, [e
     expect(stalls.length).toBeGreaterThan(3)
     for (const trouble of [{}, { lagMillis: 4000 }, ...stalls])
       expect((yield* playStalled(form, trouble, options)).outcome, JSON.stringify(trouble)).toBe(expected)
+  })
+)
+
+it.live("many slow writes ahead in a bulkhead's queue do not add up to one long stall", () =>
+  Effect.gen(function* () {
+    const form: Form = (bank) =>
+      items(bank, "a".repeat(60), 60)
+        .policy((item) => item.guard(Guard.bulkhead(Desk)))
+        .join(Join.all, done)
+        .timeout(61_000)
+    const { outcome, warnings } = yield* playStalled(form, { lagMillis: 900 })
+    expect([outcome.split(" ")[0], warnings]).toEqual(["Done", []])
+  })
+)
+
+it.live("a join that holds the only permit that its items need still times out", () =>
+  Effect.gen(function* () {
+    const form: Form = (bank) =>
+      items(bank, "ab")
+        .policy((item) => item.guard(Guard.bulkhead(Desk)))
+        .undo(bank.refund)
+        .join(Join.all, done)
+        .guard(Guard.bulkhead(Desk))
+        .timeout(3000)
+        .catch(giveUp)
+    expect((yield* playStalled(form, { lagMillis: 900 })).outcome).toBe("GaveUp")
   })
 )
