@@ -3,11 +3,19 @@
  * would have stopped that child earlier, or accepted its result. Now the customer may have both the parcel and a refund,
  * or neither.
  */
-import { Cause, Duration, Effect } from "effect"
+
+import { Cause, Duration, Effect, Option } from "effect"
+import { isEnded } from "../../../core/base/status.ts"
 import { tagOf } from "../../../core/engine/handlerResult.ts"
 import type { CompletedStep } from "../../../core/engine/model.ts"
-import type { LoadedRun } from "../../journal/Journal.ts"
+import { branchRecord } from "../../../core/engine/storedNames.ts"
+import { isRace } from "../../../core/graph/joinTraits.ts"
+import { isDurableChildCall } from "../../encoding/childSteps.ts"
+import { parseCheckpoint } from "../../journal/checkpointData.ts"
+import type { LoadedRun, Part } from "../../journal/Journal.ts"
 import { offTheClock } from "../../journal/TimedWork.ts"
+import { workflowOf } from "../../records/parts.ts"
+import { readGeneration } from "../../versions/completedParts.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import { maxConcurrentReads } from "../parking/childEnds.ts"
 import { hasFinalSteps } from "../steps/FinalStates.ts"
@@ -23,10 +31,11 @@ const dependsOnTiming = (cause: Cause.Cause<unknown>): boolean =>
 export class LateUndos {
   private readonly owned: OwnedRun
   private readonly loadedAt: number
-  /** When the children ended that did so while the run was unloaded, by their ids. */
+  /** When the children ended that have done so since the run was last parked, by their ids. */
   private missedEnds: ReadonlyMap<string, number> | undefined
   /** By how many milliseconds the run was late for each child that it has given up late. */
   private lateChildren: Map<string, number> | undefined
+  private hadWorkEnded: boolean | undefined
   private hasWarned = false
 
   constructor(owned: OwnedRun, loadedAt: number) {
@@ -45,12 +54,10 @@ export class LateUndos {
     this.missedEnds ??= new Map(loaded.inbox.flatMap(({ at, kind, name }) => (kind === "ended" ? [[name, at]] : [])))
     this.lateChildren ??= new Map()
     const { lateChildren, loadedAt, missedEnds } = this
-    for (const { id } of calls.map(calledRunOf)) {
-      const lateMillis = loadedAt - Math.min(gaveUpAt, missedEnds.get(id) ?? Infinity)
-      // A run that has since been in memory for longer than it was late has caught up.
-      if (lateMillis > onTimeMillis && gaveUpAt < loadedAt + lateMillis) lateChildren.set(id, lateMillis)
-    }
-    const lateCalls = calls.filter((call) => lateChildren.has(calledRunOf(call).id))
+    const lateBy = (call: CompletedStep): number =>
+      loadedAt - Math.min(gaveUpAt, missedEnds.get(calledRunOf(call).id) ?? Infinity)
+    // A run that has since been in memory for longer than it was late has caught up.
+    const lateCalls = calls.filter((call) => lateBy(call) > onTimeMillis && gaveUpAt < loadedAt + lateBy(call))
     if (lateCalls.length === 0) return undefined
     const hasGoneTooFar = (child: LoadedRun): boolean =>
       child.status === "done" ? missedEnds.has(child.id) || child.since >= gaveUpAt : hasFinalSteps(child)
@@ -60,7 +67,41 @@ export class LateUndos {
         : Effect.map(host.waitFor(host.journal.find(call.undo.callee!, calledRunOf(call).id, true)), (child) => {
             if (child !== undefined && hasGoneTooFar(child)) this.warnIfLate(child.id)
           })
-    return offTheClock(Effect.forEach(lateCalls, inspect, { concurrency: maxConcurrentReads, discard: true }))
+    const wasLate = loadedAt - gaveUpAt > onTimeMillis ? Effect.succeed(true) : this.couldHaveMovedOn()
+    return offTheClock(
+      Effect.flatMap(wasLate, (wasLate) => {
+        if (!wasLate) return Effect.void
+        for (const call of lateCalls) lateChildren.set(calledRunOf(call).id, lateBy(call))
+        return Effect.forEach(lateCalls, inspect, { concurrency: maxConcurrentReads, discard: true })
+      })
+    )
+  }
+
+  /** While other work is unfinished, a punctual parent would still be in this state, and would undo the child too. */
+  private couldHaveMovedOn(): Effect.Effect<boolean> {
+    const { host, loaded, run } = this.owned
+    if (this.hadWorkEnded !== undefined) return Effect.succeed(this.hadWorkEnded)
+    if (isRace(host.code.graph.places.find(({ name }) => name === run.state)?.work)) return Effect.succeed(true)
+    const { positions = {} } = parseCheckpoint(loaded.notes)
+    const callers = new Set(
+      loaded.parts.filter(isDurableChildCall).map((call) => readGeneration(call).branch?.name ?? "")
+    )
+    const isOpen = (part: Part): Effect.Effect<boolean> =>
+      isDurableChildCall(part)
+        ? Effect.map(
+            host.waitFor(host.journal.find(workflowOf(part), part.name, true)),
+            (child) => child === undefined || !isEnded(child.status) || child.since > this.loadedAt - onTimeMillis
+          )
+        : Effect.succeed(
+            part.kind === "unfinished" &&
+              part.name !== "" &&
+              !callers.has(part.name) &&
+              !(branchRecord(part.name, "ended", 0) in positions)
+          )
+    return Effect.map(Effect.findFirst(loaded.parts.toReversed(), isOpen), (open) => {
+      this.hadWorkEnded = Option.isNone(open)
+      return this.hadWorkEnded
+    })
   }
 
   /** Also called when an undo finds final steps, because a child can enter its final state after `check`. */

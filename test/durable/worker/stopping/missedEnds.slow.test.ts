@@ -176,6 +176,14 @@ describe("the warning about a late parent's undo", () => {
     })
   )
 
+  it.live("it is not logged if a batch that is still under way is cancelled soon after a deploy", () =>
+    playFamily(function* ({ bank, warnings }) {
+      yield* start(line("a", 5), line("b", 500))
+      yield* Effect.all([withParentAway(bank, cancellable, 40), cancelAt(50)])
+      expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp", "parcel a"], []])
+    })
+  )
+
   it.live("it is logged if the parent is loaded too shortly before its deadline to finish", () =>
     playFamily(function* ({ bank, warnings }) {
       const Buy = oneSale
