@@ -461,6 +461,17 @@ export const programs = {
       [191, 2]
     ]
   },
+  "a catch that reads its key in every attempt": {
+    rows: ["catchKey"],
+    work: (W, t) =>
+      failing(W, t)
+        .undo(() => {})
+        .catch(({ error, run }) => Effect.fail(run.idempotencyKey && error))
+        .retry({ times: 1, delay: "2 hours" }),
+    observe: (t) =>
+      Effect.map(t.until(400), () => t.warnings.filter((warning) => warning.includes("request of a catch")).length),
+    expected: [1, 1, 1, 2, 2, 2, 2]
+  },
   "a Promise that outlives its timeout and its process": {
     rows: ["overdueFunction", "lateWork"],
     work: (W, t) =>

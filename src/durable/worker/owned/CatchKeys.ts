@@ -5,11 +5,13 @@
  * again, the customer gets a second voucher. Reusing the key is no cure, because it may name a payment that the next undo
  * refunds.
  */
+
 import { Cause, Effect, Exit } from "effect"
 import type { AnyExit } from "../../../core/engine/effectInternals.ts"
 import type { Named } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import type { Run } from "../../../core/engine/model.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
+import type { Checkpoint } from "./Checkpoint.ts"
 
 interface CatchCall {
   readonly key: string
@@ -21,14 +23,16 @@ export class CatchKeys {
   private readonly host: Pick<WorkerHost, "fork">
   /** By the name of the branch, or `undefined` for the state's own catch. */
   private readonly calls = new Map<string | undefined, CatchCall>()
-  private hasWarned = false
+  private readonly notes: Pick<Checkpoint, "catchKey">
 
-  constructor(run: Run, host: Pick<WorkerHost, "fork">) {
+  constructor(run: Run, host: Pick<WorkerHost, "fork">, notes: Checkpoint) {
+    this.notes = notes
     this.run = run
     this.host = host
   }
 
   onKeyRead(branch: Named | undefined, key: string): void {
+    if (this.notes.catchKey === undefined) this.notes.catchKey = key
     if (this.calls.get(branch?.name)?.key !== key) this.calls.set(branch?.name, { key, hasSucceeded: false })
   }
 
@@ -37,26 +41,26 @@ export class CatchKeys {
     const call = this.calls.get(branch?.name)
     if (call === undefined) return
     call.hasSucceeded = Exit.isSuccess(exit)
-    if (Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause)) this.warn(call)
+    if (Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause)) this.warn(call.key)
   }
 
-  /** A state's `.retry` repeats all of its branches. */
+  /** A state's `.retry` repeats all of its branches, including those that were caught before the run was loaded. */
   onRetry(branch: Named | undefined): void {
-    this.warn(branch === undefined ? this.calls.values().next().value : this.calls.get(branch.name))
+    this.warn(branch === undefined ? this.notes.catchKey : this.calls.get(branch.name)?.key)
   }
 
   /** An operator's `retry` reuses the values that catches have returned, and repeats the other work. */
   onStateFailed(): void {
-    this.warn([...this.calls.values()].find(({ hasSucceeded }) => !hasSucceeded))
+    this.warn([...this.calls.values()].find(({ hasSucceeded }) => !hasSucceeded)?.key)
   }
 
-  private warn(call: CatchCall | undefined): void {
-    if (call === undefined || this.hasWarned) return
-    this.hasWarned = true
+  private warn(key: Checkpoint["catchKey"]): void {
+    if (!key || this.notes.catchKey === null) return
+    this.notes.catchKey = null
     const { id, state, workflow } = this.run
     this.host.fork(
       Effect.logWarning(
-        `Run '${id}' of workflow '${workflow}' may repeat a request of a catch in state '${state}': the catch has used the key '${call.key}', and a retry gives it another. Check whether the requests of this state's catches took effect, and send them from a later state instead`
+        `Run '${id}' of workflow '${workflow}' may repeat a request of a catch in state '${state}': the catch has used the key '${key}', and a retry gives it another. Check whether the requests of this state's catches took effect, and send them from a later state instead`
       )
     )
   }

@@ -82,6 +82,10 @@ describe("a catch that sends a voucher after an undo", () => {
   it.live.each<[string, Form]>([
     ["it fails", (bank) => bank.losing.add("voucher") && caughtTask(bank)],
     ["it fails in every attempt", (bank) => bank.losing.add("voucher") && caughtTask(bank).retry(everySecond(2))],
+    [
+      "it fails again after the run was parked",
+      (bank) => bank.losing.add("voucher") && caughtTask(bank).retry({ times: 1, delay: "2 minutes" })
+    ],
     ["it fails for several items", (bank) => bank.losing.add("voucher") && caughtItems(bank, "ab")],
     ["a sibling blocks the run meanwhile", (bank) => caughtItems(bank, "ad")],
     ["a timeout blocks the run meanwhile", (bank) => caughtTask(bank).timeout(3000)],
@@ -95,6 +99,17 @@ describe("a catch that sends a voucher after an undo", () => {
       expect(warnings.filter((warning) => warning.startsWith("Run "))).toEqual([
         expect.stringMatching(`^Run 's' .* has used the key '${key}'.* from a later state`)
       ])
+    })
+  )
+
+  it.live("the warning is not lost if a restart comes between the catch and the join's retry", () =>
+    playShop(function* ({ bank, warnings }) {
+      const shops = shopsOf(
+        untyped<LooseHandler>(failing((bank) => caughtItems(bank, "ad"))(bank)).retry(everySecond(1))
+      )
+      bank.slow.set("d", 20_000)
+      yield* Effect.all([startShop(), Effect.flatMap(boot(shops), Effect.delay(10_000)), boot(shops), outcomeOf(bank)])
+      expect(warnings.filter((warning) => warning.includes("request of a catch"))).toHaveLength(1)
     })
   )
 
