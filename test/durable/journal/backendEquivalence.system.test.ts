@@ -178,6 +178,7 @@ const perform = (journal: Journal, step: Step, now: number) =>
     }
     if (step.does === "putOff") {
       const run = yield* journal.find("Order", step.id)
+      if (run?.recoveries === 0 && run.queue === undefined) yield* journal.bringForward(run.key, now + step.wakeIn)
       // The engine only postpones runs that are being recovered.
       if (run === undefined || run.recoveries === 0) return
       if (run.wakeAt === undefined) yield* journal.putOff([run.key], now + step.wakeIn)

@@ -64,6 +64,8 @@ export interface WorkerHost extends ChildWorker {
   commitInVisit(run: RunInVisit, change: Omit<Change, "run" | "seq">): Effect.Effect<Committed>
   /** Makes sure that the worker polls for due runs no later than `at`, which defaults to now. */
   wake(at?: number): void
+  /** The workers of this process that share the journal. */
+  readonly group: { wakeAll(): void }
   /** Waits until all currently open transactions that have sent the run a message have committed or rolled back. */
   awaitOpenSends(run: number): Effect.Effect<void>
   readInbox(run: number): Effect.Effect<ReadonlyArray<Message>>

@@ -4,12 +4,14 @@
  * Undoing the child would stop it too. But a run that blocks on failures undoes a failed branch only once its join has
  * decided, and the child would ship meanwhile.
  */
+
 import { Effect } from "effect"
 import { parseCallingGeneration, parseCallingVisit } from "../../../core/engine/idempotency/idempotencyKeys.ts"
-import { type BranchSpec, branchSpec } from "../../../core/engine/split/branchSpecs.ts"
+import { type BranchSpec, branchSpec, branchSpecs } from "../../../core/engine/split/branchSpecs.ts"
 import { branchOfTimeoutRecord, branchRecord } from "../../../core/engine/storedNames.ts"
 import type { Position } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
+import { bringHeldForward } from "../stopping/heldChildren.ts"
 import { callNumberOf } from "../stopping/storedDeadlines.ts"
 import type { IdleCheckpoint } from "./IdleCheckpoint.ts"
 
@@ -98,4 +100,18 @@ export class ChildTimeouts {
     const { machine, state } = this.owned.run
     return branchSpec(machine.specs.get(state)?.work, branch)
   }
+}
+
+/**
+ * Once a run is blocked, its branches' timeouts no longer stop its children. If they stayed held, they could sleep
+ * through the new timeout that an operator's `retry` gives them.
+ */
+export const wakeHeldChildren = ({ host, key, run, seq }: OwnedRun): Effect.Effect<void> => {
+  const work = run.machine.specs.get(run.state)?.work
+  const hasTimeout = ({ policies }: BranchSpec): boolean => policies.some(({ _tag }) => _tag === "timeout")
+  if (work === undefined || run.node.childWorkflows.length === 0 || !branchSpecs(work).some(hasTimeout))
+    return Effect.void
+  // If this fails, the children still check by themselves within a minute.
+  const waking = Effect.map(Effect.ignore(bringHeldForward(host, key, seq)), () => host.group.wakeAll())
+  return Effect.sync(() => void host.fork(waking))
 }

@@ -5,11 +5,15 @@
 
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { isEnded } from "../../../core/base/status.ts"
+import { durableChildCallOf } from "../../encoding/childSteps.ts"
 import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
-import type { Journal, LoadedRun } from "../../journal/Journal.ts"
+import type { Journal, LoadedRun, Step } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork, isSignal } from "../../journal/runStatus.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
+import { workflowOf } from "../../records/parts.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
+import { maxAgeMillis } from "./AncestorCache.ts"
 import type { Child } from "./Ancestors.ts"
 import type { StepRequest } from "./parentFirst.ts"
 import { isPauseByParent } from "./stopRule.ts"
@@ -46,6 +50,25 @@ export const beginUnlessHeld = (
     yield* host.waitFor(repeatMissedCommand(host.journal, run))
     host.wake()
   })
+}
+
+/** Makes the held descendants of a run due that it has called in the visit `seq`. */
+export const bringHeldForward = (
+  host: WorkerHost,
+  key: number,
+  seq: number
+): Effect.Effect<void, JournalUnavailable> => {
+  const wake = Effect.fnUntraced(function* (call: Step): Effect.fn.Return<void, JournalUnavailable> {
+    const child = yield* host.journal.find(workflowOf(call), call.name, true)
+    if (child === undefined || isEnded(child.status)) return
+    // Until then, another process may not have seen the block, and would hold the child again.
+    const at = host.now() + maxAgeMillis
+    if (child.status === "running" && (child.wakeAt ?? at) > at) yield* host.journal.bringForward(child.key, at)
+    yield* bringHeldForward(host, child.key, child.visit.seq)
+  })
+  return Effect.flatMap(host.journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER, seq), (steps) =>
+    Effect.forEach(steps.flatMap(durableChildCallOf), wake, { discard: true })
+  )
 }
 
 export const asChild = (host: WorkerHost, run: LoadedRun): Child => {

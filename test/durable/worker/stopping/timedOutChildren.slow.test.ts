@@ -151,3 +151,17 @@ it.live.each([Join.all, Join.atLeast(2)])(
       expect([(yield* resultOf(bank))[0], ...bank.statement]).toEqual(["Done", "+a", "+b", "+parcel a", "+parcel b"])
     })
 )
+
+it.live("a child that was held for a long time goes on as soon as its parent is blocked", () =>
+  playFamily(function* ({ bank }) {
+    const Buy = eachSale()
+      .policy((call) => call.timeout(5000))
+      .join(Join.all, done)
+    const carts = cartsOf(Cart.implement({ Buy }))
+    yield* Effect.all([Durable.start(Cart, [line("a", 20)], { id: "c" }), boot(salesOf(bank))])
+    yield* Effect.all([Effect.flatMap(boot(carts), Effect.delay(2000)), untilSecond(100), boot(carts)])
+    yield* Effect.delay(Durable.retry(Cart, "c"), 2000)
+    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
+    expect(bank.timesOf("parcel a")[0]).toBeLessThan(101_000)
+  })
+)
