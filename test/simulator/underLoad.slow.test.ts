@@ -1,0 +1,114 @@
+/** Plays scenarios with slow journals, full workers and guards that a search has found, or that an oracle once misjudged. */
+import { expect, it } from "vitest"
+import type { Event, Life, Step } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const undoable = { undo: true, byKey: true } as const
+const split: Step = { id: "S0", kind: "split", ...undoable }
+const child = { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] }
+const lock: Event = { act: "lock", down: 12_000, step: "S0" }
+
+const played = async (life: Life) => {
+  const outcome = await withStorages((storages) => play({ forward: "retry", durable: true, ...life }, storages))
+  expect(outcome.violation).toBeUndefined()
+  return outcome
+}
+
+const withDowntime = (step: Partial<Step>, trigger: Pick<Event, "step" | "on">): Life => ({
+  grace: 100,
+  steps: [{ ...split, join: "allSettled", catch: "next", ...step }],
+  faults: [{ step: "S0", part: 2, times: 99 }],
+  events: [{ act: "stop", down: 100_000, ...trigger }]
+})
+
+it.each<[string, Life]>([
+  [
+    "a timer is due while the results of an async join are written",
+    { steps: [{ ...split, giveUp: "next", async: true }], events: [lock] }
+  ],
+  [
+    "a date passes while they are written",
+    { steps: [{ ...split, timeout: "date", catch: "next", async: true }], events: [lock] }
+  ],
+  [
+    "a late parent has punctual children and a failed function",
+    withDowntime({ child, mixed: true, timeout: "all" }, { step: "S0z", on: "pay" })
+  ],
+  [
+    "a branch's timeout and then the join's pass during downtime",
+    withDowntime({ each: "long", eachTimeout: "all", timeout: "long" }, { step: "S0", on: "answer" })
+  ]
+])("nothing is refunded if %s", async (_, life) => {
+  const { ledger, payments } = await played(life)
+  expect(payments).toBeGreaterThan(1)
+  expect(ledger.filter((line) => !line.endsWith("is paid"))).toEqual(["o-1 is done"])
+})
+
+it.each<[string, Life]>([
+  [
+    "a child has used up its wait for a late parent",
+    {
+      work: 10_000,
+      steps: [{ id: "S0", kind: "split", join: "within", child: { steps: [{ id: "S0a" }] } }],
+      events: [
+        { act: "kill", step: "S0a" },
+        { act: "kill", step: "S0a", on: "pay" },
+        { act: "halt", step: "S0a", on: "pay" }
+      ]
+    }
+  ],
+  [
+    "blocked children of other orders fill a bulkhead",
+    { orders: 3, steps: [{ id: "S0", guardedBy: "bulkhead", child }], faults: [{ step: "S0z", times: 6 }] }
+  ],
+  [
+    "a limit around a child counts the journal's time",
+    {
+      steps: [{ id: "S0", kind: "split", child, timeout: "all", catch: "next" }],
+      events: [{ act: "slowAnswer", down: 12_000, step: "S0z", on: "answer" }]
+    }
+  ],
+  [
+    "children race again after a restart",
+    {
+      steps: [{ id: "S0", kind: "split", child, join: "any", mixed: true }],
+      events: [{ act: "kill", step: "S0a", on: "refund" }]
+    }
+  ],
+  [
+    "a crash lost the failure that was being undone",
+    {
+      steps: [{ ...split, catch: "next" }],
+      faults: [{ step: "S0" }],
+      events: [{ act: "kill", step: "S0", on: "refund" }]
+    }
+  ],
+  [
+    "a shutdown cut off a signal that was undoing the work",
+    {
+      work: 10_000,
+      steps: [{ id: "S0", child }],
+      faults: [{ step: "S0a", how: "slow" }],
+      events: [{ act: "halt", step: "S0a" }]
+    }
+  ],
+  [
+    "the journal was slow to confirm the first result",
+    { steps: [{ ...split, join: "any" }], events: [{ act: "slowAnswer", step: "S0", on: "answer" }] }
+  ],
+  [
+    "an exit's payload that a deploy has outdated",
+    {
+      steps: [{ id: "S0" }, { id: "S1" }],
+      faults: [{ step: "S1" }],
+      acts: [
+        { act: "deploy", change: "remove", of: "S1" },
+        { act: "deploy", change: "field" }
+      ]
+    }
+  ]
+])("the simulator counts a case by its cause: %s", async (cause, life) => {
+  const { cases, trace } = await played(life)
+  expect([...trace, ...Object.values(cases).flatMap(Object.keys)].join("\n")).toContain(cause)
+})
