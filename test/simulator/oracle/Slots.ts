@@ -1,4 +1,5 @@
 /** Checks that a worker executes no more orders at a time than its `concurrency` allows. */
+import type { Step } from "../life/Life.ts"
 import type { Context } from "../program/untyped.ts"
 import type { World } from "../world/World.ts"
 
@@ -8,6 +9,8 @@ interface Call {
   /** False once the engine has abandoned the call. An async function cannot be stopped, so it may still be running. */
   readonly isAwaited: () => boolean
 }
+
+const isGuardedPoll = ({ guard, guardedBy, kind }: Step): boolean => kind === "poll" && Boolean(guard || guardedBy)
 
 export class Slots {
   private readonly calls = new Set<Call>()
@@ -26,13 +29,13 @@ export class Slots {
     // The same happens if one attempt of a hedging guard waits for a long time while the other one works.
     if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
     // A guarded poll stays in memory without a slot during its pauses, and its timers fire there.
-    if (steps.some(({ guard, kind, remind }) => guard && kind === "poll" && remind)) return () => {}
+    if (steps.some((step) => isGuardedPoll(step) && (step.remind || step.giveUp))) return () => {}
     const call = { order: run.id, isAwaited, isTip: /^tip/.test(signal ?? "") }
     this.calls.add(call)
     const awaited = [...this.calls].filter((one) => one.isAwaited())
     const orders = new Set(awaited.map(({ order }) => order))
     const working = new Set(awaited.flatMap(({ isTip, order }) => (isTip ? [] : order)))
-    const hasGuardedPoll = steps.some(({ guard, kind }) => guard && kind === "poll")
+    const hasGuardedPoll = steps.some(isGuardedPoll)
     if (orders.size > slots)
       this.world.violateUnlessLimit(
         hasGuardedPoll && working.size <= slots && "a signal between the calls of a guarded poll",

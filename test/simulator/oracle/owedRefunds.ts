@@ -8,7 +8,7 @@ import { framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, type StoredRuns } from "../world/StoredRuns.ts"
-import { cutOffChild, hasLeftPromise, leftPromise, wasCutOff } from "./blocks.ts"
+import { cutOffChild, hasLeftPromise, isAtOutdatedExit, leftPromise, outdatedExit, wasCutOff } from "./blocks.ts"
 import type { Wishes } from "./Wishes.ts"
 
 export const whyStillOwed = (
@@ -18,6 +18,7 @@ export const whyStillOwed = (
   payment: Payment
 ): string | undefined => {
   if (report.run.status === "failed") return whyByHand(business, wishes, report, payment)
+  if (isAtOutdatedExit(business.world, report)) return outdatedExit
   return hasMovedBranches(business, wishes, report)
     ? "stored branches that a migration's new state cannot read"
     : undefined

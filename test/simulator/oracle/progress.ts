@@ -34,8 +34,8 @@ const keepsSlot = ({ life }: World, report: Report): boolean => {
   // A deploy renames a state by adding a suffix.
   const step = life.steps.findLast(({ id }) => state?.startsWith(id))
   if (status !== "running" || step === undefined) return false
-  if ((step.guard || hasBranches(step)) && whyBlocked(report) !== undefined) return true
-  const hasBranchPolicy = Boolean(step.each || step.fallback || step.sharedRate)
+  if ((step.guard || step.guardedBy || hasBranches(step)) && whyBlocked(report) !== undefined) return true
+  const hasBranchPolicy = Boolean(step.each || step.eachTimeout || step.fallback || step.sharedRate || step.guardedBy)
   return step.kind === "split" && (!step.journal || hasBranchPolicy) && wantsApproval(report)
 }
 

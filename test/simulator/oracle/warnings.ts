@@ -10,6 +10,7 @@ const limits = {
     /is unloaded while signal .* is undoing the work/,
     "a shutdown cut off a signal that was undoing the work"
   ],
+  cutOffStep: [/did not end within the `timeout` of `work`/, "a call to `work` cut off a step"],
   longStall: [/has waited over 30 seconds for the journal/, "a stall of over 30 seconds while a sibling worked"]
 } as const
 
