@@ -67,6 +67,9 @@ const idleAfterMillis = 320_000
 /** Runs that are still busy after this long are assumed never to end. */
 const maxBusyMillis = 3_600_000
 
+/** Runs whose steps this many calls of `Durable.work` have cut off are assumed never to end. */
+const maxCutOffCalls = 20
+
 /** After this many scheduler turns without virtual time advancing, the fibers are assumed to be in a busy loop. */
 const maxTurns = 5000
 
@@ -141,14 +144,19 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     }
   }
 
+  const hasBulkhead = allSteps(life.steps).some(({ guardedBy }) => guardedBy === "bulkhead")
   const waitUntilIdle = Effect.gen(function* () {
-    const maxTooSlow = 20 + (life.forward || unsettled ? timesTooSlow(world) : 0)
+    const countSteps = () => new Set(business.diary.decisions.map(({ visit }) => visit)).size
+    let maxTooSlow = maxCutOffCalls + (life.forward || unsettled ? timesTooSlow(world) : 0)
     for (
       let [quiet, until] = [0, world.now + maxBusyMillis];
       quiet < idleAfterMillis && world.now < until && timesTooSlow(world) < maxTooSlow;
     ) {
       const { length } = world.trace
+      const steps = countSteps()
       yield* Effect.sleep(pollIntervalMillis)
+      // Each call cuts off a parent that waits for a bulkhead, although its children make progress.
+      if (hasBulkhead && countSteps() > steps) maxTooSlow = maxCutOffCalls + timesTooSlow(world)
       quiet =
         operator.pending === 0 && !network.isStalled && world.trace.length === length ? quiet + pollIntervalMillis : 0
       if (quiet < 2 * pollIntervalMillis || (life.job && world.now < ticks.at(-1)! + 4 * pollIntervalMillis)) continue

@@ -9,7 +9,7 @@ import { callsChild, hasBranches, isShipment, type Step } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import { partsOf } from "../program/Table.ts"
-import { branchTimeoutOf, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
+import { branchTimeoutOf, slowJoinMillis, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import type { Network } from "../world/Network.ts"
@@ -100,7 +100,8 @@ export class Customers {
   private missedEnd(root: StoredRun, child: StoredRun, haltedAt: number): boolean {
     const { diary, world } = this.business
     const { settledAt, succeededAt } = this.branchesBeside(child, haltedAt)
-    const endedAt = decisionTime(callerOf(world.life, child.path)!, succeededAt, settledAt)
+    const step = callerOf(world.life, child.path)!
+    const endedAt = decisionTime(step, succeededAt, settledAt) + (step.slowJoin ? slowJoinMillis : 0)
     const loadedAt = root.reloadTimes.find((at) => at >= endedAt) ?? 0
     const hasMovedOn = diary.decisions.some(({ visit }) => visit === framesOf(child.path)[0]!.visit)
     return endedAt < haltedAt && loadedAt >= Math.max(haltedAt, endedAt + minLateMillis) && !hasMovedOn
