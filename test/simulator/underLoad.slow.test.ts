@@ -32,10 +32,6 @@ it.each<[string, Life]>([
     { steps: [{ ...split, timeout: "date", catch: "next", async: true }], events: [lock] }
   ],
   [
-    "a late parent has punctual children and a failed function",
-    withDowntime({ child, mixed: true, timeout: "all" }, { step: "S0z", on: "pay" })
-  ],
-  [
     "a branch's timeout and then the join's pass during downtime",
     withDowntime({ each: "long", eachTimeout: "all", timeout: "long" }, { step: "S0", on: "answer" })
   ]
@@ -111,4 +107,9 @@ it.each<[string, Life]>([
 ])("the simulator counts a case by its cause: %s", async (cause, life) => {
   const { cases, trace } = await played(life)
   expect([...trace, ...Object.values(cases).flatMap(Object.keys)].join("\n")).toContain(cause)
+})
+
+it("a late parent with a failed function does not silently refund its punctual children", async () => {
+  const { ledger } = await played(withDowntime({ child, mixed: true, timeout: "all" }, { step: "S0z", on: "pay" }))
+  expect(ledger).toContain("o-1/S0:/0/S0z:/x to child is paid")
 })
