@@ -2,7 +2,7 @@
  * Implements `Durable.retry` with `now`. If the run is parked, we edit its checkpoint, which needs no worker. If a worker
  * has the run in memory, we ask that worker, and succeed only if it replies that it has ended a delay.
  */
-import { Clock, Effect, Option } from "effect"
+import { Clock, Effect, Option, type Scope } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { actionEntry } from "../encoding/operatorActions.ts"
@@ -28,7 +28,7 @@ const replyTimeoutMillis = 10_000
 const firstPollMillis = 8
 
 const refusals = {
-  stopping: "the run makes no further attempt, because it is about to be paused, cancelled or undone",
+  stopping: "`now` starts no further attempt, because the run has been told to pause or stop",
   crashed: "its process has crashed, and no other has taken the run over yet: try again once a worker is running",
   busy: "the run is being loaded, or is handling a signal or timer: try again",
   changed: "the run keeps changing: try again",
@@ -89,11 +89,11 @@ const askWorker = (client: Client, { id, key }: LoadedRun, at: number): JournalE
   Effect.gen(function* () {
     const { journal } = client
     const find = client.sameRun(id, true)
-    const changed = yield* client.watch(id, firstPollMillis, find)
     const payload = JSON.stringify((yield* Operator) ?? null)
     const request = { ...retryNowRequest, id: generateMessageId(), payload, at, isAskedOnce: true }
     yield* client.send(id, request)
-    const reply = Effect.gen(function* (): Effect.fn.Return<Outcome, JournalUnavailable | RunNotFound> {
+    const reply = Effect.gen(function* (): Effect.fn.Return<Outcome, JournalUnavailable | RunNotFound, Scope.Scope> {
+      const changed = yield* client.watch(id, firstPollMillis, find)
       while (true) {
         changed.closeUnsafe()
         const run = yield* find
