@@ -39,7 +39,10 @@ describe.each(Struct.keys(cartsWithDeadlines))("a parent is loaded after its dea
 
   it.live("a child that ended late does not count", () =>
     playFamily(function* ({ bank }) {
-      expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", 40))).toEqual(["GaveUp", "parcel a"])
+      // A branch's timeout keeps the child from starting a late request, so there the request begins in time.
+      const shipsAt = by === "a branch's timeout" ? 15 : 40
+      bank.slow.set("parcel a", (40 - shipsAt) * 1000)
+      expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", shipsAt))).toEqual(["GaveUp", "parcel a"])
     })
   )
 
