@@ -4,6 +4,7 @@
  */
 
 import { Clock, Effect, type Semaphore } from "effect"
+import { EarlierProgress } from "../core/graph/guardProtocol.ts"
 import { CurrentTimedWork, TimedWork } from "../durable/journal/TimedWork.ts"
 import { WithinRun } from "../durable/journal/WithinRun.ts"
 
@@ -75,6 +76,8 @@ export const withTimedPermit = <A, E, R>(
 ): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
     if (fiber.getRef(WithinRun) === undefined) return semaphore.withPermit(effect)
+    // A stored result makes no call, and could time out in the queue.
+    if (fiber.getRef(EarlierProgress)() === "stored") return effect
     const work = fiber.getRef(CurrentTimedWork)
     const delay = delaysBySemaphore.get(semaphore) ?? new SharedDelay()
     delaysBySemaphore.set(semaphore, delay)

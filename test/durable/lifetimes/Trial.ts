@@ -51,6 +51,7 @@ export interface Program {
   readonly needs?: (trial: Trial) => object
   readonly isFinal?: boolean
   readonly blocks?: boolean
+  readonly concurrency?: number
   readonly start?: Parameters<typeof Durable.start>[2]
   /** The step for `visit` and `fork`. Default: 1. */
   readonly step?: number
@@ -197,7 +198,7 @@ export class Trial {
     const workflow = untyped<LooseDefinition>(W).implement(handlers, blocks && { onFailure: "block" })
     const layer = Durable.layer(
       untyped<never>(workflow),
-      untyped<never>({ shutdownTimeout: 0, migrations: this.migrationsTo(W) })
+      untyped<never>({ shutdownTimeout: 0, concurrency: this.program.concurrency, migrations: this.migrationsTo(W) })
     )
     return layer.pipe(
       Layer.provide(untyped<Layer.Layer<never>>(needs?.(this) ?? Layer.empty)),

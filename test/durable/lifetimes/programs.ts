@@ -461,6 +461,16 @@ export const programs = {
       [191, 2]
     ]
   },
+  "a branch that a full worker has parked": {
+    rows: ["parkedForRoom"],
+    concurrency: 1,
+    work: (W, t) =>
+      W.split("Work", { a: (c) => Effect.andThen(t.call("pay", c), Effect.fail("down")) })
+        .policy({ a: (work) => work.retry({ times: 1, delay: "2 hours" }) })
+        .join(Join.all, ({ to }) => to.Hold()),
+    observe: later((t) => t.calls.at(-1)?.minute),
+    expected: [120, 120, 120, 190, 190, 190, 190]
+  },
   "a catch that reads its key in every attempt": {
     rows: ["catchKey"],
     work: (W, t) =>

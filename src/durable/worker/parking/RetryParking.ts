@@ -4,12 +4,16 @@
  * The next process restarts the state, as after a pause, so nothing may be repeated, lost or released. A forEach stays
  * in memory, because every retry would replay all of its items.
  */
+
 import { Effect, type Scope } from "effect"
 import { isUnused } from "../../../core/engine/effectInternals.ts"
+import { builtInInfoOf } from "../../../core/graph/guardProtocol.ts"
+import type { Work } from "../../../core/graph/HandlerSpec.ts"
+import type { ParkedForRoom } from "../../journal/checkpointData.ts"
 import { isChildRun } from "../../journal/runStatus.ts"
 import { mayHaveUnrecordedCommit } from "../once/recoverAfterCrash.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
-import { findRestartObstacle, type StateWaits } from "./pauseObstacles.ts"
+import { findRestartObstacle, hasTimeLimit, type StateWaits } from "./pauseObstacles.ts"
 
 /** A parked run queues behind other due runs. That must not cost it an attempt that it would have made in memory. */
 const queueingAllowanceMillis = 3_600_000
@@ -22,7 +26,7 @@ const firstRecheckMillis = 1000
 
 interface Waits extends StateWaits {
   readonly canPark: boolean
-  suspend(): void
+  suspend(parked: ParkedForRoom): void
 }
 
 export class RetryParking {
@@ -69,7 +73,11 @@ export class RetryParking {
           ? yield* Effect.orElseSucceed(host.ancestors.readFirstLimit(loaded, host), () => -Infinity)
           : Infinity
       this.parkedUntil = this.findParkableAttempts(ancestorLimit)
-      if (this.parkedUntil !== undefined) return waits.suspend()
+      if (this.parkedUntil !== undefined)
+        return waits.suspend({
+          until: Math.min(...this.parkedUntil.values()),
+          defersPause: hasTimeLimit(owned, waits.usesSharedRate) || waits.notes.activeTimeouts.size > 0
+        })
       if (ancestorLimit < Infinity) {
         const woken = waits.waitSet.waitUntil(() => !this.isIdleSplit)
         yield* Effect.timeoutOption(woken, this.recheckMillis)
@@ -102,10 +110,20 @@ export class RetryParking {
     const isSafe =
       firstLimit > nextAttempt + queueingAllowanceMillis &&
       !holdsResource(run) &&
+      !repeatsGuard(run.machine.specs.get(run.state)?.work, attempts) &&
       findRestartObstacle(owned, waits, new Set(attempts.keys())) === undefined
     return isWorthwhile && isSafe && !wouldWakeImmediately ? attempts : undefined
   }
 }
+
+/** A guard around the retries would be asked again, and so would the user's own guard on a branch that has ended. */
+const repeatsGuard = (work: Work | undefined, retrying: ReadonlyMap<string, number>): boolean =>
+  work?._tag === "split" &&
+  Object.entries(work.policies).some(([name, policies = []]) =>
+    retrying.has(name)
+      ? policies.findLastIndex(({ _tag }) => _tag === "guard") > policies.findIndex(({ _tag }) => _tag === "retry")
+      : policies.some((policy) => policy._tag === "guard" && builtInInfoOf(policy.guard) === undefined)
+  )
 
 const holdsResource = ({ scope }: { readonly scope: Scope.Scope | undefined }): boolean =>
   scope !== undefined && !isUnused(scope)

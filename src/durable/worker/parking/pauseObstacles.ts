@@ -53,7 +53,7 @@ export const findRestartObstacle = (
 }
 
 /** `resume` postpones the timers that were given as durations. */
-const hasTimeLimit = ({ visit: { notes } }: OwnedRun, countsDurations: boolean): boolean =>
+export const hasTimeLimit = ({ visit: { notes } }: OwnedRun, countsDurations: boolean): boolean =>
   [...notes.limits].some(([layer, end]) => layer !== startLayer && Number.isFinite(end)) ||
   Object.entries(notes.heard?.times ?? {}).some(
     ([name, { at }]) => at !== null && (countsDurations || !notes.durations.has(name))

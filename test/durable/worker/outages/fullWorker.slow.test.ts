@@ -1,8 +1,10 @@
 /** A full worker parks the splits that only wait to retry. Parking changes nothing that a partner or a handler can see. */
+
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Schedule, Schema } from "effect"
-import { Join, Observer, Workflow } from "sluice"
+import { Effect, Layer, Schedule, Schema, Semaphore } from "effect"
+import { Guard, Join, Observer, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { Desk } from "../limits/shop.ts"
 import { boot } from "../stopping/business.ts"
 import {
   type Carriers,
@@ -21,6 +23,8 @@ import {
 } from "./parcels.ts"
 
 const often = { delay: "10 minutes", maxDelay: "10 minutes", times: 1 } as const
+
+const daily = Guard.sharedRate("carrier", () => ({ limits: { calls: { limit: 1, window: "1 day" } } }))
 
 const down = (c: Carriers) => c.retried.with(() => "down")
 const plain = (c: Carriers) =>
@@ -147,6 +151,17 @@ const kept: Record<string, Form> = {
     plain(c)
       .policy({ a: (work) => work.retry(hourly).guard(opaque) })
       .join(Join.all, send),
+  "a rate around the retries": (c) =>
+    plain(c)
+      .policy({ a: (work) => work.retry(hourly).guard(daily) })
+      .join(Join.all, send),
+  "a finished sibling with its own guard": (c) =>
+    storedPair(c, "up")
+      .policy({
+        a: (work) => work.retry(hourly),
+        b: (work) => work.guard((call, context) => Effect.andThen(c.book("lock", context), call))
+      })
+      .join(Join.all, send),
   "a finished sibling without a journal": (c) =>
     pair(c, "up")
       .policy({ a: (work) => work.retry(hourly) })
@@ -216,6 +231,54 @@ it.live("healthy runs get every slot, however many activities wait", () =>
     yield* Effect.sleep("1 minute")
     for (let n = 0; n < 9; n++) yield* start(`healthy${n}`, "up")
     expect([yield* statusAfter(0.01, "healthy8"), carriers.peak, warnings]).toEqual(["done", 5, []])
+  })
+)
+
+it.live.each([
+  ["an activity", "paused", [0]],
+  ["a distant timer", "paused", [0]],
+  ["a distant timeout of the branch", "done", [0, 60]],
+  ["a distant timeout of the state", "done", [0, 60]],
+  ["a distant `within`", "done", [0, 60]]
+] as const)("a pause has the same effect on a full worker, with %s", ([name, ...expected]) =>
+  Effect.forEach([2, 1], (concurrency) =>
+    play(function* ({ carriers, warnings }) {
+      yield* Effect.all([boot(workerOf(parked[name]!(carriers), concurrency)), start(), Effect.sleep("5 minutes")])
+      carriers.isDown = false
+      yield* Durable.pause(Parcel, "p")
+      expect([yield* statusAfter(200), carriers.minutesOf()]).toEqual(expected)
+      expect(warnings.some((warning) => warning.includes("cannot pause yet"))).toBe(expected[0] === "done")
+    })
+  )
+)
+
+it.live("the time that a parked run queues for a slot does not use up its schedule", () =>
+  play(function* ({ carriers }) {
+    const Book = Workflow.perform(Parcel, "Book", {
+      a: carriers.activity
+        .policy((work) =>
+          work.retry({ schedule: Schedule.upTo(Schedule.spaced("2 minutes"), { duration: "5 minutes" }) })
+        )
+        .with(({ payload }) => payload)
+    }).join(Join.all, send)
+    yield* Effect.all([boot(workerOf(Book, 1)), start(), Effect.sleep("1 minute")])
+    carriers.millis = 540_000
+    yield* Effect.andThen(start("healthy", "up"), Effect.sleep("1 minute"))
+    carriers.millis = 10
+    expect([yield* statusAfter(60), carriers.minutesOf()]).toEqual(["blocked", [0, 10, 12, 14]])
+  })
+)
+
+it.live("a finished sibling does not queue at its bulkhead again", () =>
+  play(function* ({ carriers }) {
+    const desk = yield* Semaphore.make(1)
+    const Book = storedPair(carriers, "up")
+      .policy({ a: (work) => work.retry(hourly), b: (work) => work.guard(Guard.bulkhead(Desk)).timeout(5000) })
+      .join(Join.all, send)
+    yield* Effect.andThen(boot(Layer.provide(workerOf(Book, 1), Layer.succeed(Desk, desk))), start())
+    expect(yield* statusAfter(5)).toBe("waiting")
+    carriers.isDown = false
+    expect(yield* desk.withPermit(statusAfter(60))).toBe("done")
   })
 )
 
