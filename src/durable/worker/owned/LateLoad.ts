@@ -14,8 +14,8 @@ export interface LateLoad extends ReplayableWork {
   childEndOf(branch: Named): { readonly at: number; readonly isFinal: boolean } | undefined
   /** The names of the branches that called a child, and had ended by `at`. */
   branchesEndedBy(at: number): Set<string | undefined>
-  /** Waits while a replay excludes the branch. Returns `undefined` if none does. */
-  holdBack(branch: Named): Effect.Effect<void> | undefined
+  /** Waits while a replay excludes the branch. Returns `undefined` if none does. `endedAt` replaces its known end. */
+  holdBack(branch: Named, endedAt?: number): Effect.Effect<void> | undefined
   /** Whether no branch that had ended by `at` is still held back by the replay of an earlier deadline. */
   hasReleasedUntil(at: number): boolean
   /** Ends all replays, because a new attempt cannot be in time. */

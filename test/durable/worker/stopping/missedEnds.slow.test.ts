@@ -94,6 +94,25 @@ it.live.each<[string, string, number, (branches: Insured) => unknown]>([
     })
 )
 
+it.live("a branch whose failure was too large to store sends no request after the deadline", () =>
+  playFamily(function* ({ bank }) {
+    const Buy = Cart.split("Buy", {
+      a: Workflow.call(Sale, ({ payload }) => payload[0]!),
+      insurance: ({ run }) => Effect.mapError(bank.pay("insurance", run), () => "down ".repeat(500))
+    })
+      .journal({ insurance: Schema.String })
+      .policy({ insurance: (work) => work.guard((call) => call) })
+      .join(Join.allSettled, done)
+      .timeout(30_000)
+      .catch(giveUp)
+    const carts = Durable.layer(Cart.implement({ Buy }), { payloadLimit: 1024, shutdownTimeout: 0 })
+    bank.down.add("insurance")
+    yield* Effect.all([start(line("a", 5)), boot(salesOf(bank)), Effect.flatMap(boot(carts), Effect.delay(1000))])
+    yield* Effect.all([untilSecond(60), boot(carts), untilSecond(61)])
+    expect([(yield* Durable.get(Cart, "c")).state, bank.timesOf("insurance").length]).toEqual(["GaveUp", 1])
+  })
+)
+
 const waiting = { delay: 100_000 }
 
 it.live.each<[string, string, shop.Form]>([
