@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
 import { CircuitBreaker } from "effect/persistence"
-import { Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import type { Handler } from "sluice/types"
@@ -95,6 +95,14 @@ const chains: Record<string, readonly [Hold, ledger: ReadonlyArray<string>]> = {
       .undo(release),
     ["lock 0", "release 0"]
   ],
+  "a user's guard around the undo is undone": [
+    guarded.guard((work, { run }) => Effect.andThen(send("lock", run.idempotencyKey), work)),
+    ["lock 0", "release 0"]
+  ],
+  "a failed catch is undone with the rejected retry that has its key": [
+    guarded.catch((context) => Effect.tap(apologize(context), Effect.fail("down"))).retry({ times: 1 }),
+    ["sorry 0.2", "release 0.2", "sorry 0.3"]
+  ],
   "a user's wrapper of the breaker is undone": [hold.guard((work) => breaker(work)).undo(release), ["release 0"]],
   "a catch that fails before `unfinished` is undone": [
     hold
@@ -162,4 +170,22 @@ play("the catch of a rejected call has a single key, wherever the process crashe
     expect(new Set(ledger.filter((line) => !line.startsWith("release"))).size).toBe(1)
   }
   expect(boundaries).toBeGreaterThan(8)
+})
+
+play("a user's guard can tell a branch that returned nothing from its own `undefined`", function* () {
+  const Hold = Booking.split("Hold", { a: () => Effect.void })
+    .policy({ a: (work) => work.guard((call) => Effect.filterOrFail(call, (result) => result !== undefined)) })
+    .join(Join.all, ({ to }) => to.Done())
+  expect(yield* Booking.implement({ Hold }).run()).toMatchObject({ _tag: "Done" })
+})
+
+play("a child's failed catch is undone with the rejected work of its parent's second call", function* () {
+  const Hold = guarded.catch((context) => Effect.tap(apologize(context), Effect.fail("down")))
+  const Book = Trip.task(
+    "Book",
+    Workflow.call(Booking, () => undefined, { Done: ({ to }) => to.Done() })
+  ).retry({ times: 1 })
+  yield* openBreaker
+  yield* Effect.exit(Effect.provide(Trip.implement({ Book }).run(), Booking.layer({ Hold })))
+  expect(ledger).toEqual(["sorry 0.2", "release 0.2", "sorry 0.3"])
 })

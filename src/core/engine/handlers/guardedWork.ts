@@ -1,6 +1,6 @@
 /** Implements the `.guard` policy. A guard can be any function from Effect to Effect. */
-import { Effect } from "effect"
-import { builtInInfoOf } from "../../graph/guardProtocol.ts"
+import { Effect, Option } from "effect"
+import { builtInInfoOf, HandlerResult, unwrapResult, type WrappedResult } from "../../graph/guardProtocol.ts"
 import type { AnyEffect, Policy } from "../../graph/HandlerSpec.ts"
 import { someHaveTrait } from "../../graph/policyTraits.ts"
 import { type EffectfulWork, invalidResult } from "../handlerResult.ts"
@@ -36,10 +36,14 @@ export const withGuard = (
     if (isBuiltIn) return callGuard(visit, guard, inner(visit), context)
     // The user's guard may interrupt an attempt that has called an async function, but is not awaiting it yet.
     const frame = run.createFrame(visit.frame)
-    return Effect.onExitPrimitive(callGuard(visit, guard, inner(visit.within(frame)), context), () =>
-      stopUnclaimed(run, frame)
-    )
+    const guarded = callGuard(visit, guard, Effect.map(inner(visit.within(frame)), wrap), context)
+    return Effect.onExitPrimitive(Effect.map(guarded, unwrap), () => stopUnclaimed(run, frame))
   })
+
+/** The user's guard gets an object, as with tracked attempts, so it can use `undefined` for "no result". */
+const wrap = (result: unknown): WrappedResult => ({ [HandlerResult]: Option.some(result) })
+
+const unwrap = (value: unknown): unknown => Option.getOrUndefined(unwrapResult(value))
 
 const callGuard = ({ node, runtime: run }: Visit, guard: Guard, work: AnyEffect, context: object): AnyEffect => {
   // The cast is sound because the context has every property that the function's type expects.

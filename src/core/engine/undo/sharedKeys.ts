@@ -1,0 +1,22 @@
+/**
+ * Finds out whether user code outside a state's `unfinished` compensation may have sent a request under the work's key:
+ * a guard around it, or the catch of the previous attempt. The work must then be undone even if no guard admitted it.
+ */
+import { builtInInfoOf } from "../../graph/guardProtocol.ts"
+import { hasTrait } from "../../graph/policyTraits.ts"
+import type { Run } from "../model.ts"
+
+/** The generation with which each child began its current state. The catch of its parent's previous call had that key. */
+const firstGenerations = /* @__PURE__ */ new WeakMap<Run, { readonly seq: number; readonly generation: number }>()
+
+export const mayShareKey = (run: Run, generation: number): boolean => {
+  const { policies } = run.node
+  const outer = policies.slice(policies.findIndex((policy) => policy._tag === "compensate" && policy.unfinished) + 1)
+  if (outer.some((policy) => policy._tag === "guard" && builtInInfoOf(policy.guard) === undefined)) return true
+  const firstCatch = outer.findIndex((policy) => hasTrait(policy, "catches"))
+  if (firstCatch < 0) return false
+  if (outer.slice(firstCatch).some(({ _tag }) => _tag === "retry")) return generation > 1
+  if (!run.keys.sharesGenerations) return false
+  if (firstGenerations.get(run)?.seq !== run.seq) firstGenerations.set(run, { seq: run.seq, generation })
+  return generation > 1 && generation === firstGenerations.get(run)?.generation
+}
