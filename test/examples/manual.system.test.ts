@@ -88,7 +88,7 @@ it("a search leads to the matching section without a request outside the site", 
   await openGuide()
   await page.getByRole("button", { name: "Search" }).click()
   await page.getByRole("searchbox").fill("hedges")
-  await page.getByRole("link", { name: "Policies > Hedges" }).click()
+  await page.getByRole("link", { name: "Policies > Hedges", exact: true }).click()
   await page.locator("main h2#hedges").waitFor()
   expect(page.url()).toBe(`${url}docs/reference/policies.html#hedges`)
 })
