@@ -13,7 +13,8 @@ export const whyVoucherRepeats = ({ bank, runs, world }: Business, payment: Paym
   if (earlier === undefined || !payment.followsUndo) return undefined
   const run = runs.find(payment.runId!)
   if (earlier.runId !== payment.runId || (run && wasBlockedOrEnded(run, earlier.at, payment.at)))
-    return world.life.durable !== true || warnedLimit(world, earlier.runId!, "repeatedCatch")
+    return world.life.durable !== true ||
+      [earlier, payment].some(({ runId }) => warnedLimit(world, runId!, "repeatedCatch"))
       ? "a catch after an undo, in a state that was retried"
       : undefined
   if (run === undefined) return "a catch after an undo, in an in-memory child"

@@ -54,7 +54,7 @@ export class CatchKeys {
     this.warn([...this.calls.values()].find(({ hasSucceeded }) => !hasSucceeded)?.key)
   }
 
-  private warn(key: Checkpoint["catchKey"]): void {
+  warn(key: Checkpoint["catchKey"]): void {
     if (!key || this.notes.catchKey === null) return
     this.notes.catchKey = null
     const { id, state, workflow } = this.run

@@ -1,11 +1,12 @@
 /** Two situations that can cost money keep their behaviour, and log one warning that names the run. */
 
 import { describe, expect, it } from "@effect/vitest"
-import { Effect } from "effect"
-import { Join } from "sluice"
+import { Effect, Layer } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { type LooseHandler, untyped } from "../../../support/loose.ts"
 import { type Bank, boot, everySecond } from "../stopping/business.ts"
+import { Cart } from "../stopping/family.ts"
 import {
   done,
   type Form,
@@ -110,6 +111,19 @@ describe("a catch that sends a voucher after an undo", () => {
       bank.slow.set("d", 20_000)
       yield* Effect.all([startShop(), Effect.flatMap(boot(shops), Effect.delay(10_000)), boot(shops), outcomeOf(bank)])
       expect(warnings.filter((warning) => warning.includes("request of a catch"))).toHaveLength(1)
+    })
+  )
+
+  it.live.each([0, 1])("a child whose catch succeeds warns only if its parent calls again (%i retries)", (times) =>
+    playShop(function* ({ bank, warnings }) {
+      const Buy = Cart.split("Buy", { a: Workflow.call(Shop, () => {}) })
+        .join(Join.all, () => Effect.fail("down"))
+        .retry({ times })
+      const both = Layer.provide(Durable.layer(Cart.implement({ Buy })), shopsOf(failing(caughtTask)(bank)))
+      yield* Effect.provide(Effect.andThen(Durable.start(Cart, []), Effect.sleep("1 minute")), both)
+      const key = bank.calls.find(({ to }) => to === "voucher")!.key.replace("/voucher", "")
+      expect(bank.timesOf("voucher")).toHaveLength(1 + times)
+      expect(warnings.filter((warning) => warning.includes(`has used the key '${key}'`))).toHaveLength(times)
     })
   )
 
