@@ -2,7 +2,8 @@
  * Implements `Durable.retry` with `now`. If the run is parked, we edit its checkpoint, which needs no worker. If a worker
  * has the run in memory, we ask that worker, and succeed only if it replies that it has ended a delay.
  */
-import { Clock, Effect, Option, type Scope } from "effect"
+
+import { Clock, Effect, Option } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { actionEntry } from "../encoding/operatorActions.ts"
@@ -14,6 +15,7 @@ import { generateMessageId } from "../journal/messageIds.ts"
 import { Operator } from "../journal/Operator.ts"
 import { type RetryNowReply, retryNowRequest } from "../journal/retryNowRequest.ts"
 import { isExecuting, wokenStatus } from "../journal/runStatus.ts"
+import { forgetStamp } from "../journal/watchRuns.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import type { Client } from "./Client.ts"
 import { explainMissingDelay, isAboutToStop, readEndableDelays, statusesWithDelays } from "./endableDelays.ts"
@@ -89,11 +91,12 @@ const askWorker = (client: Client, { id, key }: LoadedRun, at: number): JournalE
   Effect.gen(function* () {
     const { journal } = client
     const find = client.sameRun(id, true)
+    const changed = yield* client.watch(id, firstPollMillis, find)
     const payload = JSON.stringify((yield* Operator) ?? null)
     const request = { ...retryNowRequest, id: generateMessageId(), payload, at, isAskedOnce: true }
     yield* client.send(id, request)
-    const reply = Effect.gen(function* (): Effect.fn.Return<Outcome, JournalUnavailable | RunNotFound, Scope.Scope> {
-      const changed = yield* client.watch(id, firstPollMillis, find)
+    forgetStamp(changed)
+    const reply = Effect.gen(function* (): Effect.fn.Return<Outcome, JournalUnavailable | RunNotFound> {
       while (true) {
         changed.closeUnsafe()
         const run = yield* find
