@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { type LooseHandler, untyped } from "../../../support/loose.ts"
 import { type Bank, boot, everySecond } from "../stopping/business.ts"
-import { Cart } from "../stopping/family.ts"
+import { done as bought, Cart } from "../stopping/family.ts"
 import {
   done,
   type Form,
@@ -117,7 +117,7 @@ describe("a catch that sends a voucher after an undo", () => {
   it.live.each([0, 1])("a child whose catch succeeds warns only if its parent calls again (%i retries)", (times) =>
     playShop(function* ({ bank, warnings }) {
       const Buy = Cart.split("Buy", { a: Workflow.call(Shop, () => {}) })
-        .join(Join.all, () => Effect.fail("down"))
+        .join(Join.all, (context) => Effect.as(Effect.fail("down"), bought(context)))
         .retry({ times })
       const both = Layer.provide(Durable.layer(Cart.implement({ Buy })), shopsOf(failing(caughtTask)(bank)))
       yield* Effect.provide(Effect.andThen(Durable.start(Cart, []), Effect.sleep("1 minute")), both)
