@@ -227,6 +227,19 @@ it("a purge that deletes nothing says why, and leaves the descendants alone", as
       })
 })
 
+it("a bulk purge prints the same two lines, however many children it has to keep", async () => {
+  const { placeOrder, runs } = await setUp("SQLite")
+  const purge = () => runs("purge", "--workflow", "Parcel", "--status", "done", "--keep", "0 seconds")
+  const few = await purge()
+  for (let n = 0; n < 18; n++) await placeOrder(`more-${n}`, bob)
+  expect(await purge()).toEqual(few)
+  expect(few).toEqual({
+    code: 0,
+    stdout: "0 runs deleted\n",
+    stderr: "Every matching run that is old enough remains, because its parent still exists\n"
+  })
+})
+
 it("a purge names a fork that remains, and a bulk purge says that children remain", async () => {
   const { orders, runs } = await setUp("SQLite")
   await runs("fork", "o-1", "--from", "2", "--id", "copy")
