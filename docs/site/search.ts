@@ -3,6 +3,12 @@
  * as source code, so they cannot use anything outside of themselves.
  */
 
+/** What readers search for, but the section does not say. The keys are headings of the manual. */
+export const synonyms: Readonly<Record<string, string>> = {
+  "# Upgrading": "changelog, release notes",
+  "## Branches are fibers": "interrupt losing branches"
+}
+
 /**
  * Prepares a page for the index. Terms in ⟦brackets⟧ count like headings: the words that a page defines in bold, other
  * libraries' names in the first column of a table, and methods as the manual calls them.
@@ -13,6 +19,7 @@ export const searchableText = (page: string, markdown: string): string => {
     // Signatures and imports repeat the same names hundreds of times.
     .replace(/^```ts signature.*?^```$|^import [^\n]*|^<p class="playground-link"[^\n]*/gms, "")
     .replace(/\*\*(\w[\w -]{0,24})\*\*/g, "⟦$1⟧")
+    .replace(/^#+ .*$/gm, (heading) => (heading in synonyms ? `${heading}\n\n⟦${synonyms[heading]}⟧` : heading))
     .replace(/^### Runs\.(\w+)$/gm, "$&\n\n⟦orders.$1⟧")
     .replace(/^### (?:Builder|Definition|Split|Task)\.(\w+)$/gm, "$&\n\n⟦.$1⟧")
   return page.includes("coming-from/") ? text.replace(/^\| ([\w`][^|\n]*) \|/gm, "| ⟦$1⟧ |") : text

@@ -160,7 +160,36 @@ it.each([laptop, phone])(
   }
 )
 
-it("no code scrolls sideways on a laptop, and no page or compiler message does on a phone", async () => {
+it("the landing page has the split beside its log, the README's installation, the version and the licence", async () => {
+  await page.goto("")
+  const split = (await page.locator("pre", { hasText: ".split(" }).boundingBox())!
+  const log = (await page.locator(".timeline pre").boundingBox())!
+  expect(log.y).toBe(split.y)
+  expect(log.x).toBeGreaterThan(split.x + split.width)
+
+  const install = page.locator("section", { hasText: "not on npm yet" })
+  const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
+  expect(await install.textContent()).toContain(`Sluice ${version} has the MIT licence`)
+  const commands = await install.locator("pre").textContent()
+  expect(commands).toContain("npm install")
+  expect(readFileSync(join(root, "README.md"), "utf8")).toContain(commands)
+})
+
+it.each([
+  ["docs/guide/parallel.html", ".timeline .row", "sea"],
+  ["docs/reference/diagrams.html", ".timeline .row", "west"],
+  ["playground/", "#timeline .lane", "sea"]
+])("on a phone, a timeline shows the losing branch's outcome in legible type (page: %s)", async (path, rows, loser) => {
+  await page.setViewportSize(phone)
+  await page.goto(path)
+  const outcome = page.locator(rows, { hasText: loser }).locator(".outcome, .notes").filter({ hasText: "interrupted" })
+  if (path === "playground/") await waitForRun(page, "Ended at Shipped")
+  const { height, width, x } = (await outcome.boundingBox())!
+  expect(x + width).toBeLessThanOrEqual(phone.width)
+  expect(height).toBeGreaterThan(12)
+})
+
+it("no code scrolls sideways on a laptop, and no page, compiler message or timeline does on a phone", async () => {
   const context = await browser.newContext({ baseURL: url, javaScriptEnabled: false })
   const tab = await context.newPage()
   await tab.goto("docs/guide/start.html")
@@ -182,7 +211,7 @@ it("no code scrolls sideways on a laptop, and no page or compiler message does o
   await tab.setViewportSize({ ...laptop, width: laptop.width - 17 })
   expect(await overflowing("html, pre")).toEqual([])
   await tab.setViewportSize(phone)
-  expect(await overflowing("html, .message pre")).toEqual([])
+  expect(await overflowing("html, .message pre, .timeline pre")).toEqual([])
   await context.close()
 })
 
@@ -280,6 +309,13 @@ describe("the built search index", () => {
       }
     }
   )
+
+  it.each([
+    ["interrupt losing branches", "docs/guide/parallel.html#branches-are-fibers"],
+    ["changelog", "docs/upgrading.html#upgrading"]
+  ])("the first hit for a synonym is the section that it stands for (query: %s)", (query, section) => {
+    expect(index.search(query)[0]!.id).toBe(`/sub/path/${section}`)
+  })
 
   it.each([
     ["implement", "definitionimplement"],

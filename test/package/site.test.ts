@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { allPages, backMatter, chapters } from "../../docs/site/contents.ts"
 import { linksOf, read } from "../../docs/site/repository.ts"
-import { miniSearch } from "../../docs/site/search.ts"
+import { miniSearch, synonyms } from "../../docs/site/search.ts"
 import { foldsToTabs } from "../../docs/site/tabs.ts"
 
 const pagesOf = (title: string) => chapters.find((chapter) => chapter.title === title)!.pages
@@ -25,6 +25,10 @@ describe("the order of pages", () => {
       backMatter.flatMap(({ pages }) => pages).filter((page) => boostOf(page) >= boostOf("examples/index.md"))
     ).toEqual([])
   })
+})
+
+it.each(Object.keys(synonyms))("a search synonym belongs to exactly one page (heading: %s)", (heading) => {
+  expect(allPages.filter((page) => read(page).split("\n").includes(heading))).toHaveLength(1)
 })
 
 describe("turning folds into tabs", () => {

@@ -6,10 +6,12 @@ import * as Diagram from "sluice/diagram"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as promise from "sluice/promise"
-import * as Timeline from "sluice/timeline"
 import type { RunEvent } from "sluice/types"
 import * as pattern from "ts-pattern"
 import * as zod from "zod"
+import { readHistory } from "../../../src/observe/history/readHistory.ts"
+import { makeTimeline } from "../../../src/observe/timeline/makeTimeline.ts"
+import { writeSvg } from "../../../src/observe/timeline/svg.ts"
 import type * as example from "../examples/approval.ts"
 import { type FromRunner, importableModules, type ToRunner } from "./protocol.ts"
 
@@ -70,6 +72,10 @@ const evaluate = async (code: string): Promise<Program> => {
 const isWorkflow = (value: unknown): value is typeof example.workflow =>
   Predicate.hasProperty(value, "graph") && Predicate.hasProperty(value, "step")
 
+/** `Timeline.svg` is at least 600 pixels wide, which hides the outcomes on a phone. So this draws as the dashboard does. */
+const drawTimeline = (events: ReadonlyArray<RunEvent>, now: number, widthPixels: number): string =>
+  writeSvg(makeTimeline(readHistory(events, now), false, []), widthPixels, "timeline")
+
 let pressButton: ((label: string) => void) | undefined
 
 /** Runs a program, and returns its final status. */
@@ -93,7 +99,7 @@ const run = Effect.fnUntraced(function* (code: string, widthPixels: number) {
     const now = Date.now()
     const latest = events.at(-1)
     if (latest === undefined) return
-    send({ _tag: "Timeline", svg: Timeline.svg(events, { width: widthPixels, now }) })
+    send({ _tag: "Timeline", svg: drawTimeline(events, now, widthPixels) })
     // Graphviz shares this thread with the run, so a diagram in which only the durations change is redrawn less often.
     if (latest === drawnEvent && now - drawnAt < 1000) return
     drawnEvent = latest

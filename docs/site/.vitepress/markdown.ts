@@ -1,5 +1,6 @@
 /** Renders what the manual writes for GitHub: diagrams, code that does not compile, and task lists. */
 import type { MarkdownRenderer } from "vitepress"
+import { markTimelineColumns } from "./timeline.ts"
 
 /** Underlines the last use of the property or string argument that a compiler's message is about. */
 const underline = (html: string, message: string): string => {
@@ -11,7 +12,7 @@ const underline = (html: string, message: string): string => {
 
 const addClass = (html: string, name: string): string => html.replace(/(?<=^<div class="[^"]*)"/, ` ${name}"`)
 
-export const codeBlocks = ({ renderer: { rules } }: MarkdownRenderer): void => {
+export const codeBlocks = ({ renderer: { rules }, utils }: MarkdownRenderer): void => {
   const renderCode = rules.fence!
   // The theme styles only fenced code, but a doc comment may have an indented block.
   rules.code_block = renderCode
@@ -25,7 +26,13 @@ export const codeBlocks = ({ renderer: { rules } }: MarkdownRenderer): void => {
     const html = renderCode(tokens, index, ...rest)
     if (info === "ts error") return addClass(underline(html, tokens[index + 1]?.content ?? ""), "wrong")
     if (content.startsWith("error TS")) return addClass(html, "message")
-    return info === "text auction" || content.includes("█") ? addClass(html, "timeline") : html
+    if (info === "text auction") return addClass(html, "timeline")
+    if (!content.includes("█")) return html
+    const columns = markTimelineColumns(content, utils.escapeHtml)
+    return addClass(
+      html.replace(/(?<=<code>).*(?=<\/code>)/s, () => columns),
+      "timeline"
+    )
   }
 }
 
