@@ -64,6 +64,8 @@ const service = async () => {
     journal,
     logger: false,
     provide: [pages.layer],
+    // Otherwise, `close` would wait 30 seconds for a document whose page is blocked.
+    shutdownTimeout: 0,
     tags: ({ input }) => ({ tenant: input.tenant })
   })
   onTestFinished(async () => {
