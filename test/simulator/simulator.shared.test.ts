@@ -2,12 +2,14 @@
 import { Array } from "effect"
 import { expect, it } from "vitest"
 import { shuffled } from "../laws/cells.ts"
-import { hasSystem, shareOf } from "../support/shares.ts"
+import { hasSystem, shareOneIn } from "../support/shares.ts"
 import { generate } from "./life/generate.ts"
 import { describeFinding, Search } from "./Search.ts"
 import { withStorages } from "./world/storages.ts"
 
-// The journal type depends on the seed's remainder, so shuffle first. Otherwise a shard with every fifth seed would
+const shareOf = shareOneIn(10)
+
+// The journal type depends on the seed's remainder, so shuffle first. Otherwise a share with every tenth seed would
 // miss some journals.
 const seeds = shareOf(shuffled(Array.range(1, 150), "lives"), (seed) => generate(seed, {}).database !== undefined)
 const lives = seeds.length

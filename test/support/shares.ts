@@ -17,8 +17,12 @@ export const local = declaring(hasLocal)
 export const system = declaring(hasSystem)
 
 /**
- * Returns the cases for the current command. `npm test` gets every fifth case unless it needs an external program, and
- * `npm run test:system` gets the rest.
+ * Makes a function that returns the cases for the current command. `npm test` gets the first of every `count` cases
+ * unless it needs an external program, and `npm run test:system` gets the rest.
  */
-export const shareOf = <A>(cases: ReadonlyArray<A>, needsProgram?: (one: A) => boolean): Array<A> =>
-  cases.filter((one, index) => (index % 5 === 0 && !needsProgram?.(one) ? hasLocal : hasSystem))
+export const shareOneIn =
+  (count: number) =>
+  <A>(cases: ReadonlyArray<A>, needsProgram?: (one: A) => boolean): Array<A> =>
+    cases.filter((one, index) => (index % count === 0 && !needsProgram?.(one) ? hasLocal : hasSystem))
+
+export const shareOf = shareOneIn(5)

@@ -5,12 +5,13 @@
  */
 import { Array } from "effect"
 import { describe, expect, it } from "vitest"
-import { local, shareOf } from "../../support/shares.ts"
+import { local, shareOneIn } from "../../support/shares.ts"
 import { places } from "../places.ts"
 import { stories } from "./stories.ts"
 import { lineOf, readTrace } from "./trace.ts"
 
 const lines = readTrace()
+const shareOf = shareOneIn(20)
 
 describe("the snapshot in trace.tsv", () => {
   it.each(Object.entries(Array.groupBy(shareOf(lines), ({ name }) => name.split(" / ")[0]!)))(

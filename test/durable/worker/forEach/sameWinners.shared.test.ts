@@ -5,6 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { forms, type Race, race } from "./race.ts"
 
 const rules: ReadonlyArray<readonly [string, Race["rule"], ReadonlyArray<string>]> = [
@@ -28,7 +29,7 @@ const stops = [
   ["parking", 600]
 ] as const
 
-describe.each(forms)("a race among %s", (form) => {
+describe.each(shareOf(forms))("a race among %s", (form) => {
   it.effect.each(rules)(
     "has the same winners after a restart, and only their rooms stay booked (join rule: %s)",
     ([, rule, winners]) =>
@@ -42,7 +43,7 @@ describe.each(forms)("a race among %s", (form) => {
   )
 })
 
-it.effect.each(["a list", "a split"] as const)(
+local.it.effect.each(["a list", "a split"] as const)(
   "a loser whose compensation needs its result runs again after a crash, and is undone although it now answers first (branches: %s)",
   (form) =>
     Effect.gen(function* () {
@@ -65,67 +66,69 @@ const acrossRestart = (implement: (isFirst: boolean) => Workflow.Workflow<typeof
     return (yield* Durable.wait(Ask, id).pipe(worker(false))).payload
   }).pipe(Effect.provide(MemoryJournal.layer), passing)
 
-it.effect("all stored results of a long stream count, although the join's deadline passed before the restart", () =>
-  Effect.gen(function* () {
-    const counted = yield* acrossRestart((isFirst) =>
-      Ask.implement({
-        Ask: Ask.forEach(
-          "Ask",
-          () => Stream.range(0, 1000),
-          ({ item }) => (item === 0 ? Effect.never : Effect.succeed(item))
-        )
-          .journal(Schema.Int)
-          .join(Join.allSettled({ within: "1 minute" }), ({ results, to }) =>
-            isFirst ? Effect.never : to.Done(results.successes.map(({ value }) => value))
-          )
-      })
-    )
-    expect(counted).toEqual(Array.range(1, 1000))
-  })
-)
-
-it.effect("a join does not wait for a stored winner that a deploy has removed", () =>
-  Effect.gen(function* () {
-    const counted = yield* acrossRestart((isFirst) =>
-      Ask.implement({
-        Ask: Ask.split("Ask", { [isFirst ? "old" : "new"]: () => (isFirst ? 1 : 2) })
-          .journal({ [isFirst ? "old" : "new"]: Schema.Int })
-          .join(Join.any, ({ results, to }) => (isFirst ? Effect.never : to.Done([results.value])))
-          .catch(({ to }) => to.Done([]))
-      })
-    )
-    expect(counted).toEqual([2])
-  })
-)
-
-it.effect(
-  "a join does not wait for a stored item that cannot be restored, and that an endless queue never repeats",
-  () =>
+local.describe("stored results after a restart", () => {
+  it.effect("all stored results of a long stream count, although the join's deadline passed before the restart", () =>
     Effect.gen(function* () {
-      class Message {
-        readonly id: number
-        constructor(id: number) {
-          this.id = id
-        }
-      }
       const counted = yield* acrossRestart((isFirst) =>
         Ask.implement({
           Ask: Ask.forEach(
             "Ask",
-            () => Stream.concat(Stream.make(new Message(isFirst ? 1 : 2)), Stream.never),
-            ({ item }) => item.id,
-            { name: ({ item }) => `${item.id}` }
+            () => Stream.range(0, 1000),
+            ({ item }) => (item === 0 ? Effect.never : Effect.succeed(item))
           )
             .journal(Schema.Int)
+            .join(Join.allSettled({ within: "1 minute" }), ({ results, to }) =>
+              isFirst ? Effect.never : to.Done(results.successes.map(({ value }) => value))
+            )
+        })
+      )
+      expect(counted).toEqual(Array.range(1, 1000))
+    })
+  )
+
+  it.effect("a join does not wait for a stored winner that a deploy has removed", () =>
+    Effect.gen(function* () {
+      const counted = yield* acrossRestart((isFirst) =>
+        Ask.implement({
+          Ask: Ask.split("Ask", { [isFirst ? "old" : "new"]: () => (isFirst ? 1 : 2) })
+            .journal({ [isFirst ? "old" : "new"]: Schema.Int })
             .join(Join.any, ({ results, to }) => (isFirst ? Effect.never : to.Done([results.value])))
             .catch(({ to }) => to.Done([]))
         })
       )
       expect(counted).toEqual([2])
     })
-)
+  )
 
-it.effect.each<readonly [string, () => Iterable<number> | Stream.Stream<number>]>([
+  it.effect(
+    "a join does not wait for a stored item that cannot be restored, and that an endless queue never repeats",
+    () =>
+      Effect.gen(function* () {
+        class Message {
+          readonly id: number
+          constructor(id: number) {
+            this.id = id
+          }
+        }
+        const counted = yield* acrossRestart((isFirst) =>
+          Ask.implement({
+            Ask: Ask.forEach(
+              "Ask",
+              () => Stream.concat(Stream.make(new Message(isFirst ? 1 : 2)), Stream.never),
+              ({ item }) => item.id,
+              { name: ({ item }) => `${item.id}` }
+            )
+              .journal(Schema.Int)
+              .join(Join.any, ({ results, to }) => (isFirst ? Effect.never : to.Done([results.value])))
+              .catch(({ to }) => to.Done([]))
+          })
+        )
+        expect(counted).toEqual([2])
+      })
+  )
+})
+
+local.it.effect.each<readonly [string, () => Iterable<number> | Stream.Stream<number>]>([
   ["a list", () => [1, 2, 3, 4]],
   ["an iterator", () => [1, 2, 3, 4].values()],
   ["a slow stream", () => Stream.tap(Stream.range(1, 4), () => Effect.sleep(10))]

@@ -5,6 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { beside, upUntilStop } from "../beside.ts"
 
 class Bill extends Workflow.define("Bill")
@@ -52,7 +53,7 @@ const billed = (
 const options = { shutdownTimeout: 0 }
 
 describe("concurrent store changes", () => {
-  it.effect.each(Array.from({ length: 120 }, (_, seed) => seed))(
+  it.effect.each(shareOf(Array.from({ length: 120 }, (_, seed) => seed)))(
     "each change is applied exactly once despite a random crash or shutdown (seed: %i)",
     (seed) =>
       Effect.gen(function* () {
@@ -86,7 +87,7 @@ describe("concurrent store changes", () => {
 const endings = ["death", "stop"].flatMap((how) => [1.5, 3.5, 5.5, 7.5].map((at) => ({ how, at })))
 
 // The results of the items are saved with `.journal`.
-describe("updating the store from `forEach` items", () => {
+local.describe("updating the store from `forEach` items", () => {
   // The items execute one at a time.
   it.effect.each(endings)(
     "a process restart neither loses nor repeats an item's update to the run's store (kind and time of the shutdown: %j)",
@@ -109,7 +110,7 @@ describe("updating the store from `forEach` items", () => {
 })
 
 // In each test, the result of one branch is saved with `.journal`.
-describe("updating the store from `split` branches", () => {
+local.describe("updating the store from `split` branches", () => {
   it.effect.each(endings)(
     "a compensation reverts a branch's update exactly once despite a restart (how and when the process ends: %j)",
     (ends) =>
@@ -214,7 +215,7 @@ describe("updating the store from `split` branches", () => {
 })
 
 // The state has no signal handlers.
-describe("timer handlers after a crash", () => {
+local.describe("timer handlers after a crash", () => {
   it.effect("a restarted handler keeps its idempotency key after a deploy changes the timer's duration", () =>
     Effect.gen(function* () {
       const [memory, keys] = [new MemoryDatabase(), new Set<string>()]

@@ -6,6 +6,7 @@ import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
 
 class Agent extends Workflow.define("Agent")
@@ -55,7 +56,7 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
   ...new Set(runs.map(({ status }) => status))
 ])
 
-describe.each(Object.entries(hosts))("parents with several unfinished children (worker: %s)", (_, host) => {
+describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished children (worker: %s)", (_, host) => {
   const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
 
   it.live.each([
@@ -237,7 +238,7 @@ describe.each(Object.entries(hosts))("parents with several unfinished children (
   )
 })
 
-describe("children that share a limited resource", () => {
+local.describe("children that share a limited resource", () => {
   class Job extends Workflow.define("Job")
     .failure(CompensationFailed)
     .tag("shop", Schema.String, { concurrency: 1 })

@@ -4,6 +4,7 @@ import { Effect, Layer, Schema, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import {
   abruptly,
   allOrders,
@@ -72,7 +73,7 @@ const shipments = (bank: Bank) => {
   }
 }
 
-describe.each(Struct.keys(shipments(new Bank())))("children that are about to ship (by: %s)", (way) => {
+describe.each(shareOf(Struct.keys(shipments(new Bank()))))("children that are about to ship (by: %s)", (way) => {
   const begin = function* (bank: Bank, timeout?: number) {
     bank.down.add("parcel")
     bank.slow.set("refund", 15_000)
@@ -116,101 +117,103 @@ describe.each(Struct.keys(shipments(new Bank())))("children that are about to sh
   )
 })
 
-it.live("a grandchild does not ship after another process has cancelled the batch", () =>
-  play(function* ({ bank, memory }) {
-    class Day extends Workflow.durable("Day", { timeout: "9 days" })
-      .state("Sell", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Sell") {}
-    const days = Durable.layer(
-      Day.implement({
-        Sell: Workflow.call(Batch, () => ["a"], { Done: ({ to }) => to.Done(), Cancelled: ({ to }) => to.Done() })
-      })
-    )
-    const elsewhere = Effect.provide(Layer.provide(Durable.client(Day), Layer.succeed(Durable.Journal, make(memory))))
-    bank.slow.set("a", 2000)
-    yield* boot(Layer.merge(batches, Durable.layer(orderOf(bank))))
-    yield* elsewhere(Durable.start(Day, undefined, { id: "d" }))
-    yield* Effect.delay(yield* boot(days), 1700)
-    yield* elsewhere(Durable.cancel(Day, "d"))
-    yield* Effect.delay(boot(days), "1 minute")
-    yield* Effect.sleep("1 minute")
-    expect(bank.statement).toEqual(["+a", "-a"])
-  })
-)
-
-it.live("a child does not ship while its cancelled parent waits out the grace period of another branch", () =>
-  play(function* ({ bank }) {
-    const All = Batch.split("All", { order: Workflow.call(Order, () => "a"), fee: ({ run }) => bank.pay("fee", run) })
-      .journal({ fee: Schema.String })
-      .undo({ fee: bank.refund })
-      .join(Join.all, ({ results, to }) => (results.fee ? to.Done() : to.Cancelled()))
-    bank.slow.set("a", 2000).set("fee", 20_000)
-    yield* boot(Layer.merge(Durable.layer(Batch.implement({ All })), Durable.layer(orderOf(bank))))
-    yield* Durable.start(Batch, [], { id: "b" })
-    yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
-    expect([(yield* batchAfter("1 minute")).status, bank.statement.toSorted()]).toEqual([
-      "cancelled",
-      ["+a", "+fee", "-a", "-fee"]
-    ])
-  })
-)
-
-it.live("a child that is stopped in a `forEach` waits for its open request, and its undo sees the store", () =>
-  play(function* ({ bank }) {
-    class Post extends Workflow.durable("Post", { timeout: "1 day" })
-      .store({ sent: Schema.Int }, { sent: 0 })
-      .state("Send", Schema.String, ["Sent"])
-      .exit("Sent")
-      .start("Send") {}
-    const seen: Array<number> = []
-    const Send = Post.forEach(
-      "Send",
-      () => [1, 2, 3],
-      ({ item, payload, run, store }) => Effect.andThen(store.set("sent", item), bank.pay(payload, run)),
-      { concurrency: 1 }
-    )
-      .journal(Schema.String)
-      .undo((context) =>
-        Effect.flatMap(context.store.get("sent"), (sent) => Effect.as(bank.refund(context), void seen.push(sent)))
+local.describe("descendants of a stopped run", () => {
+  it.live("a grandchild does not ship after another process has cancelled the batch", () =>
+    play(function* ({ bank, memory }) {
+      class Day extends Workflow.durable("Day", { timeout: "9 days" })
+        .state("Sell", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Sell") {}
+      const days = Durable.layer(
+        Day.implement({
+          Sell: Workflow.call(Batch, () => ["a"], { Done: ({ to }) => to.Done(), Cancelled: ({ to }) => to.Done() })
+        })
       )
-      .join(Join.all, ({ to }) => to.Sent())
-    const All = Batch.forEach(
-      "All",
-      ({ payload }) => payload,
-      Workflow.call(Post, ({ item }) => item)
-    ).join(Join.all, ({ results, to }) => (results.length > 0 ? to.Done() : to.Cancelled()))
-    bank.slow.set("a", 9000).set("b", 2000).set("c", 2000).set("refund", 1000)
-    yield* boot(Layer.provide(Durable.layer(Batch.implement({ All })), Durable.layer(Post.implement({ Send }))))
-    yield* Durable.start(Batch, rows, { id: "b" })
-    yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
-    yield* Effect.sleep("1 minute")
-    expect([bank.statement, seen]).toEqual([
-      ["+b", "+c", "-c", "-b", "+a", "-a"],
-      [1, 1, 1]
-    ])
-  })
-)
+      const elsewhere = Effect.provide(Layer.provide(Durable.client(Day), Layer.succeed(Durable.Journal, make(memory))))
+      bank.slow.set("a", 2000)
+      yield* boot(Layer.merge(batches, Durable.layer(orderOf(bank))))
+      yield* elsewhere(Durable.start(Day, undefined, { id: "d" }))
+      yield* Effect.delay(yield* boot(days), 1700)
+      yield* elsewhere(Durable.cancel(Day, "d"))
+      yield* Effect.delay(boot(days), "1 minute")
+      yield* Effect.sleep("1 minute")
+      expect(bank.statement).toEqual(["+a", "-a"])
+    })
+  )
 
-it.live("no child stays paused or ships when the rollback after a move times out", () =>
-  play(function* ({ bank }) {
-    for (const row of rows) bank.slow.set(row, 3000).set("refund", 30_000)
-    yield* boot(
-      Layer.merge(Durable.layer(Batch.implement({ All: allOrders.timeout(1000) })), Durable.layer(orderOf(bank)))
-    )
-    yield* Durable.start(Batch, rows, { id: "b", compensationTimeout: 1500 })
-    yield* Effect.delay(Durable.retry(Batch, "b", { from: { Cancelled: undefined } }), 2000)
-    expect([(yield* batchAfter("5 minutes")).status, yield* Durable.list(Order, { status: "paused" })]).toEqual([
-      "failed",
-      []
-    ])
-    bank.slow.clear()
-    yield* Effect.andThen(Durable.undoAgain(Batch, "b"), Effect.sleep("1 minute"))
-    expect(bank.statement).toEqual(allRefunded)
-  })
-)
+  it.live("a child does not ship while its cancelled parent waits out the grace period of another branch", () =>
+    play(function* ({ bank }) {
+      const All = Batch.split("All", { order: Workflow.call(Order, () => "a"), fee: ({ run }) => bank.pay("fee", run) })
+        .journal({ fee: Schema.String })
+        .undo({ fee: bank.refund })
+        .join(Join.all, ({ results, to }) => (results.fee ? to.Done() : to.Cancelled()))
+      bank.slow.set("a", 2000).set("fee", 20_000)
+      yield* boot(Layer.merge(Durable.layer(Batch.implement({ All })), Durable.layer(orderOf(bank))))
+      yield* Durable.start(Batch, [], { id: "b" })
+      yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
+      expect([(yield* batchAfter("1 minute")).status, bank.statement.toSorted()]).toEqual([
+        "cancelled",
+        ["+a", "+fee", "-a", "-fee"]
+      ])
+    })
+  )
 
-describe("refunds that fail while other children are paused", () => {
+  it.live("a child that is stopped in a `forEach` waits for its open request, and its undo sees the store", () =>
+    play(function* ({ bank }) {
+      class Post extends Workflow.durable("Post", { timeout: "1 day" })
+        .store({ sent: Schema.Int }, { sent: 0 })
+        .state("Send", Schema.String, ["Sent"])
+        .exit("Sent")
+        .start("Send") {}
+      const seen: Array<number> = []
+      const Send = Post.forEach(
+        "Send",
+        () => [1, 2, 3],
+        ({ item, payload, run, store }) => Effect.andThen(store.set("sent", item), bank.pay(payload, run)),
+        { concurrency: 1 }
+      )
+        .journal(Schema.String)
+        .undo((context) =>
+          Effect.flatMap(context.store.get("sent"), (sent) => Effect.as(bank.refund(context), void seen.push(sent)))
+        )
+        .join(Join.all, ({ to }) => to.Sent())
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        Workflow.call(Post, ({ item }) => item)
+      ).join(Join.all, ({ results, to }) => (results.length > 0 ? to.Done() : to.Cancelled()))
+      bank.slow.set("a", 9000).set("b", 2000).set("c", 2000).set("refund", 1000)
+      yield* boot(Layer.provide(Durable.layer(Batch.implement({ All })), Durable.layer(Post.implement({ Send }))))
+      yield* Durable.start(Batch, rows, { id: "b" })
+      yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
+      yield* Effect.sleep("1 minute")
+      expect([bank.statement, seen]).toEqual([
+        ["+b", "+c", "-c", "-b", "+a", "-a"],
+        [1, 1, 1]
+      ])
+    })
+  )
+
+  it.live("no child stays paused or ships when the rollback after a move times out", () =>
+    play(function* ({ bank }) {
+      for (const row of rows) bank.slow.set(row, 3000).set("refund", 30_000)
+      yield* boot(
+        Layer.merge(Durable.layer(Batch.implement({ All: allOrders.timeout(1000) })), Durable.layer(orderOf(bank)))
+      )
+      yield* Durable.start(Batch, rows, { id: "b", compensationTimeout: 1500 })
+      yield* Effect.delay(Durable.retry(Batch, "b", { from: { Cancelled: undefined } }), 2000)
+      expect([(yield* batchAfter("5 minutes")).status, yield* Durable.list(Order, { status: "paused" })]).toEqual([
+        "failed",
+        []
+      ])
+      bank.slow.clear()
+      yield* Effect.andThen(Durable.undoAgain(Batch, "b"), Effect.sleep("1 minute"))
+      expect(bank.statement).toEqual(allRefunded)
+    })
+  )
+})
+
+local.describe("refunds that fail while other children are paused", () => {
   const cancelWith = function* (
     bank: Bank,
     refund: (context: Parameters<Bank["refund"]>[0] & { input: string }) => Effect.Effect<void, Down>
@@ -256,7 +259,7 @@ describe("refunds that fail while other children are paused", () => {
   )
 })
 
-describe("children that must go on", () => {
+local.describe("children that must go on", () => {
   const calling = Batch.task(
     "All",
     Workflow.call(Order, () => "a", { Shipped: ({ to }) => to.Done(), Declined: ({ to }) => to.Cancelled() })
@@ -335,7 +338,7 @@ describe("children that must go on", () => {
   )
 })
 
-describe("an order that ships through an in-memory child with nothing to undo", () => {
+local.describe("an order that ships through an in-memory child with nothing to undo", () => {
   class Parcel extends Workflow.define("Parcel")
     .state("Pack", Schema.Void, ["Send"])
     .state("Send", Schema.Void, ["Sent"])

@@ -4,6 +4,7 @@ import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import * as z from "zod"
+import { local, shareOf } from "../../support/shares.ts"
 import { Ledger } from "./Ledger.ts"
 
 const ledger = new Ledger()
@@ -50,12 +51,14 @@ const makeCheckout = (Pay: typeof performed) =>
     { policy: (step) => step.catch(({ to }) => to.Refused()).on({ Cancel: ({ to }) => to.Refused() }) }
   )
 
-it.each([
-  ["succeeds", "lamp", [], "Done", ["lamp", "order of lamp", "payment"]],
-  ["fails beside another write", "piano", [], "Refused", []],
-  ["is cancelled during an activity", "lamp", [{ at: "1 second", signal: "Cancel" }], "Refused", []],
-  ["is cancelled after its activities", "lamp", [{ at: "50 seconds", signal: "Cancel" }], "Refused", []]
-] as const)("a checkout that %s leaves the same rows after any crash", async (_, item, signals, exit, rows) => {
+it.each(
+  shareOf([
+    ["fails beside another write", "piano", [], "Refused", []],
+    ["succeeds", "lamp", [], "Done", ["lamp", "order of lamp", "payment"]],
+    ["is cancelled during an activity", "lamp", [{ at: "1 second", signal: "Cancel" }], "Refused", []],
+    ["is cancelled after its activities", "lamp", [{ at: "50 seconds", signal: "Cancel" }], "Refused", []]
+  ] as const)
+)("a checkout that %s leaves the same rows after any crash", async (_, item, signals, exit, rows) => {
   const report = await Effect.runPromise(
     Testing.crashes(makeCheckout(performed), item, {
       signals,
@@ -68,11 +71,13 @@ it.each([
   for (const { effects } of report.crashes) expect(effects).toEqual(rows)
 })
 
-it("`perform` gives the same graph as the split written by hand", () => {
-  const byHand = Checkout.split("Pay", { card: ({ run }) => insert("payment", run.idempotencyKey) })
-    .policy({ card: (work) => work.retry({ times: 2 }) })
-    .undo({ card: ({ run }) => ledger.removeByKey(run.workKey) })
-    .journal({ card: z.string() })
-    .join(Join.all, ({ to }) => to.Place())
-  expect(JSON.stringify(makeCheckout(performed).graph)).toBe(JSON.stringify(makeCheckout(byHand).graph))
+local.describe("`perform`", () => {
+  it("`perform` gives the same graph as the split written by hand", () => {
+    const byHand = Checkout.split("Pay", { card: ({ run }) => insert("payment", run.idempotencyKey) })
+      .policy({ card: (work) => work.retry({ times: 2 }) })
+      .undo({ card: ({ run }) => ledger.removeByKey(run.workKey) })
+      .journal({ card: z.string() })
+      .join(Join.all, ({ to }) => to.Place())
+    expect(JSON.stringify(makeCheckout(performed).graph)).toBe(JSON.stringify(makeCheckout(byHand).graph))
+  })
 })

@@ -10,6 +10,7 @@ import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
 import { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 import { beside, upUntilStop } from "../beside.ts"
 
@@ -93,10 +94,12 @@ const play = (
     return { calls, end: outcome?.payload ?? status, reason }
   })
 
-describe.each([
-  ["memory", memoryJournal],
-  ["SQLite", sqliteJournal]
-] as const)("unloading idle runs from worker memory (journal: %s)", (_, kind) => {
+describe.each(
+  shareOf([
+    ["memory", memoryJournal],
+    ["SQLite", sqliteJournal]
+  ] as const)
+)("unloading idle runs from worker memory (journal: %s)", (_, kind) => {
   const test = (name: string, body: () => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () =>
       Effect.flatMap(kind, (open) =>
@@ -401,7 +404,7 @@ describe.each([
 })
 
 // The guard ends an execution of the step, and the compensation of that execution is retried in a later call.
-it.effect.each([
+local.it.effect.each([
   ["times out", 1, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.timeout(work, 1000), Effect.never],
   ["retries", 2, <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.retry(work, { times: 1 }), Effect.fail("declined")]
 ] as const)(
@@ -427,7 +430,7 @@ it.effect.each([
     })
 )
 
-describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (disturbance) => {
+local.describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (disturbance) => {
   const through = (layer: Orders, other: Layer.Layer<never> = Layer.empty) =>
     beside(clients(), layer, (up, memory) =>
       Effect.gen(function* () {
@@ -484,46 +487,48 @@ describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)", (di
   )
 })
 
-// Each new process also recovers the parent, which must not delay the child.
-// The child repeats its interrupted step within a second of each restart.
-it.effect("a child workflow resumes promptly after each crash of its worker", () => {
-  const { lines, note } = diary()
-  const parcel = Parcel.implement({
-    Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
-    Arrive: ({ to }) => to.Arrived()
-  })
-  const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
-  const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
-  return beside(clients(), layer, (up) =>
-    Effect.gen(function* () {
-      yield* Durable.start(Order, undefined)
-      for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
-      return lines.length
+local.describe("failed branches and crashed children", () => {
+  // Each new process also recovers the parent, which must not delay the child.
+  // The child repeats its interrupted step within a second of each restart.
+  it.effect("a child workflow resumes promptly after each crash of its worker", () => {
+    const { lines, note } = diary()
+    const parcel = Parcel.implement({
+      Send: ({ to }) => Effect.as(Effect.andThen(note("send"), Effect.sleep("2 seconds")), to.Arrive(0)),
+      Arrive: ({ to }) => to.Arrived()
     })
-  ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+    const Pay = Order.split("Pay", { parcel: parcelOf(1) }).join(Join.all, ({ to }) => to.Ship("lamp"))
+    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), Durable.layer(parcel))
+    return beside(clients(), layer, (up) =>
+      Effect.gen(function* () {
+        yield* Durable.start(Order, undefined)
+        for (let n = 0; n < 3; n++) yield* Effect.scoped(Effect.andThen(up, Effect.sleep("1 second")))
+        return lines.length
+      })
+    ).pipe(Effect.map((sends) => expect(sends).toBe(3)))
+  })
+
+  it.effect("a failed branch's error is encoded before being saved if the journal has a custom codec", () =>
+    Effect.gen(function* () {
+      const stored = yield* yield* memoryJournal
+      const reversed = (text: string) => [...text].reverse().join("")
+      const notes: Array<string | undefined> = []
+      const Pay = Order.split("Pay", { parcel: parcelOf(2), card: () => Effect.fail("card 4242") }).join(
+        Join.allSettled,
+        ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
+      )
+      const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
+      const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
+      const journal = encodedJournal(stored, { encode: reversed, decode: reversed })
+      const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
+      expect(end).toBe("card 4242")
+      expect(notes).toEqual([expect.stringContaining("2424 drac")])
+      expect(notes[0]).not.toContain("4242")
+    })
+  )
 })
 
-it.effect("a failed branch's error is encoded before being saved if the journal has a custom codec", () =>
-  Effect.gen(function* () {
-    const stored = yield* yield* memoryJournal
-    const reversed = (text: string) => [...text].reverse().join("")
-    const notes: Array<string | undefined> = []
-    const Pay = Order.split("Pay", { parcel: parcelOf(2), card: () => Effect.fail("card 4242") }).join(
-      Join.allSettled,
-      ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
-    )
-    const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
-    const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
-    const journal = encodedJournal(stored, { encode: reversed, decode: reversed })
-    const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
-    expect(end).toBe("card 4242")
-    expect(notes).toEqual([expect.stringContaining("2424 drac")])
-    expect(notes[0]).not.toContain("4242")
-  })
-)
-
 // Four of the five `forEach` items have such a compensation, and together they outlast the `timeout` of one call.
-it.effect.each(
+local.it.effect.each(
   (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
   "`Durable.work` attempts all of a run's compensations when some of them are slow and fail (cause of the compensation: $why, retries: $times)",

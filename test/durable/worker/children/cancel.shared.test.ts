@@ -5,6 +5,7 @@ import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
 import { passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { Bank } from "../../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../../hosts.ts"
 
@@ -109,7 +110,7 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
 ]
 
 describe.each(durableHosts)("cancelling a child workflow (worker setup: %s)", (host) => {
-  it.effect.each(cases)(
+  it.effect.each(shareOf(cases))(
     "a parent treats a cancelled child as failed, and does not execute the child again (parent's error handling: %s)",
     ([, pay, result, kept]) =>
       Effect.gen(function* () {
@@ -120,7 +121,7 @@ describe.each(durableHosts)("cancelling a child workflow (worker setup: %s)", (h
   )
 
   // Either the operator skips the compensation, or the compensation fails. The work of all children stays in effect.
-  it.effect.each([{ compensate: false }, { isRefused: true }])(
+  local.it.effect.each([{ compensate: false }, { isRefused: true }])(
     "a parent can complete after an operator cancels its child and the child's compensation is skipped or fails (compensation settings: %o)",
     (how) =>
       Effect.gen(function* () {

@@ -8,6 +8,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
 import { passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { Bank, type Context } from "../../Bank.ts"
 import { durableHosts, serve } from "../../hosts.ts"
 
@@ -140,7 +141,7 @@ const durably = <A, E>(
     (journal) => Effect.provide(test, Layer.provide(Durable.client(Order), journal))
   )
 
-describe.each(["memory", ...durableHosts] as const)(
+describe.each(shareOf([...durableHosts, "memory"] as const))(
   "workflows with rollback turned off (execution mode: %s)",
   (host) => {
     it.effect.each(cases)(
@@ -188,7 +189,7 @@ describe.each(["memory", ...durableHosts] as const)(
   }
 )
 
-it.effect.each([
+local.it.effect.each([
   ["retry", "done", ["card"]],
   ["undoAgain", "failed", []]
 ] as const)(

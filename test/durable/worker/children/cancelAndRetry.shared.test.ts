@@ -8,6 +8,7 @@ import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { untyped } from "../../../support/loose.ts"
 import { passing } from "../../../support/processes.ts"
+import { hasLocal, shareOf } from "../../../support/shares.ts"
 import { Bank } from "../../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../../hosts.ts"
 
@@ -194,7 +195,7 @@ const stories: ReadonlyArray<readonly [what: string, story: Story, status: strin
 ]
 
 describe.each(durableHosts)("retries after a child's cancellation (worker setup: %s)", (host) => {
-  it.effect.each(stories)(
+  it.effect.each(shareOf(stories))(
     "a cancelled child executes again only when an operator retries a run that failed with that child's cancellation (kind of retry: %s)",
     ([, story, status, kept]) =>
       Effect.gen(function* () {
@@ -206,12 +207,13 @@ describe.each(durableHosts)("retries after a child's cancellation (worker setup:
   )
 
   // An operator retries the grandparent, which then passes the parent a different input than the first time.
-  it.effect("a parent becomes blocked if a retry of the grandparent changes the parent's input", () =>
-    Effect.gen(function* () {
-      const bank = new Bank()
-      const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!
-      assert.strictEqual(batch!.status, "blocked")
-      assert.include(batch!.reason, "is about to call a child workflow whose earlier run")
-    })
-  )
+  if (hasLocal)
+    it.effect("a parent becomes blocked if a retry of the grandparent changes the parent's input", () =>
+      Effect.gen(function* () {
+        const bank = new Bank()
+        const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!
+        assert.strictEqual(batch!.status, "blocked")
+        assert.include(batch!.reason, "is about to call a child workflow whose earlier run")
+      })
+    )
 })

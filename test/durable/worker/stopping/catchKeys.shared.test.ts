@@ -4,6 +4,7 @@ import { Effect, Layer, Schema, Struct } from "effect"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { keepUp } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { abruptly, Bank, boot, Down, everySecond, play } from "./business.ts"
 
 class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
@@ -118,7 +119,7 @@ const untilRequest = (bank: Bank, to: string, count = 1) =>
   Effect.repeat(Effect.sleep(100), { until: () => bank.timesOf(to).length >= count })
 const voucherKeys = ({ calls }: Bank) => new Set(calls.flatMap(({ key, to }) => (to === "voucher" ? key : []))).size
 
-describe.each(Struct.keys(sales(new Bank())))(
+describe.each(shareOf(Struct.keys(sales(new Bank()))))(
   "a catch that sends a voucher after an undo (failed work: %s)",
   (form) => {
     const layerOf = (bank: Bank) => workersOf(bank, Sale.implement({ Charge: sales(bank)[form] }))
@@ -195,7 +196,7 @@ const releases = (bank: Bank) => {
   }
 }
 
-describe.each(["task", "item"] as const)(
+describe.each(shareOf(["task", "item"] as const))(
   "a deploy that changes the policies around a catch (failed work: %s)",
   (form) => {
     const deploys = (["timeout", "guard and retry", "outer policies", "more catches"] as const).flatMap((other) => [
@@ -221,7 +222,7 @@ describe.each(["task", "item"] as const)(
   }
 )
 
-describe("a stored failure ends with its catch", () => {
+local.describe("a stored failure ends with its catch", () => {
   it.live("an operator's retry after a failed catch starts with the charge", () =>
     play(function* ({ bank }) {
       bank.down.add("voucher")
@@ -257,7 +258,7 @@ describe("a stored failure ends with its catch", () => {
   )
 })
 
-describe("a crash in a catch of `Workflow.define`", () => {
+local.describe("a crash in a catch of `Workflow.define`", () => {
   const startGift = asClient(Durable.start(Gift, undefined, { id: "c" }))
   const giftLater = asClient(Effect.delay(Durable.get(Gift, "c"), "2 minutes"))
   class HttpError extends Error {}

@@ -6,6 +6,7 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 
 const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
 const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
@@ -159,7 +160,7 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) => {
+describe.each(shareOf(kinds))("steps with a hung Promise (kind of step: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
     "a run's `stalled` field is set while a hung Promise keeps the run from ending (status once the Promise resolves: %s)",
     (status) =>
@@ -189,7 +190,7 @@ describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) =>
   )
 })
 
-describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
+describe.each(shareOf([...kinds, "Limited", "Undo", "ChildUndo"] as const))(
   "shutting down during a hung step (kind of step: '%s')",
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
@@ -215,7 +216,7 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   }
 )
 
-describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
+describe.each(shareOf(kinds))("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
   // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
     "a cancelled or timed-out run lists its hung step in `Durable.toUndo` for an operator to check (how the run ends: %s)",
@@ -251,77 +252,79 @@ describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kin
   )
 })
 
-// The step hangs, and a shutdown abandons it. Nobody knows whether it took effect, so an operator must check it.
-it.effect("a restarted run fails if a signal handler leaves the state before a hung step can be repeated", () =>
-  Effect.gen(function* () {
-    const { answer, asClient, boot, get, seen } = yield* started("Left")
-    yield* Effect.andThen((yield* boot).close, pass(2))
-    yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
-    yield* boot
-    answer()
-    yield* pass(1)
-    expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
-  })
-)
-
-// A shutdown abandons the step while its Promise is hung.
-it.effect.each([
-  ["it loses a `Join.any` race", "Race", "failed"],
-  ["it succeeds on a retry", "Busy", "done"],
-  ["it fails and a `catch` handles the error", "Caught", "failed"]
-] as const)(
-  "a run completes if its hung step succeeds after a restart, and otherwise fails (result of the repeated step: %s)",
-  ([, kind, status]) =>
+local.describe("restarts and shutdowns with a hung step", () => {
+  // The step hangs, and a shutdown abandons it. Nobody knows whether it took effect, so an operator must check it.
+  it.effect("a restarted run fails if a signal handler leaves the state before a hung step can be repeated", () =>
     Effect.gen(function* () {
-      const { answer, boot, get, seen } = yield* started(kind)
+      const { answer, asClient, boot, get, seen } = yield* started("Left")
       yield* Effect.andThen((yield* boot).close, pass(2))
+      yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
+      yield* boot
       answer()
-      yield* Effect.andThen(boot, pass(1))
-      expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
-      if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
+      yield* pass(1)
+      expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
     })
-)
+  )
 
-it.effect("restarting a worker clears the `stalled` field of a run that was waiting for a hung Promise", () =>
-  Effect.gen(function* () {
-    const { boot, get } = yield* started("Limited")
-    const { close } = yield* boot
-    yield* pass(4)
-    expect((yield* get).stalled).toEqual(waits)
-    yield* Effect.all([close, pass(2), boot])
-    expect(yield* get).toMatchObject({ status: "running", stalled: undefined })
-  })
-)
+  // A shutdown abandons the step while its Promise is hung.
+  it.effect.each([
+    ["it loses a `Join.any` race", "Race", "failed"],
+    ["it succeeds on a retry", "Busy", "done"],
+    ["it fails and a `catch` handles the error", "Caught", "failed"]
+  ] as const)(
+    "a run completes if its hung step succeeds after a restart, and otherwise fails (result of the repeated step: %s)",
+    ([, kind, status]) =>
+      Effect.gen(function* () {
+        const { answer, boot, get, seen } = yield* started(kind)
+        yield* Effect.andThen((yield* boot).close, pass(2))
+        answer()
+        yield* Effect.andThen(boot, pass(1))
+        expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
+        if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
+      })
+  )
 
-it.effect("a process whose shutdown is held up by a slow finalizer logs a warning that names the run", () =>
-  Effect.gen(function* () {
-    const { boot, seen } = yield* started("Finalizer")
-    const closing = yield* (yield* boot).close
-    yield* pass(6)
-    expect([closing.pollUnsafe(), seen.warnings]).toEqual([
-      undefined,
-      [expect.stringContaining("cannot stop yet: run 'o-1'")]
-    ])
-    yield* pass(2)
-    expect(closing.pollUnsafe()).toEqual(Exit.void)
-  })
-)
-
-it.effect(
-  "an in-memory run logs a warning if a timed-out step's Promise is still pending, and compensates the step when the Promise later resolves",
-  () =>
+  it.effect("restarting a worker clears the `stalled` field of a run that was waiting for a hung Promise", () =>
     Effect.gen(function* () {
-      const { answer, order, seen, services } = program()
-      const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
-      yield* pass(5)
-      answer()
-      yield* Fiber.join(running)
-      expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
+      const { boot, get } = yield* started("Limited")
+      const { close } = yield* boot
+      yield* pass(4)
+      expect((yield* get).stalled).toEqual(waits)
+      yield* Effect.all([close, pass(2), boot])
+      expect(yield* get).toMatchObject({ status: "running", stalled: undefined })
     })
-)
+  )
+
+  it.effect("a process whose shutdown is held up by a slow finalizer logs a warning that names the run", () =>
+    Effect.gen(function* () {
+      const { boot, seen } = yield* started("Finalizer")
+      const closing = yield* (yield* boot).close
+      yield* pass(6)
+      expect([closing.pollUnsafe(), seen.warnings]).toEqual([
+        undefined,
+        [expect.stringContaining("cannot stop yet: run 'o-1'")]
+      ])
+      yield* pass(2)
+      expect(closing.pollUnsafe()).toEqual(Exit.void)
+    })
+  )
+
+  it.effect(
+    "an in-memory run logs a warning if a timed-out step's Promise is still pending, and compensates the step when the Promise later resolves",
+    () =>
+      Effect.gen(function* () {
+        const { answer, order, seen, services } = program()
+        const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
+        yield* pass(5)
+        answer()
+        yield* Fiber.join(running)
+        expect(seen).toMatchObject({ refunds: 1, warnings: [waits] })
+      })
+  )
+})
 
 // A process shuts down while the step's Promise is hung. Each step has an `unfinished` compensation.
-describe("compensation of hung steps after shutdown", () => {
+local.describe("compensation of hung steps after shutdown", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])

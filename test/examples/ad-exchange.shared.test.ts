@@ -25,6 +25,7 @@ import { readSvg } from "../observe/diagram/read.ts"
 import { readTimeline } from "../observe/timeline/read.ts"
 import { blocksOf } from "../support/blocks.ts"
 import { long } from "../support/long.ts"
+import { hasLocal, local, system } from "../support/shares.ts"
 
 const example = fileURLToPath(new URL("../../examples/ad-exchange/", import.meta.url))
 const samples = (await readdir(`${example}openrtb`)).toSorted().map((file) => `${example}openrtb/${file}`)
@@ -81,7 +82,7 @@ const endingAt = <A, E, R>(millis: number, step: Effect.Effect<A, E, R>) =>
     return yield* Fiber.join(fiber)
   })
 
-describe("the ad exchange's states", () => {
+local.describe("the ad exchange's states", () => {
   it("the workflow's error type is `never`, because every failure is turned into a transition", () => {
     expectTypeOf<Workflow.Error<typeof adExchange>>().toEqualTypeOf<never>()
   })
@@ -467,7 +468,7 @@ const trade = Effect.fnUntraced(function* (files: ReadonlyArray<string>) {
   return { rows: yield* Fiber.join(running), printed }
 })
 
-describe("auctions against simulated bidders", () => {
+local.describe("auctions against simulated bidders", () => {
   it.effect("each sample request is sold to the best bidder that answers in time, and the bidders are notified", () =>
     Effect.gen(function* () {
       const { printed, rows } = yield* trade(samples)
@@ -573,103 +574,106 @@ describe("the command-line program", { timeout: timeoutMillis }, () => {
       )
     })
 
-  it("the program runs all sample requests if it is given no arguments", async () => {
-    const { code, out } = await run([])
-    expect(code).toBe(0)
-    for (const file of samples) expect(out).toMatch(new RegExp(`'${basename(file)}' +│ '(Filled|NoFill)'`))
-    expect(out.split("\n").filter((line) => line.length > 120)).toEqual([])
-    // The timeline of the last run, which shows the names of the partners.
-    const [, timeline = ""] = out.split("\n6.3.6_native_ad.json\n")
-    expect(timeline).toMatch(/^ +0 ms +\d.*\nAdExchange .* (Filled|NoFill)\n/)
-    for (const late of ["Slowpoke", "Sleeper"])
-      expect(timeline).toMatch(new RegExp(`    ${late} +/+ +[\\d.]+ m?s  interrupted\n`))
-  })
-
-  it("the output fits into 120 columns, even with a long file name and many impressions", async () => {
-    const many = join(directory, `${"long-".repeat(9)}name.json`)
-    const impressions = Array.from({ length: 20 }, (_, i) => imp(String(i)))
-    await writeFile(many, JSON.stringify({ id: "many", site, imp: impressions }))
-    const malformed = join(directory, "empty.json")
-    await writeFile(malformed, JSON.stringify({ id: 1, at: 3 }))
-    const { out } = await run([samples[4]!, many, malformed])
-    expect(out).toMatch(/'long-long.*…' +│ '(Filled|NoFill)'/)
-    // The user's own paths are printed unbroken, so that they can be copied.
-    const lines = out.split("\n").filter((line) => ![samples[4], many, malformed].includes(line))
-    expect(lines.filter((line) => line.length > 120)).toEqual([])
-  })
-
-  long.it("`--pictures` writes a diagram and a timeline of every run into the given folder", async () => {
-    const folder = join(directory, "some", "pictures")
-    const unsold = join(directory, "unsold.json")
-    await writeFile(unsold, JSON.stringify({ id: "own", site, imp: [imp("1", { bidfloor: 1_000 })] }))
-    const { code } = await run(["--pictures", folder, ...samples.slice(0, 2), unsold])
-    expect(code).toBe(0)
-    expect((await readdir(folder)).toSorted()).toEqual([
-      "6.3.1_simple_banner.diagram.svg",
-      "6.3.1_simple_banner.timeline.svg",
-      "6.3.2_expandable_creative.diagram.svg",
-      "6.3.2_expandable_creative.timeline.svg",
-      "unsold.diagram.svg",
-      "unsold.timeline.svg"
-    ])
-    const read = (file: string) => readFile(join(folder, file), "utf8")
-    const { lanes } = readTimeline(await read("6.3.1_simple_banner.timeline.svg"))
-    const notes = new Map(lanes.map(({ label, notes }) => [label, notes]))
-    expect([notes.get("Slowpoke"), notes.get("Sleeper")]).toEqual(["interrupted", "interrupted"])
-    const { edges, nodes } = readSvg(await read("unsold.diagram.svg"))
-    expect(nodes.find(({ id }) => id === "RequestBids")!.lines.join(" ")).toMatch(/Slowpoke, Sleeper interrupted$/)
-    expect(edges.filter(({ taken }) => taken).map(({ title }) => title)).toContain("TrackError->NoFill")
-  })
-
-  it.each([
-    [["--bogus"], "Unrecognized flag: --bogus"],
-    [["--pictures", `${example}main.ts`], `No pictures can be written to ${example}main.ts: `]
-  ])(
-    "the program reports invalid arguments without a stack trace, and exits with code 1 (arguments: %j)",
-    async (args, text) => {
-      const { code, err, out } = await run(args)
-      expect(code).toBe(1)
-      expect(out + err).toContain(text)
-      expect(out + err).not.toMatch(/^\s+at /m)
-    }
-  )
-
-  long.it("the program exits without an error if its output pipe is closed early", async () => {
-    const child = spawn(process.execPath, argumentsOf([]), { stdio: ["ignore", "pipe", "pipe"] })
-    let err = ""
-    child.stderr.on("data", (chunk) => {
-      err += chunk
+  if (hasLocal)
+    it("the program runs all sample requests if it is given no arguments", async () => {
+      const { code, out } = await run([])
+      expect(code).toBe(0)
+      for (const file of samples) expect(out).toMatch(new RegExp(`'${basename(file)}' +│ '(Filled|NoFill)'`))
+      expect(out.split("\n").filter((line) => line.length > 120)).toEqual([])
+      // The timeline of the last run, which shows the names of the partners.
+      const [, timeline = ""] = out.split("\n6.3.6_native_ad.json\n")
+      expect(timeline).toMatch(/^ +0 ms +\d.*\nAdExchange .* (Filled|NoFill)\n/)
+      for (const late of ["Slowpoke", "Sleeper"])
+        expect(timeline).toMatch(new RegExp(`    ${late} +/+ +[\\d.]+ m?s  interrupted\n`))
     })
-    child.stdout.once("data", () => child.stdout.destroy())
-    expect(await once(child, "close")).toEqual([0, null])
-    expect(err).toBe("")
-  })
 
-  it("the program reports each malformed file and its invalid field, runs the other files, and exits with code 1", async () => {
-    const request = { id: "own", site: { id: "102855" }, imp: [{ id: "1", banner: {} }] }
-    const files = {
-      "field.json": JSON.stringify({ ...request, at: 3, imp: [imp("1", { bidfloor: "free" })] }),
-      "syntax.json": '{ "id": ',
-      "blocked.json": JSON.stringify({ ...request, site: { id: "4711" } }),
-      "own.json": JSON.stringify(request)
-    }
-    for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text)
-    const paths = [...Object.keys(files), "missing.json"].map((name) => join(directory, name))
-    const { code, err, out } = await run(paths)
-    expect(code).toBe(1)
-    expect(err.split("\n")).toEqual([
-      `${join(directory, "field.json")} is no bid request: Expected number | null at ["imp"][0]["bidfloor"]; Expected 1, 2 or at least 500 at ["at"]`,
-      `${join(directory, "syntax.json")} is no bid request: No JSON: it ends too early at line 1, column 9`,
-      expect.stringContaining(`${join(directory, "missing.json")} is no bid request: `),
-      ""
-    ])
-    const outcomes = [...out.matchAll(/'(\w+\.json)' +│ '(\w+)'/g)].map(([, name, outcome]) => [name, outcome])
-    expect(outcomes).toEqual([
-      ["field.json", "malformed"],
-      ["syntax.json", "malformed"],
-      ["blocked.json", "Invalid"],
-      ["own.json", expect.stringMatching(/^(Filled|NoFill)$/)],
-      ["missing.json", "malformed"]
-    ])
+  system.describe("unusual arguments and files", () => {
+    it("the output fits into 120 columns, even with a long file name and many impressions", async () => {
+      const many = join(directory, `${"long-".repeat(9)}name.json`)
+      const impressions = Array.from({ length: 20 }, (_, i) => imp(String(i)))
+      await writeFile(many, JSON.stringify({ id: "many", site, imp: impressions }))
+      const malformed = join(directory, "empty.json")
+      await writeFile(malformed, JSON.stringify({ id: 1, at: 3 }))
+      const { out } = await run([samples[4]!, many, malformed])
+      expect(out).toMatch(/'long-long.*…' +│ '(Filled|NoFill)'/)
+      // The user's own paths are printed unbroken, so that they can be copied.
+      const lines = out.split("\n").filter((line) => ![samples[4], many, malformed].includes(line))
+      expect(lines.filter((line) => line.length > 120)).toEqual([])
+    })
+
+    long.it("`--pictures` writes a diagram and a timeline of every run into the given folder", async () => {
+      const folder = join(directory, "some", "pictures")
+      const unsold = join(directory, "unsold.json")
+      await writeFile(unsold, JSON.stringify({ id: "own", site, imp: [imp("1", { bidfloor: 1_000 })] }))
+      const { code } = await run(["--pictures", folder, ...samples.slice(0, 2), unsold])
+      expect(code).toBe(0)
+      expect((await readdir(folder)).toSorted()).toEqual([
+        "6.3.1_simple_banner.diagram.svg",
+        "6.3.1_simple_banner.timeline.svg",
+        "6.3.2_expandable_creative.diagram.svg",
+        "6.3.2_expandable_creative.timeline.svg",
+        "unsold.diagram.svg",
+        "unsold.timeline.svg"
+      ])
+      const read = (file: string) => readFile(join(folder, file), "utf8")
+      const { lanes } = readTimeline(await read("6.3.1_simple_banner.timeline.svg"))
+      const notes = new Map(lanes.map(({ label, notes }) => [label, notes]))
+      expect([notes.get("Slowpoke"), notes.get("Sleeper")]).toEqual(["interrupted", "interrupted"])
+      const { edges, nodes } = readSvg(await read("unsold.diagram.svg"))
+      expect(nodes.find(({ id }) => id === "RequestBids")!.lines.join(" ")).toMatch(/Slowpoke, Sleeper interrupted$/)
+      expect(edges.filter(({ taken }) => taken).map(({ title }) => title)).toContain("TrackError->NoFill")
+    })
+
+    it.each([
+      [["--bogus"], "Unrecognized flag: --bogus"],
+      [["--pictures", `${example}main.ts`], `No pictures can be written to ${example}main.ts: `]
+    ])(
+      "the program reports invalid arguments without a stack trace, and exits with code 1 (arguments: %j)",
+      async (args, text) => {
+        const { code, err, out } = await run(args)
+        expect(code).toBe(1)
+        expect(out + err).toContain(text)
+        expect(out + err).not.toMatch(/^\s+at /m)
+      }
+    )
+
+    long.it("the program exits without an error if its output pipe is closed early", async () => {
+      const child = spawn(process.execPath, argumentsOf([]), { stdio: ["ignore", "pipe", "pipe"] })
+      let err = ""
+      child.stderr.on("data", (chunk) => {
+        err += chunk
+      })
+      child.stdout.once("data", () => child.stdout.destroy())
+      expect(await once(child, "close")).toEqual([0, null])
+      expect(err).toBe("")
+    })
+
+    it("the program reports each malformed file and its invalid field, runs the other files, and exits with code 1", async () => {
+      const request = { id: "own", site: { id: "102855" }, imp: [{ id: "1", banner: {} }] }
+      const files = {
+        "field.json": JSON.stringify({ ...request, at: 3, imp: [imp("1", { bidfloor: "free" })] }),
+        "syntax.json": '{ "id": ',
+        "blocked.json": JSON.stringify({ ...request, site: { id: "4711" } }),
+        "own.json": JSON.stringify(request)
+      }
+      for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text)
+      const paths = [...Object.keys(files), "missing.json"].map((name) => join(directory, name))
+      const { code, err, out } = await run(paths)
+      expect(code).toBe(1)
+      expect(err.split("\n")).toEqual([
+        `${join(directory, "field.json")} is no bid request: Expected number | null at ["imp"][0]["bidfloor"]; Expected 1, 2 or at least 500 at ["at"]`,
+        `${join(directory, "syntax.json")} is no bid request: No JSON: it ends too early at line 1, column 9`,
+        expect.stringContaining(`${join(directory, "missing.json")} is no bid request: `),
+        ""
+      ])
+      const outcomes = [...out.matchAll(/'(\w+\.json)' +│ '(\w+)'/g)].map(([, name, outcome]) => [name, outcome])
+      expect(outcomes).toEqual([
+        ["field.json", "malformed"],
+        ["syntax.json", "malformed"],
+        ["blocked.json", "Invalid"],
+        ["own.json", expect.stringMatching(/^(Filled|NoFill)$/)],
+        ["missing.json", "malformed"]
+      ])
+    })
   })
 })

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { local, shareOf } from "../../../support/shares.ts"
 import { boot } from "./business.ts"
 import {
   allSales,
@@ -27,7 +28,7 @@ import {
 
 const sendCancel = Durable.signal(Cart, "c", { signal: "Cancel" })
 
-describe.each(outages)("a parent gives up, and its child becomes due later, both during %s", (outage) => {
+describe.each(shareOf(outages))("a parent gives up, and its child becomes due later, both during %s", (outage) => {
   it.live.each(
     Struct.keys(impatientCarts).flatMap((by) => (["Ship", "ShipFinal"] as const).map((via) => ({ by, via })))
   )("the child is refunded, and does not ship (by: $by, state: $via)", ({ by, via }) =>
@@ -70,65 +71,69 @@ describe.each(outages)("a parent gives up, and its child becomes due later, both
   )
 })
 
-it.live("a loser does not ship if the winner ended during a shutdown", () =>
-  playFamily(function* (world) {
-    world.bank.slow.set("parcel a", 10_000)
-    yield* Durable.start(Cart, [line("a"), line("b", 30), line("c", 30, "ShipFinal")], { id: "c" })
-    yield* serveExcept(world, Cart.implement({ Buy: eachSale().join(Join.any, done) }), "a shutdown", [8, 60])
-    expect(yield* resultOf(world.bank)).toEqual(["Done", "a", "parcel a"])
-  })
-)
+local.describe("children that must not overtake their parents", () => {
+  it.live("a loser does not ship if the winner ended during a shutdown", () =>
+    playFamily(function* (world) {
+      world.bank.slow.set("parcel a", 10_000)
+      yield* Durable.start(Cart, [line("a"), line("b", 30), line("c", 30, "ShipFinal")], { id: "c" })
+      yield* serveExcept(world, Cart.implement({ Buy: eachSale().join(Join.any, done) }), "a shutdown", [8, 60])
+      expect(yield* resultOf(world.bank)).toEqual(["Done", "a", "parcel a"])
+    })
+  )
 
-it.live("a child waits for a parent whose worker is full", () =>
-  playFamily(function* ({ bank }) {
-    const cart = Cart.implement({ Buy: oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(9000), to.GaveUp()) }) })
-    yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(cart, { concurrency: 1 })))
-    yield* Durable.start(Cart, [line("a", 105)], { id: "c" })
-    yield* Durable.start(Cart, [line("b", 999)], { id: "other" })
-    yield* Effect.all([
-      untilSecond(100),
-      Durable.signal(Cart, "other", { signal: "Cancel" }),
-      untilSecond(101),
-      sendCancel
-    ])
-    expect(yield* resultOf(bank)).toEqual(["GaveUp"])
-  })
-)
-
-it.live.each([
-  { busySeconds: 20, givesUp: true, parcels: [] },
-  { busySeconds: 20, givesUp: false, parcels: [110] },
-  { busySeconds: 99, givesUp: false, parcels: [130] }
-])(
-  "a child waits up to 30 seconds for a timer behind a full worker (busy: $busySeconds s, the timer gives up: $givesUp)",
-  ({ busySeconds, givesUp, parcels }) =>
+  it.live("a child waits for a parent whose worker is full", () =>
     playFamily(function* ({ bank }) {
-      const Buy = oneSale
-        .on({ Cancel: ({ to }) => Effect.as(Effect.sleep(busySeconds * 1000), to.GaveUp()) })
-        .after(100_000, ({ stay, to }) => (givesUp ? to.GaveUp() : stay()))
-      yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 })))
+      const cart = Cart.implement({
+        Buy: oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(9000), to.GaveUp()) })
+      })
+      yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(cart, { concurrency: 1 })))
       yield* Durable.start(Cart, [line("a", 105)], { id: "c" })
       yield* Durable.start(Cart, [line("b", 999)], { id: "other" })
-      yield* Effect.all([untilSecond(90), Durable.signal(Cart, "other", { signal: "Cancel" }), untilSecond(200)])
-      expect(bank.timesOf("parcel a").map((millis) => Math.round(millis / 10_000) * 10)).toEqual(parcels)
+      yield* Effect.all([
+        untilSecond(100),
+        Durable.signal(Cart, "other", { signal: "Cancel" }),
+        untilSecond(101),
+        sendCancel
+      ])
+      expect(yield* resultOf(bank)).toEqual(["GaveUp"])
     })
-)
+  )
 
-it.live("no child ships while a backlog of cancelled parents takes several calls of `work`", () =>
-  playFamily(function* ({ bank }) {
-    const Buy = oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(1000), to.GaveUp()) })
-    const both = Layer.provide(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 }), salesOf(bank))
-    const ids = [..."abcdefghijkl"]
-    yield* Effect.forEach(ids, (id) => Durable.start(Cart, [line(id, 30)], { id }))
-    yield* Durable.work(both)
-    yield* Effect.forEach(ids, (id) => Durable.signal(Cart, id, { signal: "Cancel" }))
-    for (const second of [60, 120, 180, 240])
-      yield* Effect.andThen(untilSecond(second), Durable.work(both, { timeout: 10_000 }))
-    expect(bank.statement.toSorted()).toEqual(ids.flatMap((id) => [`+${id}`, `-${id}`]).sort())
-  })
-)
+  it.live.each([
+    { busySeconds: 20, givesUp: true, parcels: [] },
+    { busySeconds: 20, givesUp: false, parcels: [110] },
+    { busySeconds: 99, givesUp: false, parcels: [130] }
+  ])(
+    "a child waits up to 30 seconds for a timer behind a full worker (busy: $busySeconds s, the timer gives up: $givesUp)",
+    ({ busySeconds, givesUp, parcels }) =>
+      playFamily(function* ({ bank }) {
+        const Buy = oneSale
+          .on({ Cancel: ({ to }) => Effect.as(Effect.sleep(busySeconds * 1000), to.GaveUp()) })
+          .after(100_000, ({ stay, to }) => (givesUp ? to.GaveUp() : stay()))
+        yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 })))
+        yield* Durable.start(Cart, [line("a", 105)], { id: "c" })
+        yield* Durable.start(Cart, [line("b", 999)], { id: "other" })
+        yield* Effect.all([untilSecond(90), Durable.signal(Cart, "other", { signal: "Cancel" }), untilSecond(200)])
+        expect(bank.timesOf("parcel a").map((millis) => Math.round(millis / 10_000) * 10)).toEqual(parcels)
+      })
+  )
 
-describe("children that must go on", () => {
+  it.live("no child ships while a backlog of cancelled parents takes several calls of `work`", () =>
+    playFamily(function* ({ bank }) {
+      const Buy = oneSale.on({ Cancel: ({ to }) => Effect.as(Effect.sleep(1000), to.GaveUp()) })
+      const both = Layer.provide(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 }), salesOf(bank))
+      const ids = [..."abcdefghijkl"]
+      yield* Effect.forEach(ids, (id) => Durable.start(Cart, [line(id, 30)], { id }))
+      yield* Durable.work(both)
+      yield* Effect.forEach(ids, (id) => Durable.signal(Cart, id, { signal: "Cancel" }))
+      for (const second of [60, 120, 180, 240])
+        yield* Effect.andThen(untilSecond(second), Durable.work(both, { timeout: 10_000 }))
+      expect(bank.statement.toSorted()).toEqual(ids.flatMap((id) => [`+${id}`, `-${id}`]).sort())
+    })
+  )
+})
+
+local.describe("children that must go on", () => {
   const reminding = Cart.implement({ Buy: oneSale.after(5000, ({ stay }) => stay.after(5000)) })
   const slowToStay = Cart.implement({
     Buy: allSales.on({ Cancel: ({ stay }) => Effect.as(Effect.sleep(100_000), stay()) })

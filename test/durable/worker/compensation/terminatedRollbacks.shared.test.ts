@@ -8,6 +8,7 @@ import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { Bank } from "../../Bank.ts"
 import { durableHosts, serve } from "../../hosts.ts"
 
@@ -107,7 +108,7 @@ describe.each(durableHosts)("terminating a run during a compensation (worker set
       )
     }).pipe(passing)
 
-  it.effect.each(cases)(
+  it.effect.each(shareOf(cases))(
     "an operator can later finish the compensation by calling `Durable.undoAgain` (work being compensated: %s)",
     ([, pay, child]) =>
       Effect.gen(function* () {
@@ -123,7 +124,7 @@ describe.each(durableHosts)("terminating a run during a compensation (worker set
   )
 
   // The operator terminates the child, and then calls `Durable.undoAgain` on the parent.
-  it.effect.each(["fine", "declined"])(
+  local.it.effect.each(["fine", "declined"])(
     "an operator can finish a terminated child's compensation by resuming the parent's rollback (child's input: %s)",
     (input) =>
       Effect.gen(function* () {
@@ -165,7 +166,7 @@ describe("terminating runs without a permanent worker", () => {
       return yield* Effect.provide(Effect.andThen(hour, owes(bank, id)), Layer.provide(process, journal))
     }).pipe(passing)
 
-  it.effect.each(cases.filter(([, , child]) => child === undefined))(
+  it.effect.each(shareOf(cases.filter(([, , child]) => child === undefined)))(
     "a terminated run can still be compensated after a worker comes back online (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
@@ -175,7 +176,7 @@ describe("terminating runs without a permanent worker", () => {
   )
 
   // There is no permanent worker. `Durable.work` is called every ten minutes instead.
-  it.effect.each(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise")))(
+  it.effect.each(shareOf(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise"))))(
     "a periodically started worker can compensate a terminated run (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
@@ -194,7 +195,7 @@ describe("terminating runs without a permanent worker", () => {
 
   // The worker with the incompatible version is the one that handles the termination.
   // The deploy is then reverted, and an operator resumes the compensation.
-  it.effect.each(cases.slice(0, 2))(
+  local.it.effect.each(cases.slice(0, 2))(
     "deploying an incompatible workflow version does not lose a terminated run's pending compensations (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
