@@ -1,6 +1,7 @@
 /** Compiles and runs the code of "Add Sluice to your application" with the real frameworks and PostgreSQL. */
 import { spawn } from "node:child_process"
-import { readFileSync, rmSync } from "node:fs"
+import { mkdtempSync, readFileSync, realpathSync, renameSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import pg from "pg"
@@ -14,12 +15,21 @@ import { freePort } from "../support/ports.ts"
 const page = readFileSync(join(import.meta.dirname, "../../docs/production/frameworks.md"), "utf8")
 const files = Object.fromEntries(blocksOf("page", page).map(({ code }) => [code[0]!.slice(3), code.join("\n")]))
 
-const insertAfter = (name: string, anchor: string, code: string): Record<string, string> => {
-  expect(files[name]).toContain(anchor)
-  return { [name]: files[name]!.replace(anchor, `${anchor}\n${code}`) }
-}
+/** Returns a file of the page, with each key of `changes` replaced by its value, in which `$&` stands for the key. */
+const edited = (name: string, changes: Readonly<Record<string, string>>): string =>
+  Object.entries(changes).reduce((code, [before, after]) => {
+    expect(code).toContain(before)
+    return code.replace(before, after)
+  }, files[name]!)
 
-/** What an existing application adds to the recipes: a login, a slow connection, and further body parsers. */
+const insertAfter = (name: string, anchor: string, code: string): Record<string, string> => ({
+  [name]: edited(name, { [anchor]: `$&\n${code}` })
+})
+
+/**
+ * What an existing application adds to the recipes: a login, a slow connection, further body parsers, a signal whose
+ * payload is a string, and other arrangements of NestJS's modules.
+ */
 const applicationFiles = (): Record<string, string> => ({
   "login.ts": `export const isOperator = async (cookie?: string | null) => cookie === "session=operator"`,
   ...insertAfter("database.ts", "async connect() {", "await new Promise((resolve) => setTimeout(resolve, 500))"),
@@ -32,6 +42,32 @@ const applicationFiles = (): Record<string, string> => ({
       await next()
     })`
   ),
+  "shop.ts": edited("shop.ts", {
+    '.state("Record"': '.signal("Signature", z.string())$&',
+    "{ Approval:": "{ Signature: ({ payload, signal, to }) => to.Accepted({ ...payload, by: signal }), Approval:",
+    "endpoints: [": '$&"signals", '
+  }),
+  "nestGlobal.ts": edited("nest.ts", {
+    "import { All,": "$& Global,",
+    "@Module({ imports: [DatabaseModule], providers: [ShopService],": `
+      @Global() $& exports: [ShopService] })
+      class ShopModule {}
+      @Module({ imports: [ShopModule],`
+  }),
+  "nestEarly.ts": edited("nest.ts", { onApplicationShutdown: "onModuleDestroy" }),
+  "transaction.ts": `
+    import { Database } from "./database.ts"
+    const database = new Database()
+    await database.connect()
+    const client = await database.pool.connect()
+    const ended = new Promise((resolve) => client.once("end", resolve))
+    const { rows } = await client.query("select pg_backend_pid() as pid")
+    await client.query("begin")
+    await database.pool.query("select pg_terminate_backend($1)", [rows[0].pid])
+    await ended
+    console.log(await client.query("commit").catch(() => "The commit failed"))
+    client.release()
+    await database.disconnect()`,
   "enqueue.ts": `
     import * as PostgresJournal from "sluice/durable/postgres"
     import { open } from "sluice/promise"
@@ -50,9 +86,15 @@ const commands = {
   Fastify: ["dist/fastify.js"],
   NestJS: ["dist/nest.js"],
   Hono: ["dist/hono.js"],
-  "Next.js": [next, "start", "--hostname", "127.0.0.1"]
+  "Next.js": [next, "start", "--hostname", "127.0.0.1"],
+  "Next.js with standalone output": ["../standalone/server.js"]
+}
+const nestVariants = {
+  "NestJS with Sluice in a global module": ["dist/nestGlobal.js"],
+  "NestJS with an imported service that disconnects in `onModuleDestroy`": ["dist/nestEarly.js"]
 }
 
+let root: string
 let cwd: string
 let postgres: Server
 let pool: pg.Pool
@@ -61,15 +103,19 @@ const disconnections: Array<Promise<void>> = []
 let env: NodeJS.ProcessEnv
 
 beforeAll(async () => {
-  cwd = await installApplication([inject("packed"), ...packages.split(/\s+/)])
+  root = realpathSync(mkdtempSync(join(tmpdir(), "sluice-frameworks-")))
+  cwd = join(root, "application")
+  renameSync(await installApplication([inject("packed"), ...packages.split(/\s+/)]), cwd)
   postgres = await startServer()
   pool = new pg.Pool({ connectionString: postgres.url })
+  pool.on("error", () => {}) // Some tests restart the server.
   pool.on("connect", (client) => disconnections.push(new Promise((resolve) => client.once("end", resolve))))
   await pool.query("create table prices as select 'lamp' as item, 900 as cents")
   await pool.query("create table sales (id text primary key, cents int)")
   env = {
     ...process.env,
     DATABASE_URL: postgres.url,
+    HOSTNAME: "127.0.0.1",
     NEXT_MANUAL_SIG_HANDLE: "true",
     NEXT_TELEMETRY_DISABLED: "1",
     NODE_ENV: "production"
@@ -85,13 +131,20 @@ beforeAll(async () => {
   }
   writeFiles(cwd, { ...files, ...applicationFiles(), "tsconfig.json": JSON.stringify({ compilerOptions }) })
   await execute(join(cwd, "node_modules/.bin/tsc"), ["--module", "nodenext", "--outDir", "dist"], { cwd })
-  await execute(process.execPath, [next, "build"], { cwd, env })
+  const buildNext = (config: string) => {
+    writeFiles(cwd, { "next.config.js": config })
+    return execute(process.execPath, [next, "build"], { cwd, env })
+  }
+  await buildNext(edited("next.config.js", { "export default {": '$& output: "standalone",' }))
+  // Outside the project, the server can load only the files that Next.js has copied for it.
+  renameSync(join(cwd, ".next/standalone"), join(root, "standalone"))
+  await buildNext(files["next.config.js"]!)
 })
 afterAll(async () => {
   await pool.end()
   await Promise.all(disconnections)
   await postgres.end()
-  rmSync(cwd, { recursive: true })
+  rmSync(root, { recursive: true })
 })
 
 const eventually = <A>(check: () => A | Promise<A>): Promise<A> => vi.waitFor(check, { timeout: 90_000, interval: 100 })
@@ -110,7 +163,7 @@ const launch = async (args: ReadonlyArray<string>, databaseUrl: string = postgre
   child.stderr.on("data", (chunk) => errors.push(String(chunk))).pipe(process.stderr)
   const get = (path: string, accept = "*/*") =>
     fetch(origin + path, { headers: { accept, cookie: "session=operator" } })
-  const post = (path: string, data: object, isChunked = false) => {
+  const post = (path: string, data: object | string, isChunked = false) => {
     const isForm = data instanceof URLSearchParams
     const blob = new Blob([isForm ? String(data) : JSON.stringify(data)])
     const type = isForm ? "application/x-www-form-urlencoded" : "application/json"
@@ -166,6 +219,41 @@ describe.each(Object.entries(commands))("the recipe for %s", (name, args) => {
     }
   })
 
+  it("Sluice receives large forms and string signals, while the application's routes keep their limits", async () => {
+    const app = await launch(args)
+    await app.ready()
+    const [signed, cancelled] = [await app.order("lamp"), await app.order("lamp")]
+    for (const id of [signed, cancelled]) await app.expectRun(id, waiting)
+    expect((await app.post(`/shop/admin/orders/${signed}/signals/Signature`, "Ada")).status).toBe(202)
+    await app.expectRun(signed, accepted("lamp"))
+
+    // The form that confirms a bulk action lists the runs, in up to 1 MiB.
+    const form = new URLSearchParams({ do: "cancel", padding: "x".repeat(1_000_000) })
+    expect((await app.post(`/shop/admin/runs/Order/${cancelled}`, form)).status).toBe(303)
+    await app.expectRun(cancelled, { status: "cancelled" })
+    if (name === "Express" || name === "NestJS")
+      expect((await app.post("/shop/orders", { item: "x".repeat(200_000) })).status).toBe(413)
+  })
+
+  it("the process survives a restart of the database, and continues old and new runs", async () => {
+    const app = await launch(args)
+    await app.ready()
+    const old = await app.order("lamp") // leaves an idle connection in the application's pool
+    await app.expectRun(old, waiting)
+    await postgres.stop()
+    await postgres.start()
+
+    const continueRuns = async () => {
+      await app.expectRun(old, waiting)
+      await app.post(`/shop/admin/runs/Order/${old}`, approval)
+      await app.expectRun(old, accepted("lamp"))
+      await app.expectRun(await app.order("lamp"), waiting)
+    }
+    await whileAlive(app.child, continueRuns())
+  })
+})
+
+describe.each(Object.entries({ ...commands, ...nestVariants }))("a deploy of the recipe for %s", (name, args) => {
   it("a restart harms neither a step in progress nor a run that is due, even while a dashboard is open", async () => {
     const old = await launch(args)
     await old.ready()
@@ -180,7 +268,7 @@ describe.each(Object.entries(commands))("the recipe for %s", (name, args) => {
     const drained = Promise.allSettled([events.text()])
 
     old.child.kill("SIGTERM")
-    if (name !== "Next.js") await drained
+    if (!name.startsWith("Next.js")) await drained
     // Give a faulty recipe time to disconnect or exit. A correct one does not need the pause.
     await setTimeout(500)
     await lock.query("commit")
@@ -188,14 +276,19 @@ describe.each(Object.entries(commands))("the recipe for %s", (name, args) => {
     expect((await pool.query("select cents from sales where id = $1", [id])).rows).toEqual([{ cents: 900 }])
     expect(old.errors.join("")).not.toMatch(/error/i)
 
-    await execute(process.execPath, ["dist/enqueue.js", name], { cwd, env })
+    const due = crypto.randomUUID()
+    await execute(process.execPath, ["dist/enqueue.js", due], { cwd, env })
     const app = await launch(args)
     await app.ready()
-    await app.expectRun(name, waiting)
+    await app.expectRun(due, waiting)
     await app.expectRun(id, waiting)
     await app.post(`/shop/admin/runs/Order/${id}`, approval)
     await app.expectRun(id, accepted("lamp"))
   })
+})
+
+it("a lost connection fails the application's transaction, but does not end its process", async () => {
+  expect(await execute(process.execPath, ["dist/transaction.js"], { cwd, env })).toContain("The commit failed")
 })
 
 it("the recipe for Next.js recovers without a restart if `open` fails at first", async () => {
