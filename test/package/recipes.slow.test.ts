@@ -10,7 +10,9 @@ import * as TestClock from "effect/testing/TestClock"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
+import { onTestFinished, vi } from "vitest"
 import { blocksOf } from "../support/blocks.ts"
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler cannot see a program that is evaluated from a string
@@ -20,11 +22,11 @@ const page = readFileSync(new URL("../../docs/recipes.md", import.meta.url), "ut
 
 /**
  * Evaluates the code block below a heading, using `declared` as the values of its `declare` statements. Returns the
- * block's classes and constants.
+ * block's classes and constants. `edit` makes a change that the recipe's text suggests.
  */
-const recipe = (heading: string, declared: object): Effect.Effect<Untyped> =>
+const recipe = (heading: string, declared: object, edit = (section: string) => section): Effect.Effect<Untyped> =>
   Effect.promise(async () => {
-    const { code } = blocksOf(heading, page.split(`\n## ${heading}\n`)[1]!)[0]!
+    const { code } = blocksOf(heading, edit(page.split(`\n## ${heading}\n`)[1]!))[0]!
     const isImport = (line: string) => line.startsWith("import ")
     const imports = code
       .filter(isImport)
@@ -121,6 +123,32 @@ test("the circuit breaker recipe stops sending requests after three failures", f
     expect(yield* Effect.promise(() => ask("https://carrier.test"))).toMatchObject({ _tag: "Unknown" })
   expect(requests).toBe(3)
 })
+
+it.each([
+  { reports: [20, 40, 60, 80], result: "Done", seconds: 100 },
+  { reports: [20, 40], result: "Rejected", seconds: 70 },
+  { reports: [], result: "Rejected", seconds: 30 }
+])(
+  "the stalled step recipe ends a 100-second call only after 30 seconds without progress (reported at $reports)",
+  async ({ reports, result, seconds }) => {
+    const convert = (_: string, signal: AbortSignal, onProgress: () => void) =>
+      new Promise((resolve, reject) => {
+        for (const second of reports) setTimeout(onProgress, second * 1000)
+        setTimeout(resolve, 100_000)
+        signal.addEventListener("abort", () => reject(signal.reason))
+      })
+    const { video } = await Effect.runPromise(recipe("A step that has stalled", { convert }))
+    // The recipe uses Node's timers, which `TestClock` does not control.
+    vi.useFakeTimers({ now: 0 })
+    onTestFinished(() => void vi.useRealTimers())
+    const describeEnd = ({ _tag }: Untyped) => [_tag, Math.round(Date.now() / 1000)]
+    // The recipe needs no service.
+    const ended = toPromise(video.run("film") as Effect.Effect<unknown>).then(describeEnd, describeEnd)
+    await vi.runAllTimersAsync()
+    expect(await ended).toEqual([result, seconds])
+    expect(Math.round(Date.now() / 1000)).toBe(100) // The recipe has left no timer behind.
+  }
+)
 
 test("the bounded fan-out recipe runs four items at a time, and gives up at the third failure", function* () {
   const started: Array<string> = []
@@ -267,6 +295,57 @@ test("the debounce recipe mails a batch of edits a minute after the last, or ten
     [600, "abcdefghijklmn"],
     [735, "op"]
   ])
+})
+
+test("the batch recipe saves each key's events once and in order, when it has 100 or after five seconds", function* () {
+  const saved = new Map<string, unknown>()
+  const save = (events: ReadonlyArray<string>, key: string) =>
+    Effect.map(Clock.currentTimeMillis, (now) => void saved.set(key, [now / 1000, events]))
+  const { add, live } = yield* recipe("Batches of events", { save })
+  const events = Array.from({ length: 250 }, (_, index) => `${index}`)
+  yield* inProcess(live, function* () {
+    for (const event of events) yield* add("a", event)
+    yield* pass(2, "1 second")
+    yield* add("b", "other")
+  })
+  yield* inProcess(live, function* () {
+    yield* pass(10, "1 second")
+  })
+  expect([...saved.values()]).toEqual([
+    [0, events.slice(0, 100)],
+    [0, events.slice(100, 200)],
+    [5, events.slice(200)],
+    [7, ["other"]]
+  ])
+})
+
+describe("the recipe for one run for each key", () => {
+  /** Pushes two versions of a site during one build, one of another site, and a third when both are idle. */
+  function* finishedBuilds(edit?: (section: string) => string): Generator<Untyped, Array<string>, Untyped> {
+    const built: Array<string> = []
+    const build = (site: string, version: string) =>
+      Effect.map(Effect.sleep("10 seconds"), () => void built.push(site + version))
+    const { live, push } = yield* recipe("One run for each key", { build }, edit)
+    yield* inProcess(live, function* () {
+      for (const [site, version] of ["a1", "b1", "a2"]) {
+        yield* push(site, version)
+        yield* pass(2, "1 second")
+      }
+      yield* pass(15, "1 second")
+      yield* push("a", "3")
+      yield* pass(15, "1 second")
+    })
+    return built
+  }
+
+  test("a new version replaces only its own site's build", function* () {
+    expect(yield* finishedBuilds()).toEqual(["b1", "a2", "a3"])
+  })
+
+  test("a new version is skipped during a build if `.on` returns `stay()`", function* () {
+    const skip = (section: string) => section.replace(/\.on\(.*/, ".on({ Push: ({ stay }) => stay() })")
+    expect(yield* finishedBuilds(skip)).toEqual(["a1", "b1", "a3"])
+  })
 })
 
 // Covers downtime, a pause and a change of schedule.
