@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- start` measures cold starts: the time from launching a process to its first durable run's result,
- * bundled and unbundled, against DBOS.
+ * against DBOS. Both are measured unbundled, bundled, and bundled with Node's compile cache.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { isAbsolute, join } from "node:path"
@@ -39,10 +39,17 @@ const cache = join(import.meta.dirname, "../.cache")
 mkdirSync(cache, { recursive: true })
 const folder = mkdtempSync(join(cache, "start-"))
 
-const cases: Array<{ readonly name: string; readonly file: string; readonly rows: Array<Array<number>> }> = []
+interface Case {
+  readonly name: string
+  readonly file: string
+  readonly env: NodeJS.ProcessEnv
+  readonly rows: Array<Array<number>>
+}
+
+const cases: Array<Case> = []
 
 /** Compiles a program and adds it to the cases. Its dependencies are included only if `isBundled` is set. */
-const add = async (name: string, program: string, isBundled = false): Promise<void> => {
+const add = async (name: string, program: string, { isBundled = false, isCached = false } = {}): Promise<void> => {
   const [input, file] = [join(folder, "input.js"), join(folder, `${cases.length}.js`)]
   writeFileSync(input, program + report)
   await build({
@@ -50,22 +57,26 @@ const add = async (name: string, program: string, isBundled = false): Promise<vo
     external: (id) => !isBundled && !id.startsWith(".") && !isAbsolute(id),
     output: { file, minify: isBundled, codeSplitting: false }
   })
-  cases.push({ name, file, rows: [] })
+  const compileCache = isCached
+    ? { NODE_COMPILE_CACHE: join(folder, "compiled"), NODE_DISABLE_COMPILE_CACHE: undefined }
+    : { NODE_DISABLE_COMPILE_CACHE: "1" }
+  cases.push({ name, file, env: { ...process.env, ...compileCache }, rows: [] })
 }
 
 const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1]!
 
 const server = await startServer()
 try {
-  await add("DBOS in PostgreSQL", fiveSteps("dbos"))
-  await add("DBOS in PostgreSQL, bundled", fiveSteps("dbos"), true)
-  await add("Sluice in PostgreSQL", fiveSteps("sluice"))
-  await add("Sluice in PostgreSQL, bundled", fiveSteps("sluice"), true)
+  for (const engine of ["DBOS", "Sluice"]) {
+    const [name, program] = [`${engine} in PostgreSQL`, fiveSteps(engine.toLowerCase())]
+    await add(name, program)
+    await add(`${name}, bundled`, program, { isBundled: true })
+    await add(`${name}, bundled and cached`, program, { isBundled: true, isCached: true })
+  }
   for (const [name, program] of Object.entries(programs)) await add(name, program)
-  const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: "1" }
-  // Round 0 creates the tables in the server, and does not count.
+  // Round 0 creates the tables in the server and fills the compile cache, and does not count.
   for (let round = 0; round <= rounds; round++)
-    for (const { file, rows } of cases) {
+    for (const { env, file, rows } of cases) {
       const line = await execute(process.execPath, [file, join(folder, `${round}.db`), server.url], { env })
       if (round > 0) rows.push(line.trim().split("\n").at(-1)!.split(" ").map(Number))
     }
