@@ -4,7 +4,7 @@
  */
 import { DateTime, Duration, Result } from "effect"
 import { match } from "ts-pattern"
-import { periodProblems } from "../core/base/numericValidation.ts"
+import { hasUnitGetters, periodProblems } from "../core/base/numericValidation.ts"
 import { type CronOptions, cronTimetable } from "./cron.ts"
 
 /** Times at which the runs of a job start, as plain data. */
@@ -17,6 +17,14 @@ export type Trigger =
     }
   | { readonly _tag: "interval"; readonly every: Duration.Input }
   | { readonly _tag: "manual" }
+
+/** Converts a trigger to JSON. A `Temporal.Duration` would write itself as "PT5M", which `storedTrigger` cannot read. */
+export const triggerToJson = (trigger: Trigger): string =>
+  JSON.stringify(
+    trigger._tag === "interval" && hasUnitGetters(trigger.every)
+      ? { ...trigger, every: Duration.fromInputUnsafe(trigger.every) }
+      : trigger
+  )
 
 /** Parses a trigger from a job's stored state. JSON has no `Duration`, so intervals come back as milliseconds. */
 export const storedTrigger = (text: string): Trigger =>

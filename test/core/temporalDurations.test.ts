@@ -1,0 +1,106 @@
+/** A `Temporal.Duration` compiles wherever a duration is taken, so it must also work there. */
+import { expect, it } from "@effect/vitest"
+import { DateTime, Duration, Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import * as Guard from "sluice/guard"
+import * as Scheduler from "sluice/scheduler"
+import * as Testing from "sluice/testing"
+import { passing } from "../support/processes.ts"
+
+/** Stands in for `Temporal.Duration`, which Node 24 lacks: it has getters, writes itself as ISO 8601, and has no `valueOf`. */
+class Span {
+  readonly #minutes: number
+  readonly #months: number
+
+  constructor(minutes: number, months = 0) {
+    this.#minutes = minutes
+    this.#months = months
+  }
+  get years() {
+    return 0
+  }
+  get months() {
+    return this.#months
+  }
+  get minutes() {
+    return this.#minutes
+  }
+  toJSON() {
+    return `PT${this.#minutes}M`
+  }
+  valueOf(): never {
+    throw new TypeError("A duration cannot be compared")
+  }
+}
+
+class Ask extends Workflow.define("Ask").state("Wait", Schema.Void, ["Late"]).exit("Late").start("Wait") {}
+
+const late = ({ to }: Pick<Workflow.Context<typeof Ask, "Wait">, "to">) => to.Late()
+const hanging = Ask.task("Wait", ({ to }) => Effect.as(Effect.never, to.Late()))
+const five = new Span(5)
+
+it.effect.each([
+  ["a timeout", hanging.timeout(five).catch(late)],
+  ["a computed timeout", hanging.timeout(() => five).catch(late)],
+  ["a timer", Ask.wait("Wait", {}).after(five, late)],
+  [
+    "a retry's delay",
+    Ask.task("Wait", () => Effect.fail("no"))
+      .retry({ times: 1, delay: five, maxDelay: five })
+      .catch(late)
+  ],
+  [
+    "a join",
+    Ask.split("Wait", { slow: () => Effect.as(Effect.never, 1) })
+      .journal({ slow: Schema.Int })
+      .join(Join.allSettled({ within: five }), late)
+  ]
+] as const)("%s lasts as long as the duration, in memory and in a durable run", ([, Wait]) =>
+  Effect.gen(function* () {
+    const ask = Ask.implement({ Wait })
+    const options = { timeout: new Span(60), compensationTimeout: five }
+    expect(Duration.toMinutes((yield* Testing.run(ask, undefined, options)).duration)).toBe(5)
+    const live = Durable.layer(ask, { keep: { done: new Span(60) }, shutdownTimeout: new Span(0) })
+    yield* Effect.gen(function* () {
+      const id = yield* Durable.start(Ask, undefined, options)
+      yield* Effect.sleep("4 minutes")
+      expect((yield* Durable.get(Ask, id)).state).toBe("Wait")
+      yield* Effect.sleep("2 minutes")
+      expect((yield* Durable.get(Ask, id)).state).toBe("Late")
+    }).pipe(Effect.provide(Layer.provide(live, MemoryJournal.layer)), passing)
+  })
+)
+
+it("months and negative durations are rejected, because Effect would read months as zero", () => {
+  expect(() => Ask.implement({ Wait: hanging.timeout(new Span(5, 1)) })).toThrow(/is not a duration/)
+  expect(() => Ask.implement({ Wait: hanging.timeout(new Span(-5)) })).toThrow(/less than zero/)
+  expect(() => Guard.layer({ openDuration: new Span(5, 1) })).toThrow(/must be a finite duration/)
+})
+
+it.effect("a durable job's stored interval still yields its missed ticks after the interval changes", () => {
+  const ticksAfterChange = (every: Duration.Input) =>
+    Effect.gen(function* () {
+      const times: Array<number> = []
+      const began = DateTime.toEpochMillis(yield* DateTime.now)
+      const Bill = Workflow.define("Bill").state("Send", Schema.Finite, ["Sent"]).exit("Sent").start("Send")
+      const bill = Bill.implement({
+        Send: ({ payload, to }) =>
+          Effect.as(
+            Effect.sync(() => times.push(payload)),
+            to.Sent()
+          )
+      })
+      const live = (every: Duration.Input) => {
+        const input = ({ time }: Scheduler.Tick) => (DateTime.toEpochMillis(time) - began) / 60_000
+        const Jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Bill, { every, input, missed: "all" }) })
+        return Layer.provide(Jobs.layer(), Durable.layer(bill))
+      }
+      yield* Effect.provide(Effect.sleep("1 minute"), live(every))
+      yield* Effect.sleep("10 minutes")
+      yield* Effect.provide(Effect.sleep("1 minute"), live("1 hour"))
+      return times
+    }).pipe(Effect.provide(MemoryJournal.layer), passing)
+  return Effect.map(ticksAfterChange(five), (times) => expect(times).toEqual([5, 10]))
+})
