@@ -63,3 +63,17 @@ export const wrongInput = Durable.migrate(Short, Renamed, {
   states: weighed,
   input: ({ input }) => input // expect: "'grams'"
 })
+
+// Only a brand that a string gains needs no function.
+const [BoxId, Cents] = [Schema.String.pipe(Schema.brand("BoxId")), Schema.Int.pipe(Schema.brand("Cents"))]
+class Return1 extends Workflow.define("Return")
+  .store({ gained: Schema.String, changed: Schema.String.pipe(Schema.brand("CustomerId")), number: Schema.Int })
+  .state("Open", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Open") {}
+class Return extends Workflow.define("Return", { version: 2 })
+  .store({ gained: BoxId, changed: BoxId, number: Cents })
+  .state("Open", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Open") {}
+export const brands = Durable.migrate(Return1, Return, { cells: {} }) // expect: 'changed', 'number'
