@@ -14,6 +14,7 @@ const newer: Record<string, readonly [Life, string]> = {
   stream: [{ ...plain, stream: true }, done],
   letters: [{ ...plain, letters: "alone" }, done],
   activity: [{ steps: [{ id: "S0", kind: "split", activity: true }] }, done],
+  group: [{ ...plain, group: true }, done],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
   // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [

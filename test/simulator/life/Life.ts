@@ -260,6 +260,8 @@ export interface Life {
   readonly work?: number
   /** `shutdownTimeout`, in milliseconds. */
   readonly grace?: number
+  /** Whether the order and its durable children are in one `Durable.group`, instead of stacked Layers. */
+  readonly group?: true
   /** Whether a single crash blocks an order as a poison run. */
   readonly poison?: true
   readonly keepVisits?: true

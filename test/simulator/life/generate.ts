@@ -85,7 +85,16 @@ export const firstSeedWithStalls = 2_300_000_000
 /** Only seeds from here on call `retry` with `now`. */
 export const firstSeedWithEarlyRetries = 2_900_000_000
 
+/** Only seeds from here on use `Durable.group`. */
+export const firstSeedWithGroups = 3_500_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithEarlyRetries(seed, choices)
+  if (seed < firstSeedWithGroups || life.noJournal) return life
+  return { ...life, ...new Dice(seed ^ 0x69696969, choices.without ?? []).features<Life>({ group: [0.75] }) }
+}
+
+const generateWithEarlyRetries = (seed: number, choices: Choices): Life => {
   const life = generateWithStalls(seed, choices)
   return seed < firstSeedWithEarlyRetries
     ? life

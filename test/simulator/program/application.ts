@@ -38,10 +38,27 @@ export const application = (program: Program): Application => {
   const options = { shutdownTimeout: life.grace, ...(life.keepVisits && { keep: { visits: 2 } }) }
   const onFailure = life.forward && !isDurable(life, release) && { onFailure: "block" }
   const called: Array<unknown> = []
+  let group = life.group && Durable.group()
 
-  /** Returns a workflow's handlers, and a function that provides the children's Layers to the workflow's Layer. */
-  const assemble = (definition: Definition, steps: ReadonlyArray<Step>, removed: ReadonlyArray<Step> = []) => {
-    const children = new Map([...steps, ...removed].filter(({ child }) => child).map((step) => [step, childOf(step)]))
+  /** Adds a workflow to the group, or else returns its own Layer. */
+  const durableLayer = (workflow: unknown, ownOptions: object, isInGroup: boolean): AnyLayer => {
+    if (!group || !isInGroup) return Durable.layer(workflow, { ...options, ...ownOptions })
+    group = group.add(workflow, { ...options, ...ownOptions, shutdownTimeout: undefined })
+    return Layer.empty
+  }
+
+  /**
+   * Returns a workflow's handlers, and a function that provides the children's Layers to the workflow's Layer. The
+   * group needs the Layer of an in-memory child, so that child's descendants cannot be in the group.
+   */
+  const assemble = (
+    definition: Definition,
+    steps: ReadonlyArray<Step>,
+    isInGroup: boolean,
+    removed: ReadonlyArray<Step> = []
+  ) => {
+    const calls = [...steps, ...removed].filter(({ child }) => child)
+    const children = new Map(calls.map((step) => [step, childOf(step, isInGroup && !step.child!.inMemory)]))
     const handlers = steps.map((step) => {
       const state = new State(program, definition, steps, step, children.get(step)?.definition)
       return [nameOf(step), withPolicies(state, workOf(state))]
@@ -50,9 +67,9 @@ export const application = (program: Program): Application => {
       [...children.values()].reduce((all, child) => Layer.provideMerge(all, child.layer), layer)
     return { handlers: Object.fromEntries(handlers), provide }
   }
-  const childOf = (step: Step): { readonly definition: Definition; readonly layer: AnyLayer } => {
+  const childOf = (step: Step, isInGroup: boolean): { readonly definition: Definition; readonly layer: AnyLayer } => {
     const definition = defineChild(world, release, step)
-    const { handlers, provide } = assemble(definition, step.child!.steps)
+    const { handlers, provide } = assemble(definition, step.child!.steps, isInGroup)
     const workflow = definition.implement(handlers, onFailure)
     const concurrency = step.child!.steps.some(({ child }) => child) ? undefined : life.childSlots
     called.push(workflow)
@@ -61,14 +78,14 @@ export const application = (program: Program): Application => {
       layer: provide(
         step.child!.inMemory || life.noJournal
           ? Workflow.layer(workflow)
-          : Durable.layer(workflow, { ...options, concurrency })
+          : durableLayer(workflow, { concurrency }, isInGroup)
       )
     }
   }
 
   const Order = defineOrder(world, release)
   // The child workflow of a removed state stays deployed, so that its runs can still be rolled back.
-  const { handlers, provide } = assemble(Order, release.steps, removedFrom(release))
+  const { handlers, provide } = assemble(Order, release.steps, true, removedFrom(release))
   const signals = sharedSignals(program)
   const order = Order.implement(handlers, {
     ...onFailure,
@@ -76,15 +93,14 @@ export const application = (program: Program): Application => {
     ...(life.rollback && { rollback: rollbacks[life.rollback] })
   })
   const migrations = migrationsTo(program, release, Order)
-  const layer = life.noJournal
-    ? Workflow.layer(order)
-    : Durable.layer(order, {
-        ...options,
-        ...tagsOf(life),
-        ...(life.poison && { maxRecoveries: 0 }),
-        concurrency: life.slots,
-        migrations
-      })
+  const orderOptions = {
+    ...tagsOf(life),
+    ...(life.poison && { maxRecoveries: 0 }),
+    concurrency: life.slots,
+    migrations
+  }
+  const ownLayer = life.noJournal ? Workflow.layer(order) : durableLayer(order, orderOptions, true)
+  const layer = group?.layer({ shutdownTimeout: life.grace }) ?? ownLayer
   return {
     Order,
     layer: Layer.provide(provideGuards(life, provide(layer)), business.books.layer(process)),

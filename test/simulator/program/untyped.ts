@@ -141,6 +141,11 @@ export interface StepToUndo {
 export type Call<A = unknown> = Effect.Effect<A, { readonly _tag: string; readonly message?: string }>
 export type AnyLayer = Layer.Layer<never, unknown>
 
+export interface Group {
+  readonly add: Method<Group>
+  readonly layer: Method<AnyLayer>
+}
+
 type Operation = "start" | "signal" | "cancel" | "pause" | "resume" | "retry" | "fork" | "undoAgain" | "resolve"
 
 // The casts only remove types. The modules are copied so that a test can replace their functions.
@@ -161,6 +166,7 @@ export const Durable = { ...DurableApi } as unknown as Record<Operation, Method<
   >
   readonly stream: Method<Stream.Stream<Entry>>
   readonly actions: Method<Call<ReadonlyArray<unknown>>>
+  readonly group: Method<Group>
   readonly work: Method<Call<DateTime.Utc | undefined>>
 } & Record<"layer" | "client", Method<AnyLayer>> &
   Record<"migrate" | "once", Method<unknown>>
