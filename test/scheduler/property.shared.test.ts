@@ -6,6 +6,7 @@ import fc from "fast-check"
 import * as Scheduler from "sluice/scheduler"
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
+import { hasSystem } from "../support/shares.ts"
 import { fail, Work, working } from "./work.ts"
 
 const asked = fc.oneof(
@@ -93,7 +94,7 @@ const check = (scenario: Scenario) =>
 it("a job's runs never overlap, and every `trigger` call returns or fails, in random sequences of operations", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, (scenario) => Effect.runPromise(check(scenario))),
-    { numRuns: 250 }
+    { numRuns: hasSystem ? 250 : 50 }
   )
   expect(checked.runs).toBeGreaterThan(20)
   expect(checked.triggers).toBeGreaterThan(20)

@@ -8,6 +8,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
+import { hasLocal, local, shareOf } from "../../../support/shares.ts"
 
 class Order extends Workflow.define("Order")
   .state("Pay", Schema.Void, ["Ship"])
@@ -148,31 +149,35 @@ type Place = keyof typeof places
 
 // A `.guard` wrapper starts the attempts.
 describe.each(["memory", "a journal"] as const)("racing several attempts of one step (run storage: %s)", (kind) => {
-  describe.each(Object.entries(guards))("side effects of racing attempts (kind of race: %s)", (name, guard: Guard) => {
-    // When a state is compensated, its branches get new keys, so the mail would be sent twice.
-    const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
-    const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
-    // The attempts have the same idempotency key, so the external service applies their request once.
-    it.effect.each(around)(
-      "overlapping attempts share one side effect, which a rollback compensates (guarded step: %s)",
-      (place) =>
-        Effect.gen(function* () {
-          assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
-          assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
-        })
-    )
-  })
-
-  it.effect("a branch is not compensated when one of the racing attempts of another branch times out", () =>
-    Effect.map(
-      setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
-      ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
-    )
+  describe.each(shareOf(Object.entries(guards)))(
+    "side effects of racing attempts (kind of race: %s)",
+    (name, guard: Guard) => {
+      // When a state is compensated, its branches get new keys, so the mail would be sent twice.
+      const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
+      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+      // The attempts have the same idempotency key, so the external service applies their request once.
+      it.effect.each(around)(
+        "overlapping attempts share one side effect, which a rollback compensates (guarded step: %s)",
+        (place) =>
+          Effect.gen(function* () {
+            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
+            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+          })
+      )
+    }
   )
+
+  if (hasLocal)
+    it.effect("a branch is not compensated when one of the racing attempts of another branch times out", () =>
+      Effect.map(
+        setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+        ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
+      )
+    )
 
   // A compensation can handle an interrupted attempt if it has the `unfinished` option.
   // A step with no compensation at all does get a second attempt.
-  it.effect.each([
+  local.it.effect.each([
     ["a task with `unfinished`", ["charge", "charge"]],
     ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]

@@ -14,6 +14,7 @@ import * as Scheduler from "sluice/scheduler"
 import { Journal } from "../../../../src/durable/journal/Journal.ts"
 import type { JobOptions } from "../../../../src/scheduler/Job.ts"
 import { defectsOf } from "../../../support/runs.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 import { breaker } from "../../../support/tracking.ts"
 import { memoryJournal, type Open, sqliteJournal } from "../../kinds.ts"
 
@@ -55,10 +56,12 @@ const callAt = <A, E, R>(time: number, layer: Layer.Layer<A, E, R>) =>
 
 const forEver = { keep: { done: Duration.infinity, cancelled: Duration.infinity } }
 
-describe.each([
-  ["memory", memoryJournal],
-  ["SQLite", sqliteJournal]
-] as const)("`Durable.work` (journal: %s)", (_, kind) => {
+describe.each(
+  shareOf([
+    ["memory", memoryJournal],
+    ["SQLite", sqliteJournal]
+  ] as const)
+)("`Durable.work` (journal: %s)", (_, kind) => {
   const test = (name: string, body: (open: Open) => Effect.Effect<void, unknown, Journal | Scope.Scope>) =>
     it.effect(name, () => Effect.flatMap(kind, (open) => Effect.provideServiceEffect(body(open), Journal, open)))
 
@@ -405,7 +408,7 @@ describe.each([
     }))
 })
 
-describe("misuse and the Promise API", () => {
+local.describe("misuse and the Promise API", () => {
   const defectMessage = <A, E>(calling: Effect.Effect<A, E, Journal>) =>
     Effect.map(Effect.exit(Effect.provide(calling, MemoryJournal.layer)), (exit) => String(defectsOf(exit)))
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema, Struct } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
+import { local, shareOf } from "../../../support/shares.ts"
 import { type Bank, boot } from "./business.ts"
 import {
   allSales,
@@ -30,7 +31,7 @@ const loadLate = function* (bank: Bank, cart: CartWorkflow, ...lines: ReadonlyAr
   return yield* resultOf(bank)
 }
 
-describe.each(Struct.keys(cartsWithDeadlines))("a parent is loaded after its deadline (%s)", (by) => {
+describe.each(shareOf(Struct.keys(cartsWithDeadlines)))("a parent is loaded after its deadline (%s)", (by) => {
   it.live.each(["Ship", "ShipFinal", "ShipToFinalExit"] as const)("a child that ended in time counts (%s)", (via) =>
     playFamily(function* ({ bank }) {
       expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", 15, via))).toEqual(["Done", "a", "parcel a"])
@@ -54,7 +55,7 @@ describe.each(Struct.keys(cartsWithDeadlines))("a parent is loaded after its dea
   )
 })
 
-describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
+local.describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
   const cartOf = (join: typeof allSales): CartWorkflow =>
     by === "timer"
       ? Cart.implement({ Buy: join.after(20_000, giveUp) })
@@ -107,65 +108,67 @@ describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
   )
 })
 
-it.live("only the reminders from before the work's end are sent, and a later child still counts", () =>
-  playFamily(function* ({ bank }) {
-    const Buy = eachSale()
-      .join(Join.allSettled({ within: 40_000, until: ({ successes }) => successes.length > 1 }), done)
-      .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
-      .after(35_000, giveUp)
-    const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b", 30), line("c", 99))
-    expect(result).toEqual(["Done", "a", "b", "parcel a", "parcel b", "reminder"])
-  })
-)
+local.describe("overdue reminders, restarts, retries and pauses", () => {
+  it.live("only the reminders from before the work's end are sent, and a later child still counts", () =>
+    playFamily(function* ({ bank }) {
+      const Buy = eachSale()
+        .join(Join.allSettled({ within: 40_000, until: ({ successes }) => successes.length > 1 }), done)
+        .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
+        .after(35_000, giveUp)
+      const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b", 30), line("c", 99))
+      expect(result).toEqual(["Done", "a", "b", "parcel a", "parcel b", "reminder"])
+    })
+  )
 
-it.live("a batch goes on with its next item after an overdue reminder", () =>
-  playFamily(function* ({ bank }) {
-    const Buy = eachSale(1)
-      .join(Join.all, done)
-      .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
-    yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b"))
-    expect(bank.statement).toEqual(["+a", "+parcel a", "+reminder", "+b", "+parcel b"])
-  })
-)
+  it.live("a batch goes on with its next item after an overdue reminder", () =>
+    playFamily(function* ({ bank }) {
+      const Buy = eachSale(1)
+        .join(Join.all, done)
+        .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
+      yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b"))
+      expect(bank.statement).toEqual(["+a", "+parcel a", "+reminder", "+b", "+parcel b"])
+    })
+  )
 
-it.live("a second restart, during the refund of an item that timed out, keeps the item that was in time", () =>
-  playFamily(function* ({ bank }) {
-    const sales = eachSale().policy((sale) => sale.timeout(15_000).catch(() => null))
-    const carts = cartsOf(Cart.implement({ Buy: sales.join(Join.all, done).timeout(20_000).catch(giveUp) }))
-    bank.slow.set("refund", 5000)
-    yield* Effect.andThen(Durable.start(Cart, [line("a", 10), line("b", 999)], { id: "c" }), boot(salesOf(bank)))
-    yield* Effect.all([untilSecond(8), yield* boot(carts), untilSecond(60)])
-    yield* Effect.all([untilSecond(62), yield* boot(carts), untilSecond(90), boot(carts)])
-    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
-  })
-)
+  it.live("a second restart, during the refund of an item that timed out, keeps the item that was in time", () =>
+    playFamily(function* ({ bank }) {
+      const sales = eachSale().policy((sale) => sale.timeout(15_000).catch(() => null))
+      const carts = cartsOf(Cart.implement({ Buy: sales.join(Join.all, done).timeout(20_000).catch(giveUp) }))
+      bank.slow.set("refund", 5000)
+      yield* Effect.andThen(Durable.start(Cart, [line("a", 10), line("b", 999)], { id: "c" }), boot(salesOf(bank)))
+      yield* Effect.all([untilSecond(8), yield* boot(carts), untilSecond(60)])
+      yield* Effect.all([untilSecond(62), yield* boot(carts), untilSecond(90), boot(carts)])
+      expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
+    })
+  )
 
-it.live("a retry calls no new child after the deadline", () =>
-  playFamily(function* ({ bank }) {
-    bank.down.add("report")
-    const Buy = eachSale()
-      .join(Join.all, ({ run, to }) => Effect.as(bank.pay("report", run), to.Done()))
-      .retry({ times: 3, delay: 100 })
-      .timeout(20_000)
-      .catch(giveUp)
-    const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10))
-    expect([result, bank.timesOf("a").length]).toEqual([["GaveUp", "parcel a"], 1])
-  })
-)
+  it.live("a retry calls no new child after the deadline", () =>
+    playFamily(function* ({ bank }) {
+      bank.down.add("report")
+      const Buy = eachSale()
+        .join(Join.all, ({ run, to }) => Effect.as(bank.pay("report", run), to.Done()))
+        .retry({ times: 3, delay: 100 })
+        .timeout(20_000)
+        .catch(giveUp)
+      const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10))
+      expect([result, bank.timesOf("a").length]).toEqual([["GaveUp", "parcel a"], 1])
+    })
+  )
 
-it.live("a child that ended while its parent was paused counts after the timeout", () =>
-  playFamily(function* ({ bank }) {
-    yield* Effect.andThen(
-      boot(salesOf(bank)),
-      boot(cartsOf(Cart.implement({ Buy: oneSale.timeout(20_000).catch(giveUp) })))
-    )
-    yield* Durable.start(Cart, [line("a", 10)], { id: "c" })
-    yield* Effect.all([untilSecond(5), Durable.pause(Cart, "c"), untilSecond(60), Durable.resume(Cart, "c")])
-    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
-  })
-)
+  it.live("a child that ended while its parent was paused counts after the timeout", () =>
+    playFamily(function* ({ bank }) {
+      yield* Effect.andThen(
+        boot(salesOf(bank)),
+        boot(cartsOf(Cart.implement({ Buy: oneSale.timeout(20_000).catch(giveUp) })))
+      )
+      yield* Durable.start(Cart, [line("a", 10)], { id: "c" })
+      yield* Effect.all([untilSecond(5), Durable.pause(Cart, "c"), untilSecond(60), Durable.resume(Cart, "c")])
+      expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
+    })
+  )
+})
 
-describe.each(outages)("after %s", (outage) => {
+describe.each(shareOf(outages))("after %s", (outage) => {
   it.live("an interrupted join function gets the children that were in time again", () =>
     playFamily(function* (world) {
       const Buy = eachSale().join(Join.allSettled({ within: 4000 }), (context) =>

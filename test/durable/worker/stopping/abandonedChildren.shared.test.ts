@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { local, shareOf } from "../../../support/shares.ts"
 import { abruptly, boot } from "./business.ts"
 import {
   allSales,
@@ -27,11 +28,13 @@ const batch = Cart.implement({ Buy: allSales.on({ Cancel: giveUp }) })
 const race = Cart.implement({ Buy: eachSale().join(Join.any, done) })
 const finalLines = (waitSeconds: number) => ["a", "b", "c"].map((name) => line(name, waitSeconds, "ShipFinal"))
 
-describe.each([
-  { by: "cancel", end: "cancelled" },
-  { by: "timeout", end: "failed" },
-  { by: "signal", end: "GaveUp" }
-])("a batch whose children ship in a final state (stopped by: $by)", ({ by, end }) => {
+describe.each(
+  shareOf([
+    { by: "cancel", end: "cancelled" },
+    { by: "timeout", end: "failed" },
+    { by: "signal", end: "GaveUp" }
+  ])
+)("a batch whose children ship in a final state (stopped by: $by)", ({ by, end }) => {
   const startAndStop = function* (lines: ReturnType<typeof finalLines>, second: number) {
     yield* Durable.start(Cart, lines, { id: "c", timeout: by === "timeout" ? second * 1000 : undefined })
     yield* untilSecond(second)
@@ -95,54 +98,56 @@ describe.each([
   )
 })
 
-it.live("a child that times out itself, long after its parent was cancelled, is refunded", () =>
-  playFamily(function* (world) {
-    yield* serveExcept(world, batch, "a shutdown", [8, 3600])
-    yield* Durable.start(Cart, finalLines(20), { id: "c" })
-    yield* Effect.andThen(untilSecond(10), Durable.cancel(Cart, "c"))
-    expect(yield* resultOf(world.bank)).toEqual(["cancelled"])
-  })
-)
-
-it.live("a grandchild was stopped when its grandparent was cancelled", () =>
-  playFamily(function* (world) {
-    class Day extends Workflow.durable("Day", { timeout: "2 days" })
-      .state("Sell", Schema.Void, ["Over"])
-      .exit("Over")
-      .start("Sell") {}
-    const day = Day.implement({
-      Sell: Workflow.call(Cart, () => finalLines(20), { Done: ({ to }) => to.Over(), GaveUp: ({ to }) => to.Over() })
+local.describe("children and grandchildren that reach a final state late", () => {
+  it.live("a child that times out itself, long after its parent was cancelled, is refunded", () =>
+    playFamily(function* (world) {
+      yield* serveExcept(world, batch, "a shutdown", [8, 3600])
+      yield* Durable.start(Cart, finalLines(20), { id: "c" })
+      yield* Effect.andThen(untilSecond(10), Durable.cancel(Cart, "c"))
+      expect(yield* resultOf(world.bank)).toEqual(["cancelled"])
     })
-    yield* serveExcept(world, batch, "a shutdown", [8, 40])
-    const starting = Effect.andThen(Durable.start(Day, undefined, { id: "d" }), untilSecond(8))
-    yield* Effect.provide(starting, Durable.layer(day, abruptly))
-    yield* Effect.provide(Durable.cancel(Day, "d"), Durable.client(Day))
-    yield* Effect.all([untilSecond(45), boot(Durable.layer(day)), untilSecond(60)])
-    expect(world.bank.statement).toEqual(["+a", "+b", "+c", "-c", "-b", "-a"])
-  })
-)
+  )
 
-it.live("the losers of a race do not enter their final states", () =>
-  playFamily(function* ({ bank }) {
-    bank.slow.set("a", 5000).set("b", 5000)
-    yield* Effect.andThen(boot(bothOf(bank, race)), Durable.start(Cart, finalLines(0), { id: "c" }))
-    expect(yield* resultOf(bank)).toEqual(["Done", "c", "parcel c"])
-  })
-)
+  it.live("a grandchild was stopped when its grandparent was cancelled", () =>
+    playFamily(function* (world) {
+      class Day extends Workflow.durable("Day", { timeout: "2 days" })
+        .state("Sell", Schema.Void, ["Over"])
+        .exit("Over")
+        .start("Sell") {}
+      const day = Day.implement({
+        Sell: Workflow.call(Cart, () => finalLines(20), { Done: ({ to }) => to.Over(), GaveUp: ({ to }) => to.Over() })
+      })
+      yield* serveExcept(world, batch, "a shutdown", [8, 40])
+      const starting = Effect.andThen(Durable.start(Day, undefined, { id: "d" }), untilSecond(8))
+      yield* Effect.provide(starting, Durable.layer(day, abruptly))
+      yield* Effect.provide(Durable.cancel(Day, "d"), Durable.client(Day))
+      yield* Effect.all([untilSecond(45), boot(Durable.layer(day)), untilSecond(60)])
+      expect(world.bank.statement).toEqual(["+a", "+b", "+c", "-c", "-b", "-a"])
+    })
+  )
 
-it.live("a child that an operator pauses enters its final state, and ships later", () =>
-  playFamily(function* ({ bank }) {
-    bank.slow.set("a", 3000)
-    yield* Effect.andThen(boot(bothOf(bank, batch)), Durable.start(Cart, [line("a", 0, "ShipFinal")], { id: "c" }))
-    const id = yield* Effect.delay(saleOf("a"), 1000)
-    yield* Effect.andThen(Durable.pause(Sale, id), untilSecond(10))
-    expect(yield* Durable.get(Sale, id)).toMatchObject({ status: "paused", state: "ShipFinal" })
-    yield* Durable.resume(Sale, id)
-    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
-  })
-)
+  it.live("the losers of a race do not enter their final states", () =>
+    playFamily(function* ({ bank }) {
+      bank.slow.set("a", 5000).set("b", 5000)
+      yield* Effect.andThen(boot(bothOf(bank, race)), Durable.start(Cart, finalLines(0), { id: "c" }))
+      expect(yield* resultOf(bank)).toEqual(["Done", "c", "parcel c"])
+    })
+  )
 
-describe("an operator restarts a child", () => {
+  it.live("a child that an operator pauses enters its final state, and ships later", () =>
+    playFamily(function* ({ bank }) {
+      bank.slow.set("a", 3000)
+      yield* Effect.andThen(boot(bothOf(bank, batch)), Durable.start(Cart, [line("a", 0, "ShipFinal")], { id: "c" }))
+      const id = yield* Effect.delay(saleOf("a"), 1000)
+      yield* Effect.andThen(Durable.pause(Sale, id), untilSecond(10))
+      expect(yield* Durable.get(Sale, id)).toMatchObject({ status: "paused", state: "ShipFinal" })
+      yield* Durable.resume(Sale, id)
+      expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
+    })
+  )
+})
+
+local.describe("an operator restarts a child", () => {
   it.live.each(["retry", "resume", "move"].flatMap((how) => [false, true].map((isDown) => ({ how, isDown }))))(
     "a loser that awaits its turn does not ship (by: $how, parent has no process: $isDown)",
     ({ how, isDown }) =>
