@@ -6,7 +6,7 @@ import type { PgClient } from "@effect/sql-pg/PgClient"
 import type { PgConnection } from "@effect/sql-pg/PgConnection"
 import { type Context, Effect, Exit, Fiber, Function, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
-import { connectionLost } from "./connection.ts"
+import { connectionLost, responseTimeout } from "./connection.ts"
 import type { Pools } from "./Pools.ts"
 
 export interface ReservedConnection {
@@ -104,18 +104,38 @@ export class Connections {
    * not wait for `effect` to stop, because the old server may never respond.
    */
   failIfAbandoned<A, R>(effect: Effect.Effect<A, SqlError, R>): Effect.Effect<A, SqlError, R> {
+    return this.supervise(() => effect)
+  }
+
+  /**
+   * Like `failIfAbandoned`. Once the Effect has called `startTimeout`, it is also interrupted and fails if it takes too
+   * long. Every statement needs that, and `withResponseTimeout` would cost each one two more fibers.
+   */
+  supervise<A, R>(
+    makeEffect: (startTimeout: (millis: number) => void) => Effect.Effect<A, SqlError, R>
+  ): Effect.Effect<A, SqlError, R> {
     return Effect.contextWith((context: Context.Context<R>) =>
       Effect.callback<A, SqlError>((resume) => {
         const fail = () => resume(Effect.fail(connectionLost("The database address now points to a different server")))
         if (this.isAbandoned) return fail()
-        const fiber = Effect.runForkWith(context)(effect)
+        let timer: ReturnType<typeof setTimeout> | undefined
+        let timeout: SqlError | undefined
+        const startTimeout = (millis: number): void => {
+          timer = setTimeout(() => {
+            timeout = responseTimeout(millis)
+            fiber.interruptUnsafe()
+          }, millis)
+        }
+        const fiber = Effect.runForkWith(context)(makeEffect(startTimeout))
         const abort = () => {
           fail()
           fiber.interruptUnsafe()
         }
         this.abortCallbacks.add(abort)
         fiber.addObserver((exit) => {
+          clearTimeout(timer)
           this.abortCallbacks.delete(abort)
+          if (timeout !== undefined) return resume(Effect.fail(timeout))
           // When a pool or connection closes, it interrupts the fibers that are using it. Report that as an error, or
           // the caller would stop silently even though its journal is still open.
           const wasDisconnected = Exit.hasInterrupts(exit) && !this.isClosed
