@@ -30,6 +30,8 @@ export class Connections {
   ) => Effect.Effect<A, SqlError>
   /** Marks the pool as obsolete, so that later calls to `dedicated` create a new one. */
   readonly retire: () => void
+  /** Makes each connection discard its cached plans before `use` next executes a statement on it. */
+  readonly discardPlans: () => void
   private readonly scope: Scope.Closeable
   private readonly abortCallbacks = new Set<() => void>()
   isAbandoned = false
@@ -39,8 +41,10 @@ export class Connections {
     reserve: Connections["reserve"],
     scope: Scope.Closeable,
     retire: () => void = Function.constVoid,
-    use: Connections["use"] = (operation) => Effect.scoped(Effect.flatMap(reserve, operation))
+    use: Connections["use"] = (operation) => Effect.scoped(Effect.flatMap(reserve, operation)),
+    discardPlans: () => void = Function.constVoid
   ) {
+    this.discardPlans = discardPlans
     this.use = use
     this.retire = retire
     this.reserve = reserve
@@ -78,9 +82,24 @@ export class Connections {
       const reserve = Effect.flatMap(pool.get, (connection) =>
         Effect.flatMap(connection.pin, (pinned) => wrapConnection(connection, pinned))
       )
-      return new Connections(reserve, scope, retire, (operation) =>
-        pool.use((connection) => Effect.flatMap(wrapConnection(connection), operation))
-      )
+      /** The connections that have discarded their plans since that was last requested, if it ever was. */
+      let replanned: WeakSet<PgConnection> | undefined
+      // The plans are discarded as part of a query, so that the query's timeout covers that too.
+      const withNewPlans = (connection: PgConnection, reserved: ReservedConnection): ReservedConnection => ({
+        ...reserved,
+        query: (sql, parameters) => {
+          if (replanned === undefined || replanned.has(connection)) return reserved.query(sql, parameters)
+          replanned.add(connection)
+          return Effect.andThen(connection.query("discard plans", [], false), reserved.query(sql, parameters))
+        }
+      })
+      const use: Connections["use"] = (operation) =>
+        pool.use((connection) =>
+          Effect.flatMap(wrapConnection(connection), (reserved) => operation(withNewPlans(connection, reserved)))
+        )
+      return new Connections(reserve, scope, retire, use, () => {
+        replanned = new WeakSet()
+      })
     }).pipe(Effect.uninterruptible)
   }
 
