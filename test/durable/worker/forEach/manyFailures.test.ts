@@ -89,20 +89,19 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
     })
   )
 
-  it.live.each([
-    { payloadLimit: 1_000_000, fits: true },
-    { payloadLimit: 8000, fits: false }
-  ])("a crash repeats only the items whose failures do not fit (limit: $payloadLimit)", ({ fits, payloadLimit }) =>
-    play(function* ({ bank, memory }) {
-      const kill = yield* keepUp(memory, Durable.layer(billingOf(bank), { payloadLimit }))
-      yield* Effect.forkScoped(Effect.map(untilLastLetter(bank), kill))
-      const { status, store } = yield* bill
-      const bookingsOf = (name: string) => bank.statement.filter((entry) => entry.endsWith(name))
-      const once = (name: string) => [`+${name}`, `-${name}`, `+Declined:\n${name}`]
-      expect([status, store, bank.timesOf("Declined:\nc50").length]).toEqual(["done", { attempts: 60 }, 2])
-      expect(bookingsOf("c0")).toEqual(once("c0"))
-      expect(bookingsOf("c50")).toEqual(fits ? once("c50") : [...once("c50"), ...once("c50")])
-    })
+  it.live.each([1_000_000, 8000])(
+    "a crash repeats no item, even if the checkpoint is full (limit: %i)",
+    (payloadLimit) =>
+      play(function* ({ bank, memory }) {
+        const kill = yield* keepUp(memory, Durable.layer(billingOf(bank), { payloadLimit }))
+        yield* Effect.forkScoped(Effect.map(untilLastLetter(bank), kill))
+        const { status, store } = yield* bill
+        const bookingsOf = (name: string) => bank.statement.filter((entry) => entry.endsWith(name))
+        const once = (name: string) => [`+${name}`, `-${name}`, `+Declined:\n${name}`]
+        expect([status, store, bank.timesOf("Declined:\nc50").length]).toEqual(["done", { attempts: 60 }, 2])
+        expect(bookingsOf("c0")).toEqual(once("c0"))
+        expect(bookingsOf("c50")).toEqual(once("c50"))
+      })
   )
 })
 
