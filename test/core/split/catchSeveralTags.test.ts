@@ -1,5 +1,5 @@
 /** `.catchTag` takes an array of tags, as Effect's does. */
-import { assert, it } from "@effect/vitest"
+import { assert, expectTypeOf, it } from "@effect/vitest"
 import { Data, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 
@@ -45,5 +45,21 @@ it.effect.each(Object.keys(workflows))("an array catches each of its tags, and n
       Effect.match(workflows[form]!.run(n), { onSuccess: ({ payload }) => payload, onFailure: ({ _tag }) => _tag })
     )
     assert.deepStrictEqual(ends, [1, 2, "Offline", 0])
+  })
+)
+
+it.effect("an array in a variable leaves the other errors in the workflow's type", () =>
+  Effect.gen(function* () {
+    const tags = ["Declined", "Expired"] as const
+    const task = Pay.task("Charge", ({ payload, to }) => Effect.map(pay(payload), to.Done))
+    const branch = Pay.split("Charge", { card: ({ payload }) => pay(payload) })
+      .policy({ card: (card) => card.catchTag(tags, ({ error }) => error.code) })
+      .join(Join.all, ({ results, to }) => to.Done(results.card))
+    const errors = yield* Effect.all([
+      Effect.flip(Pay.implement({ Charge: task.catchTag(tags, ({ error, to }) => to.Done(error.code)) }).run(2)),
+      Effect.flip(Pay.implement({ Charge: branch }).run(2))
+    ])
+    expectTypeOf(errors).toEqualTypeOf<[Offline, Offline]>()
+    assert.deepStrictEqual(errors, [new Offline(), new Offline()])
   })
 )
