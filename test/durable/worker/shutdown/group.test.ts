@@ -89,14 +89,24 @@ describe("the workflows of a group", () => {
     assert.deepStrictEqual(first.workflows, [pong])
   })
 
+  class Pong2 extends Workflow.durable("Pong", { version: 2, timeout: "1 day" })
+    .state("Hit", Schema.Int, ["Done"])
+    .exit("Done")
+    .start("Hit") {}
+  const pong2 = Pong2.implement({ Hit: ({ to }) => to.Done() })
+
   it("may include two versions of one workflow", () => {
-    class Pong2 extends Workflow.durable("Pong", { version: 2, timeout: "1 day" })
-      .state("Hit", Schema.Int, ["Done"])
-      .exit("Done")
-      .start("Hit") {}
-    const pong2 = Pong2.implement({ Hit: ({ to }) => to.Done() })
     assert.lengthOf(Durable.group().add(pong).add(pong2).workflows, 2)
   })
+
+  it.effect("don't warn of an old version's runs if that version is added later", () =>
+    playInMemory(Durable.client(Pong), function* (warnings) {
+      yield* Durable.start(Pong, 0, { id: "old" })
+      const game = Durable.group().add(pong2).add(ping, { tags }).add(pong)
+      yield* Durable.work(Layer.provide(game.layer(), Layer.succeed(Bank, "paid")))
+      assert.deepStrictEqual([(yield* Durable.get(Pong, "old")).status, warnings], ["done", []])
+    })
+  )
 
   it("are checked without the compiler too", () => {
     const group = Durable.group().add(pong)
