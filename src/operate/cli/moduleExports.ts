@@ -7,6 +7,7 @@ import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec, Policy } from "../../core/graph/HandlerSpec.ts"
 import { definitionProblems } from "../../core/graph/validate.ts"
+import { GroupMigrationsKey, type UntypedGroup } from "../../durable/group.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { loadModule, type ModuleSource } from "./loadModule.ts"
 import { findShadowedHandlers, getWorkflowParts } from "./shadowedHandlers.ts"
@@ -31,7 +32,7 @@ export interface ModuleExports {
   readonly file: string
   readonly names: ReadonlyArray<string>
   readonly found: Array.NonEmptyReadonlyArray<ExportedWorkflow>
-  /** Migrations that the module exports, either directly or in arrays. */
+  /** Migrations that the module exports, directly, in arrays or in a `Durable.group`. */
   readonly migrations: ReadonlyArray<AnyMigration>
 }
 
@@ -40,10 +41,14 @@ export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
   const module = yield* loadModule(source)
   // Node 24 exposes a CommonJS module's default export a second time, under the name `module.exports`.
   const names = Object.keys(module).filter((name) => name !== "module.exports")
-  const graphs = names.flatMap((name) => Option.toArray(extractGraph(module[name])).map((graph) => ({ name, graph })))
+  const exported = names.map((name) => ({ name, value: module[name] }))
+  const values = [...exported, ...exported.flatMap(contentsOfGroup)]
+  const graphs = values.flatMap(({ name, value }) =>
+    Option.toArray(extractGraph(value)).map((graph) => ({ name, value, graph }))
+  )
   const workflows = new Map(
-    graphs.flatMap(({ graph, name }) =>
-      Option.toArray(getWorkflowParts(module[name])).map((parts) => [graph, parts] as const)
+    graphs.flatMap(({ graph, value }) =>
+      Option.toArray(getWorkflowParts(value)).map((parts) => [graph, parts] as const)
     )
   )
   const found = [...new Set(graphs.map(({ graph }) => graph))].map((graph): ExportedWorkflow => {
@@ -59,9 +64,30 @@ export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
     }
   })
   if (!Array.isReadonlyArrayNonEmpty(found)) return yield* cliErrors.nothingFound(file, names)
-  const migrations = names.flatMap((name) => Array.ensure(module[name])).filter(isMigration)
+  const migrations = values.flatMap(({ value }) => Array.ensure(value)).filter(isMigration)
   return { file, names, found, migrations: [...new Set(migrations)] } satisfies ModuleExports
 })
+
+interface NamedValue {
+  readonly name: string
+  readonly value: unknown
+}
+
+/** Returns a group's workflows and migrations as if the module had exported them, or nothing for any other value. */
+const contentsOfGroup = ({ name, value }: NamedValue): ReadonlyArray<NamedValue> =>
+  isGroup(value)
+    ? [
+        ...value.workflows.map((workflow, index) => ({ name: `${name}.workflows[${index}]`, value: workflow })),
+        { name, value: value[GroupMigrationsKey] }
+      ]
+    : []
+
+/** Tests for an array, because an exported Proxy may claim to have every property. */
+const isGroup = (value: unknown): value is UntypedGroup => Option.exists(tryReadMigrations(value), Array.isArray)
+
+const tryReadMigrations = Option.liftThrowable(
+  (value: unknown) => Predicate.hasProperty(value, GroupMigrationsKey) && value[GroupMigrationsKey]
+)
 
 /**
  * Returns the export that `--export` names. Without that flag, the module must export exactly one workflow or

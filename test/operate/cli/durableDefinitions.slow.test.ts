@@ -75,3 +75,31 @@ it("`check` warns of a `Workflow.call` that is used as an undo, and still succee
     stdout: expect.stringContaining("warning: state 'Charge': `Workflow.call` cannot be a compensation")
   })
 })
+
+it("`publish` and `check` find the workflows and migrations of an exported group", async () => {
+  const writeShop = (file: string, version: number, options: string) =>
+    writeFileSync(
+      join(project, file),
+      `import { Schema } from "effect"
+      import { Workflow } from "sluice"
+      import * as Durable from "${new URL("../../../src/durable/index.ts", import.meta.url)}"
+      const define = (name, version) =>
+        Workflow.durable(name, { version, timeout: "1 day" }).state("Send", Schema.Void, ["Done"]).exit("Done").start("Send")
+      const handlers = { Send: ({ to }) => to.Done() }
+      const Parcel = define("Parcel", ${version})
+      export const mail = define("Mail", 1).implement(handlers)
+      export const shop = Durable.group().add(mail).add(Parcel.implement(handlers), ${options})`
+    )
+  writeShop("shop.mjs", 1, "{}")
+  writeShop("forgetful.mjs", 2, "{}")
+  writeShop("migrated.mjs", 2, '{ migrations: [Durable.migrate(define("Parcel", 1), Parcel, {})] }')
+  const { stdout } = await sluice("check shop.mjs")
+  expect(stdout.match(/^\S+ \(.*\)/gm)).toEqual(["mail (workflow 'Mail')", "shop.workflows[1] (workflow 'Parcel')"])
+
+  const published = join(project, "shop.published.mjs")
+  expect(await sluice(`publish shop.mjs --out ${published}`)).toMatchObject({ code: 0 })
+  const forgetful = await sluice(`check forgetful.mjs --against ${published}`)
+  expect(forgetful).toMatchObject({ code: 1, stdout: expect.stringContaining("migration") })
+  await sluice("publish migrated.mjs")
+  expect(await sluice(`check migrated.mjs --against ${published}`)).toMatchObject({ code: 0 })
+})
