@@ -75,6 +75,22 @@ describe.each(forms)("with more failures than a checkpoint holds (%s)", (form) =
   )
 })
 
+describe.each([1400, 20_000])("`Durable.work` ends while catches wait for the journal (payloadLimit %i)", (limit) => {
+  it.live.each([185, 215, 245, 305])("each charge's store change counts once (timeout %i ms)", (timeout) =>
+    play(function* ({ bank }) {
+      const real = yield* Durable.Journal
+      const commit: typeof real.commit = (change) => Effect.delay(real.commit(change), 20)
+      const slowJournal = Layer.succeed(Durable.Journal, { ...real, commit })
+      const outage = { form: "undo and throw", concurrency: 3, countsCharges: true, payloadLimit: limit } as const
+      const { bill, workers } = billingOf(bank, outage)
+      const work = Effect.delay(Durable.work(Layer.provide(workers, slowJournal), { timeout }), 1)
+      yield* Effect.forkScoped(Effect.andThen(work, boot(workers)))
+      const { status, store } = yield* bill(12)
+      expect([status, store.charges]).toEqual(["done", 12])
+    })
+  )
+})
+
 const isFailureRow = ({ kind }: { readonly kind: string }): boolean => kind === "aside"
 
 it.live("the value of a child's catch is reused after a crash", () =>

@@ -17,6 +17,8 @@ export interface Outage {
   readonly payloadLimit?: number
   /** Whether each catch counts its letter in the store. */
   readonly counts?: boolean
+  /** Whether each charge that is not a child's counts itself in the store. */
+  readonly countsCharges?: boolean
   /** Whether the join fails, and the state is retried once after this delay. */
   readonly retryMillis?: number
   /** How long a charge takes to fail. */
@@ -25,7 +27,7 @@ export interface Outage {
 
 export const billingOf = (
   bank: Bank,
-  { concurrency = 1, counts = false, form, millis = 0, payloadLimit, retryMillis }: Outage,
+  { concurrency = 1, counts = false, countsCharges = false, form, millis = 0, payloadLimit, retryMillis }: Outage,
   { CompensationFailed, Durable, Join, Workflow }: typeof currentRelease = currentRelease
 ) => {
   class Invoice extends Workflow.define("Invoice")
@@ -36,7 +38,7 @@ export const billingOf = (
   class Billing extends Workflow.define("Billing")
     .failure(Declined)
     .failure(CompensationFailed)
-    .store({ letters: Schema.Int }, { letters: 0 })
+    .store({ charges: Schema.Int, letters: Schema.Int }, { charges: 0, letters: 0 })
     .state("All", Schema.Int, ["Done"])
     .exit("Done")
     .start("All") {}
@@ -58,9 +60,9 @@ export const billingOf = (
   const list = ({ payload }: { readonly payload: number }) => Array.makeBy(payload, (n) => n)
   const call = Workflow.call(Invoice, ({ item }: { readonly item: number }) => item)
   const children = Billing.forEach("All", list, call, { concurrency })
-  const charges = Billing.forEach("All", list, ({ item, run }) => charge(item, run), { concurrency }).journal(
-    Schema.String
-  )
+  const countAndCharge = ({ item, run, store }: Context) =>
+    Effect.andThen(countsCharges ? store.update("charges", (n) => n + 1) : Effect.void, charge(item, run))
+  const charges = Billing.forEach("All", list, countAndCharge, { concurrency }).journal(Schema.String)
   const done = ({ to }: Pick<Sluice.Workflow.Context<typeof Billing, "All">, "to">) =>
     retryMillis === undefined ? Effect.succeed(to.Done()) : Effect.fail(new Declined({ reason: "Nobody has paid" }))
   const All = {
