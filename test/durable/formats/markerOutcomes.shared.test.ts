@@ -21,7 +21,9 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 describe.each(fixtures)("runs from an earlier Sluice release (fixture: $name)", (stored) => {
-  local.it.live(
+  const share = stored === fixtures.at(-1) ? local : system
+
+  share.it.live(
     "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
     () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
   )
@@ -33,7 +35,7 @@ describe.each(fixtures)("runs from an earlier Sluice release (fixture: $name)", 
     )
   })
 
-  local.it.live(
+  share.it.live(
     "in browser storage, the runs resume with the same requests, keys and outcomes as in the release that stored them",
     () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
   )

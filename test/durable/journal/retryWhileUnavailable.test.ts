@@ -37,7 +37,7 @@ it.effect("runs wait while the journal cannot be written, and the outage and the
     const others = yield* Effect.replicateEffect(Effect.forkChild(Note.run("b")), 9)
     const run = yield* Effect.forkChild(Note.run("a"))
     disk.isFull = true
-    yield* TestClock.adjust("1 hour")
+    yield* TestClock.adjust("5 minutes")
     assert.deepStrictEqual(logged, [["The journal is not available, and runs wait for it: the disk is full"]])
     const stalled = Metric.value(Metric.withAttributes(journalStalled, { "workflow.name": "Note" }))
     assert.strictEqual((yield* stalled).value, 10)
