@@ -1,7 +1,7 @@
 /** Tests runs stored by 0.2.0 and 0.3.0 in every kind of journal. Each run's outcome depends on one stored marker. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { local, system } from "../../support/shares.ts"
+import { hasSystem, local, system } from "../../support/shares.ts"
 import { serverOfTests } from "../postgres.ts"
 import { inFile, inServer, inStorage, type Stored, textOf } from "./copies.ts"
 import { outcomes } from "./situations/outcomes.ts"
@@ -20,35 +20,40 @@ const expectOutcomes = Effect.gen(function* () {
   for (const { name } of situations) expect.soft(yield* outcomeOf(name), name).toEqual(outcomes[name])
 })
 
-describe.each(fixtures)("runs from an earlier Sluice release (fixture: $name)", (stored) => {
-  const share = stored === fixtures.at(-1) ? local : system
+// `npm test` runs only the newest fixture.
+describe.each(hasSystem ? fixtures : [storedBy060])(
+  "runs from an earlier Sluice release (fixture: $name)",
+  (stored) => {
+    const share = stored === storedBy060 ? local : system
 
-  share.it.live(
-    "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
-  )
-
-  system.describe("in PostgreSQL", () => {
-    const server = serverOfTests()
-    it.live("the runs resume with the same outcomes as in the release that stored them", () =>
-      Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
+    share.it.live(
+      "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+      () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
     )
-  })
 
-  share.it.live(
-    "in browser storage, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
-  )
+    system.describe("in PostgreSQL", () => {
+      const server = serverOfTests()
+      it.live("the runs resume with the same outcomes as in the release that stored them", () =>
+        Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
+      )
+    })
 
-  system.it(
-    "in a Durable Object, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    async () => {
-      await using object = await startObject()
-      await object.call("query", textOf(stored, age, "object.sql"))
-      for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
-    }
-  )
-})
+    share.it.live(
+      "in browser storage, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+      () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
+    )
+
+    system.it(
+      "in a Durable Object, the runs resume with the same requests, keys and outcomes as in the release that stored them",
+      async () => {
+        await using object = await startObject()
+        await object.call("query", textOf(stored, age, "object.sql"))
+        for (const { name } of situations)
+          expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
+      }
+    )
+  }
+)
 
 local.it.live.each(situations)(
   "the stored run $name ends differently if its marker $mark is removed, which shows that the fixture covers the marker",
