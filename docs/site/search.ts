@@ -1,6 +1,7 @@
 /**
  * Tunes the search for whole questions as well as keywords. VitePress sends the functions in `miniSearch` to the browser
- * as source code, so they cannot use anything outside of themselves.
+ * as source code, so they cannot use anything outside of themselves. `test/examples/searchQuestions.ts` has the
+ * questions that test the search.
  */
 
 /** What readers search for, but the section does not say. The keys are headings of the manual. */

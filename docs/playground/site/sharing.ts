@@ -1,4 +1,7 @@
-/** Carries a program in a URL's fragment, which browsers do not send to the server. */
+/**
+ * Carries a program in a URL's fragment, which browsers do not send to the server. Such a program runs only after the
+ * reader has pressed Run.
+ */
 
 const prefix = "#code="
 

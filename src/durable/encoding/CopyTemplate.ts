@@ -1,6 +1,8 @@
 /**
  * Speeds up repeated copying of a value that never changes, such as a run's input that is read in a loop. Most of the
  * time of an ordinary deep copy goes into discovering the value's structure, so a template does that only once.
+ *
+ * A lazy Proxy cannot replace these copies, because `structuredClone` cannot clone a Proxy.
  */
 import { deepCopy } from "../../core/base/deepCopy.ts"
 import { isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"

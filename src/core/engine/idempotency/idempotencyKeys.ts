@@ -6,6 +6,25 @@
  * external service would return the result that was just undone.
  *
  * If only a child workflow fails or is undone, the next child gets a new id. The caller keeps its key.
+ *
+ * These are the keys of step 3 in a run whose prefix (origin) is `o`:
+ *
+ *     o/3               the state's main handler, its join function and its `.catch`
+ *     o/3.2             the same, after their work was undone once
+ *     o/3/1.flight      the branch or item `flight`, whose `1` increases each time the whole state is undone
+ *     o/3/1.flight.2    the same, after that branch alone was undone once
+ *     o/3/after/60000   the handler of a 60,000 ms timer, with `.2` appended when it fires a second time
+ *     o/signal/12       the handler of message 12, with `/2` appended after it was undone once
+ *     o/3/1/0           the first step of the state's child workflow, whose id is `o/3/1`
+ *     o/3/undo/0        the compensation of the completed step in journal row 0
+ *     o/3/refund        an `.undo` function, which appends `/refund` to its step's key even if the step never finished
+ *
+ * A branch's child has the branch's key as its id. An item without a `name` is named by its content, or by a hash of
+ * content longer than 40 characters. If two items have the same name, the second gets the suffix `~2`.
+ *
+ * A timer is named `computed` if a function computes its duration, and `wait` if it is a wait state's deadline. In a
+ * wait state, the first signal or deadline handler gets the step's own key. Any other signal handler's key has no step
+ * number, because a later state may handle the signal again if the handler is interrupted.
  */
 import { continuationMarker } from "../storedNames.ts"
 import { randomUuid } from "./runId.ts"
