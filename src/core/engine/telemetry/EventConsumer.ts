@@ -51,6 +51,9 @@ export class EventConsumer {
     return Effect.as(logRunWarning(workflow, runId, message), events)
   })
 
+  /** Stops copying, or a consumer that leaves during a burst would keep all the rest of it in memory. */
+  readonly close: Effect.Effect<unknown> = Effect.sync(() => this.log.listeners.delete(this.copy))
+
   /**
    * Waits for a new event. The run calls `wake` synchronously, so we yield first. Otherwise the consumer's code would
    * execute inside the run's call to `add`.
