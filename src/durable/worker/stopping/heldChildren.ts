@@ -10,6 +10,7 @@ import { durableChildCallOf } from "../../encoding/childSteps.ts"
 import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
 import type { Journal, LoadedRun, Step } from "../../journal/Journal.ts"
 import { endsRun, hasToQueue, isAboutToWork, isSignal } from "../../journal/runStatus.ts"
+import { limitsOf } from "../../journal/tagLimits.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { workflowOf } from "../../records/parts.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
@@ -72,13 +73,15 @@ export const bringHeldForward = (
 }
 
 export const asChild = (host: WorkerHost, run: LoadedRun): Child => {
-  const { caller, id, key, notes, visit } = run
-  if (readLastFinalVisit(run) > 0) return { caller, id, key, finalSince: -Infinity }
+  const { caller, id, key, notes, queue, visit } = run
+  const occupiesSlot = queue !== undefined && limitsOf(host.code.graph.tags)?.concurrency !== undefined
+  if (readLastFinalVisit(run) > 0) return { caller, id, key, occupiesSlot, finalSince: -Infinity }
   const isEnteringFinal = host.code.machine.nodes.get(visit.place)?.isFinal
   return {
     caller,
     id,
     key,
+    occupiesSlot,
     finalSince: isEnteringFinal ? (parseCheckpoint(notes).limits[startLayer] ?? visit.at) : Infinity
   }
 }
