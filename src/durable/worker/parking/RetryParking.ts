@@ -26,6 +26,7 @@ const firstRecheckMillis = 1000
 
 interface Waits extends StateWaits {
   readonly canPark: boolean
+  readonly canStoreAllFailures: boolean
   suspend(parked: ParkedForRoom): void
 }
 
@@ -111,7 +112,8 @@ export class RetryParking {
       firstLimit > nextAttempt + queueingAllowanceMillis &&
       !holdsResource(run) &&
       !repeatsGuard(run.machine.specs.get(run.state)?.work, attempts) &&
-      findRestartObstacle(owned, waits, new Set(attempts.keys())) === undefined
+      findRestartObstacle(owned, waits, new Set(attempts.keys())) === undefined &&
+      waits.canStoreAllFailures
     return isWorthwhile && isSafe && !wouldWakeImmediately ? attempts : undefined
   }
 }
