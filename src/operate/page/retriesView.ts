@@ -1,14 +1,18 @@
 /** Shows on a workflow's page in which states runs keep failing, and with which errors. Their status does not show it. */
-import { Clock, Effect } from "effect"
+import { Clock, Effect, Predicate } from "effect"
 import { statusesWithDelays } from "../../durable/client/endableDelays.ts"
 import { readPendingRetry } from "../../durable/client/pendingRetry.ts"
 import { withClient } from "../../durable/client/service.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { tally } from "../../observe/history/labels.ts"
 import { type Html, html, truncate } from "./html.ts"
 import { buildUrl, type DashboardWorkflow, type JournalEffect, type Site } from "./Site.ts"
 
 /** Each state is read separately, so that the runs which wait in one state do not hide the failures in another. */
 const maxRunsPerState = 1000
+
+/** Runs are loaded with their payloads, so reading all of a state's runs at once could exhaust the memory. */
+const pageSize = 200
 
 export const drawRetries = (
   site: Site,
@@ -19,16 +23,35 @@ export const drawRetries = (
     const now = yield* Clock.currentTimeMillis
     const lines: Array<Html> = []
     for (const state of states) {
-      const filter = { state, status: statusesWithDelays, limit: maxRunsPerState }
-      const runs = yield* withClient(workflow, (client) => client.list(filter, true))
-      for (const [error, count] of tally(runs.flatMap((run) => readPendingRetry(run, now)?.error ?? []))) {
+      const errors = yield* readErrors(workflow, state, now)
+      for (const [error, count] of tally(errors.filter(Predicate.isNotUndefined))) {
         const address = buildUrl(site, [], new URLSearchParams({ workflow: workflow.graph.name, state, reason: error }))
         lines.push(
-          html`<p><a href="${address}">${count}${runs.length === maxRunsPerState && "+"} × ${truncate(error)} in ${state}</a></p>`
+          html`<p><a href="${address}">${count}${errors.length === maxRunsPerState && "+"} × ${truncate(error)} in ${state}</a></p>`
         )
       }
     }
     return html`<section id="retrying" data-live aria-label="Runs that wait to retry">${
       lines.length > 0 && html`<div class="card"><h2>Waiting to retry</h2>${lines}</div>`
     }</section>`
+  })
+
+/** Returns one entry for each of the state's newest runs, which is `undefined` unless that run waits to retry. */
+const readErrors = (
+  workflow: DashboardWorkflow,
+  state: string,
+  now: number
+): JournalEffect<ReadonlyArray<string | undefined>> =>
+  Effect.gen(function* () {
+    const errors: Array<string | undefined> = []
+    let page: ReadonlyArray<LoadedRun> = []
+    do {
+      const filter = { state, status: statusesWithDelays, after: page.at(-1)?.id, limit: pageSize }
+      // The previous page's last run may have been deleted meanwhile.
+      page = yield* withClient(workflow, (client) =>
+        Effect.catchTag(client.list(filter, true), "RunNotFound", () => Effect.succeed([]))
+      )
+      errors.push(...page.map((run) => readPendingRetry(run, now)?.error))
+    } while (page.length === pageSize && errors.length < maxRunsPerState)
+    return errors
   })
