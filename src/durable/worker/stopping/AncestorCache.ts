@@ -16,6 +16,8 @@ export const maxAgeMillis = 250
 export interface Lookup {
   readonly ancestor: Ancestor | undefined
   readonly at: number
+  /** Set if `ancestor` describes a run in this process's memory, instead of what the journal holds. */
+  readonly wasExecuting?: true
 }
 
 export interface Host extends ChildWorker {
@@ -41,7 +43,7 @@ export class AncestorCache {
 
   find(key: number, now: number): Lookup | undefined {
     const executing = this.findExecuting(key)
-    if (executing !== undefined) return this.remember(key, { ancestor: executing, at: now })
+    if (executing !== undefined) return this.remember(key, { ancestor: executing, at: now, wasExecuting: true })
     const lookup = this.recent.get(key)
     return lookup !== undefined && isFresh(lookup, now) ? lookup : undefined
   }
@@ -51,9 +53,10 @@ export class AncestorCache {
     return (this.findExecuting(key) ?? this.recent.get(key)?.ancestor)?.workflow
   }
 
-  /** Drops what has been read, but still lets the next caller share a read that is under way. */
-  expire(key: number): void {
-    this.recent.delete(key)
+  /** Drops all but a read after `time`. The next caller may still share a read that is under way. */
+  expire(key: number, time: number): void {
+    const lookup = this.recent.get(key)
+    if (lookup !== undefined && (lookup.wasExecuting || lookup.at <= time)) this.recent.delete(key)
   }
 
   forget(key: number): void {
