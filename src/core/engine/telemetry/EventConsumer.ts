@@ -4,7 +4,7 @@
  * If 200 branches each emit ten events at the same moment, even the fastest consumer gets no turn before the log has
  * overflowed. So a consumer that is waiting when a burst begins keeps its own copy of the burst.
  */
-import { Array as AtLeastOne, Cause, Effect, type Pull, type Scheduler } from "effect"
+import { Array as AtLeastOne, Cause, Effect, type Pull, type Scheduler, Stream } from "effect"
 import type { RunEvent } from "../../types/Event.ts"
 import { getDispatcher } from "../effectInternals.ts"
 import { logRunWarning } from "./attributeNames.ts"
@@ -35,7 +35,7 @@ export class EventConsumer {
     this.needsAll = needsAll
   }
 
-  readonly pull: Pull.Pull<AtLeastOne.NonEmptyReadonlyArray<RunEvent>> = Effect.suspend(() => {
+  private readonly pull: Pull.Pull<AtLeastOne.NonEmptyReadonlyArray<RunEvent>> = Effect.suspend(() => {
     const { log } = this
     const latest = log.eventsAfter(this.seenCount)
     const missedCount = log.count - this.seenCount - latest.length
@@ -47,12 +47,15 @@ export class EventConsumer {
     if (missedCount === 0 || !this.needsAll || this.hasWarned) return Effect.succeed(events)
     this.hasWarned = true
     const [{ runId, workflow }] = events
-    const message = `A consumer of \`events\` fell behind run '${runId}' of workflow '${workflow}', and missed ${missedCount} events. Emit fewer, larger events, or use an observer with a large \`capacity\``
+    const message = `A consumer of \`events\` fell behind run '${runId}' of workflow '${workflow}', and missed ${missedCount} events. Use an observer with a large \`capacity\``
     return Effect.as(logRunWarning(workflow, runId, message), events)
   })
 
-  /** Stops copying, or a consumer that leaves during a burst would keep all the rest of it in memory. */
-  readonly close: Effect.Effect<unknown> = Effect.sync(() => this.log.listeners.delete(this.copy))
+  /** Stops copying when it ends, or a consumer that leaves during a burst would keep all the rest of it in memory. */
+  readonly stream: Stream.Stream<RunEvent> = Stream.ensuring(
+    Stream.fromPull(Effect.succeed(this.pull)),
+    Effect.sync(() => this.log.listeners.delete(this.copy))
+  )
 
   /**
    * Waits for a new event. The run calls `wake` synchronously, so we yield first. Otherwise the consumer's code would
@@ -76,12 +79,12 @@ export class EventConsumer {
 
   /** Copies events until the scheduler has gone through a whole turn without any. */
   private copyBurst(dispatcher: Scheduler.SchedulerDispatcher): void {
-    const { log } = this
+    const { listeners } = this.log
     // The log is iterating over this set, so `copy` also receives the event that began the burst.
-    log.listeners.add(this.copy)
+    listeners.add(this.copy)
     let lastCount = this.seenCount
     const stopIfQuiet = (): void => {
-      if (this.seenCount === lastCount) log.listeners.delete(this.copy)
+      if (this.seenCount === lastCount) listeners.delete(this.copy)
       else dispatcher.scheduleTask(stopIfQuiet, 0)
       lastCount = this.seenCount
     }
