@@ -17,6 +17,7 @@ const storedBy030: Stored = { name: "format-7-0.3.0-marks", written: "2026-12-29
 const storedBy040: Stored = { name: "format-7-0.4.0-marks", written: "2026-12-30T01:01:39Z" }
 const storedBy050: Stored = { name: "format-7-0.5.0-marks", written: "2026-12-30T10:45:34Z" }
 const storedBy060: Stored = { name: "format-7-0.6.0-marks", written: "2026-12-31T12:44:36Z" }
+const storedBy070: Stored = { name: "format-7-0.7.0-marks", written: "2027-01-01T07:50:47Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -30,7 +31,8 @@ describe.each([
   { stored: storedBy030, asTexts: storedBy030 },
   { stored: storedBy040, asTexts: storedBy040 },
   { stored: storedBy050, asTexts: storedBy050 },
-  { stored: storedBy060, asTexts: storedBy060 }
+  { stored: storedBy060, asTexts: storedBy060 },
+  { stored: storedBy070, asTexts: storedBy070 }
 ])("unfinished runs from an earlier release (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
