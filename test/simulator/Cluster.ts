@@ -197,6 +197,7 @@ export class Cluster {
     return Effect.gen({ self: this }, function* () {
       if (process.isAlive) {
         process.isClosing = true
+        world.shutdownAt = world.now
         const closed = yield* Effect.timeoutOption(
           Fiber.await(world.fork(Scope.close(scope, Exit.void), process)),
           "40 seconds"

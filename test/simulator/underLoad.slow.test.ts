@@ -34,6 +34,14 @@ it.each<[string, Life]>([
   [
     "a branch's timeout and then the join's pass during downtime",
     withDowntime({ each: "long", eachTimeout: "all", timeout: "long" }, { step: "S0", on: "answer" })
+  ],
+  [
+    "a shutdown interrupts a function, so that the timeouts of the children beside it start over",
+    {
+      grace: 100,
+      steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0z" }] }, mixed: true, eachTimeout: "attempt" }],
+      events: [{ act: "stop", down: 100_000, step: "S0z" }]
+    }
   ]
 ])("nothing is refunded if %s", async (_, life) => {
   const { ledger, payments } = await played(life)
