@@ -2,9 +2,11 @@
  * Warns if a parent that was loaded late undoes a child that had ended, or had passed a `final` state. A punctual parent
  * would have stopped that child earlier, or accepted its result. Now the customer may have both the parcel and a refund,
  * or neither.
+ *
+ * A parent is also late if a branch is slow to stop, as in a grace period, because its children work on until then.
  */
 
-import { Cause, Duration, Effect, Option } from "effect"
+import { Cause, Duration, Effect, Option, Predicate } from "effect"
 import { isEnded } from "../../../core/base/status.ts"
 import { tagOf } from "../../../core/engine/handlerResult.ts"
 import type { CompletedStep } from "../../../core/engine/model.ts"
@@ -49,8 +51,25 @@ export class LateUndos {
     gaveUpAt: number,
     cause: Cause.Cause<unknown>
   ): Effect.Effect<void> | undefined {
-    const { host, loaded, seq } = this.owned
-    if (this.hasWarned || seq !== loaded.visit.seq || !dependsOnTiming(cause)) return undefined
+    if (this.hasWarned || !dependsOnTiming(cause)) return undefined
+    const checks = [this.checkLateLoad(calls, gaveUpAt), this.checkWindDown(calls)].filter(Predicate.isNotUndefined)
+    return checks.length <= 1 ? checks[0] : Effect.all(checks, { discard: true })
+  }
+
+  private checkWindDown(calls: ReadonlyArray<CompletedStep>): Effect.Effect<void> | undefined {
+    const { from = 0, to = 0 } = this.owned.visit.windDown ?? {}
+    if (to - from <= onTimeMillis) return undefined
+    const late = `has stopped its branches ${formatSeconds(to - from)} late`
+    return offTheClock(
+      this.inspect(calls, ({ id, since, status }) => {
+        if (status === "done" && since > from + onTimeMillis) this.warn(late, id, "has ended meanwhile")
+      })
+    )
+  }
+
+  private checkLateLoad(calls: ReadonlyArray<CompletedStep>, gaveUpAt: number): Effect.Effect<void> | undefined {
+    const { loaded, seq } = this.owned
+    if (seq !== loaded.visit.seq) return undefined
     this.missedEnds ??= new Map(loaded.inbox.flatMap(({ at, kind, name }) => (kind === "ended" ? [[name, at]] : [])))
     this.lateChildren ??= new Map()
     const { lateChildren, loadedAt, missedEnds } = this
@@ -61,20 +80,28 @@ export class LateUndos {
     if (lateCalls.length === 0) return undefined
     const hasGoneTooFar = (child: LoadedRun): boolean =>
       child.status === "done" ? missedEnds.has(child.id) || child.since >= gaveUpAt : hasFinalSteps(child)
-    const inspect = (call: CompletedStep): Effect.Effect<void> =>
-      this.hasWarned
-        ? Effect.void
-        : Effect.map(host.waitFor(host.journal.find(call.undo.callee!, calledRunOf(call).id, true)), (child) => {
-            if (child !== undefined && hasGoneTooFar(child)) this.warnIfLate(child.id)
-          })
     const wasLate = loadedAt - gaveUpAt > onTimeMillis ? Effect.succeed(true) : this.couldHaveMovedOn()
     return offTheClock(
       Effect.flatMap(wasLate, (wasLate) => {
         if (!wasLate) return Effect.void
         for (const call of lateCalls) lateChildren.set(calledRunOf(call).id, lateBy(call))
-        return Effect.forEach(lateCalls, inspect, { concurrency: maxConcurrentReads, discard: true })
+        return this.inspect(lateCalls, (child) => {
+          if (hasGoneTooFar(child)) this.warnIfLate(child.id)
+        })
       })
     )
+  }
+
+  /** Reads the children of `calls`, until one of them has caused the warning. */
+  private inspect(calls: ReadonlyArray<CompletedStep>, onChild: (child: LoadedRun) => void): Effect.Effect<void> {
+    const { host } = this.owned
+    const read = (call: CompletedStep): Effect.Effect<void> =>
+      this.hasWarned
+        ? Effect.void
+        : Effect.map(host.waitFor(host.journal.find(call.undo.callee!, calledRunOf(call).id, true)), (child) => {
+            if (child !== undefined) onChild(child)
+          })
+    return Effect.forEach(calls, read, { concurrency: maxConcurrentReads, discard: true })
   }
 
   /** While other work is unfinished, a punctual parent would still be in this state, and would undo the child too. */
@@ -106,14 +133,21 @@ export class LateUndos {
 
   /** Also called when an undo finds final steps, because a child can enter its final state after `check`. */
   warnIfLate(childId: string): void {
-    const { host, run } = this.owned
     const lateMillis = this.lateChildren?.get(childId)
-    if (lateMillis === undefined || this.hasWarned) return
+    if (lateMillis !== undefined)
+      this.warn(`was loaded ${formatSeconds(lateMillis)} late`, childId, "had ended or passed a `final` state")
+  }
+
+  private warn(lateness: string, childId: string, progress: string): void {
+    const { host, run } = this.owned
+    if (this.hasWarned) return
     this.hasWarned = true
     host.fork(
       Effect.logWarning(
-        `Run '${run.id}' of workflow '${run.workflow}' was loaded ${Duration.format(Duration.seconds(Math.round(lateMillis / 1000)))} late, and undoes its child '${childId}', which had ended or passed a \`final\` state. Check whether the children of state '${run.state}' have left work in effect`
+        `Run '${run.id}' of workflow '${run.workflow}' ${lateness}, and undoes its child '${childId}', which ${progress}. Check whether the children of state '${run.state}' have left work in effect`
       )
     )
   }
 }
+
+const formatSeconds = (millis: number): string => Duration.format(Duration.seconds(Math.round(millis / 1000)))

@@ -1,0 +1,53 @@
+/** A state that has given up undoes its children only once its other branches have stopped. They work on until then. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { type Bank, boot } from "./business.ts"
+import { bothOf, Cart, done, giveUp, line, playFamily, resultOf, Sale } from "./family.ts"
+
+/** The deposit's request takes 25 seconds, which its grace period allows. */
+const branchesOf = (bank: Bank, coupon: Effect.Effect<void> = Effect.void) => {
+  bank.slow.set("deposit", 25_000)
+  return Cart.split("Buy", {
+    sale: Workflow.call(Sale, ({ payload }) => payload[0]!),
+    deposit: ({ run }) => bank.pay("deposit", run),
+    coupon: () => coupon
+  })
+    .journal({ deposit: Schema.String })
+    .undo({ deposit: bank.refund })
+}
+
+const carts = {
+  timeout: (bank: Bank) => Cart.implement({ Buy: branchesOf(bank).join(Join.all, done).timeout(10_000).catch(giveUp) }),
+  timer: (bank: Bank) => Cart.implement({ Buy: branchesOf(bank).join(Join.all, done).after(10_000, giveUp) })
+}
+
+const race = (bank: Bank) => Cart.implement({ Buy: branchesOf(bank, Effect.sleep(10_000)).join(Join.any, giveUp) })
+
+it.live.each(Object.entries({ ...carts, race }))(
+  "a child that ships after the state's %s causes one warning",
+  ([, cartOf]) =>
+    playFamily(function* ({ bank, warnings }) {
+      yield* boot(bothOf(bank, cartOf(bank)))
+      yield* Durable.start(Cart, [line("a", 15)], { id: "c" })
+      expect(yield* resultOf(bank)).toEqual(["GaveUp", "parcel a"])
+      expect(warnings).toEqual([expect.stringMatching(/^Run 'c' .* 15s late, and undoes its child 'c\//)])
+    })
+)
+
+it.live.each(Object.entries(carts))("a child that is still waiting after the state's %s causes none", ([, cartOf]) =>
+  playFamily(function* ({ bank, warnings }) {
+    yield* boot(bothOf(bank, cartOf(bank)))
+    yield* Durable.start(Cart, [line("a", 100)], { id: "c" })
+    expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp"], []])
+  })
+)
+
+it.live.each(Object.entries(carts))("a child that had ended before the state's %s causes none", ([, cartOf]) =>
+  playFamily(function* ({ bank, warnings }) {
+    yield* boot(bothOf(bank, cartOf(bank)))
+    yield* Durable.start(Cart, [line("a", 5)], { id: "c" })
+    expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp", "parcel a"], []])
+  })
+)
