@@ -407,6 +407,8 @@ export class Operator {
       // them.
       if (act !== "retry")
         money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)), since)
+      if (act === "retryVisit" && !endedStatuses.has(status))
+        order.leftRunning.push(...report.children.flatMap(({ run }) => (endedStatuses.has(run.status) ? [] : run.id)))
       this.approve(order)
     })
   }

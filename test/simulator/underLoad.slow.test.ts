@@ -42,6 +42,17 @@ it.each<[string, Life]>([
       steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0z" }] }, mixed: true, eachTimeout: "attempt" }],
       events: [{ act: "stop", down: 100_000, step: "S0z" }]
     }
+  ],
+  [
+    "a shutdown comes while a child is being created, so that the branches' timeouts start over",
+    {
+      work: 2000,
+      steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, eachTimeout: "all" }],
+      events: [
+        { act: "stop", down: 20_000, step: "S0a" },
+        { act: "slowWrite", down: 7000, step: "S0", on: "written" }
+      ]
+    }
   ]
 ])("nothing is refunded if %s", async (_, life) => {
   const { ledger, payments } = await played(life)
@@ -102,6 +113,33 @@ it.each<[string, Life]>([
     { steps: [{ ...split, join: "any" }], events: [{ act: "slowAnswer", step: "S0", on: "answer" }] }
   ],
   [
+    "the journal was slow to confirm the first result",
+    {
+      grace: 100,
+      steps: [{ id: "S0", kind: "split", undo: true, join: "any" }],
+      events: [
+        { act: "stop", step: "S0", on: "answer" },
+        { act: "slowWrite", step: "S0" }
+      ]
+    }
+  ],
+  [
+    "a breaker rejects the branches beside its trial call",
+    {
+      steps: [
+        {
+          id: "S0",
+          kind: "forEach",
+          name: true,
+          join: "atLeast",
+          guardedBy: "breaker",
+          eachTimeout: "attempt",
+          child: { steps: [{ id: "S0a" }, { id: "S0z", date: true }] }
+        }
+      ]
+    }
+  ],
+  [
     "an exit's payload that a deploy has outdated",
     {
       steps: [{ id: "S0" }, { id: "S1" }],
@@ -120,4 +158,30 @@ it.each<[string, Life]>([
 it("a late parent with a failed function does not silently refund its punctual children", async () => {
   const { ledger } = await played(withDowntime({ child, mixed: true, timeout: "all" }, { step: "S0z", on: "pay" }))
   expect(ledger).toContain("o-1/S0:/0/S0z:/x to child is paid")
+})
+
+it("a parent warns if a child ships while the state's timeout waits for a sibling's refund", async () => {
+  const steps = [
+    { id: "S0a", ...undoable },
+    { id: "S0z", date: true }
+  ] as const
+  const { trace } = await played({
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        child: { steps },
+        each: "short",
+        eachTimeout: "attempt",
+        timeout: "long",
+        catch: "next"
+      }
+    ],
+    faults: [{ step: "S0a" }, { step: "S0a", times: 3 }],
+    events: [
+      { act: "kill", step: "S0a", after: 51 },
+      { act: "kill", step: "S0a", on: "pay", after: 6050 }
+    ]
+  })
+  expect(trace.join("\n")).toMatch(/Run 'o-1' .* has stopped its branches \d+s late, and undoes its child/)
 })

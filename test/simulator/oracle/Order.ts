@@ -33,6 +33,8 @@ export class Order {
    * payments.
    */
   readonly alone: Array<string> = []
+  /** The ids of the children that were still running when an operator moved the run. They keep working. */
+  readonly leftRunning: Array<string> = []
   /** Whether the first `start` call has returned. */
   isStarted = false
   /**
