@@ -61,8 +61,10 @@ export class LateUndos {
     if (to - from <= onTimeMillis) return undefined
     const late = `has stopped its branches ${formatSeconds(to - from)} late`
     return offTheClock(
-      this.inspect(calls, ({ id, since, status }) => {
-        if (status === "done" && since > from + onTimeMillis) this.warn(late, id, "has ended meanwhile")
+      this.inspect(calls, ({ id, since, status, visit }) => {
+        // A child's only step was under way already, so a punctual parent would not have prevented it.
+        if (status === "done" && visit.seq > 1 && since > from + onTimeMillis)
+          this.warn(late, id, "has ended meanwhile")
       })
     )
   }

@@ -1,9 +1,9 @@
 /** A state that has given up undoes its children only once its other branches have stopped. They work on until then. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { type Bank, boot } from "./business.ts"
+import { abruptly, type Bank, boot } from "./business.ts"
 import { bothOf, Cart, done, giveUp, line, playFamily, resultOf, Sale } from "./family.ts"
 
 /** The deposit's request takes 25 seconds, which its grace period allows. */
@@ -49,5 +49,28 @@ it.live.each(Object.entries(carts))("a child that had ended before the state's %
     yield* boot(bothOf(bank, cartOf(bank)))
     yield* Durable.start(Cart, [line("a", 5)], { id: "c" })
     expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp", "parcel a"], []])
+  })
+)
+
+class Quote extends Workflow.durable("Quote", { timeout: "1 hour" })
+  .state("Ask", Schema.Finite, ["Quoted"])
+  .exit("Quoted")
+  .start("Ask") {}
+
+it.live("a child that only finishes its one request after losing a race causes none", () =>
+  playFamily(function* ({ bank, warnings }) {
+    bank.slow.set("deposit", 8000)
+    const Buy = Cart.split("Buy", {
+      fast: Workflow.call(Quote, () => 1000),
+      slow: Workflow.call(Quote, () => 4000),
+      deposit: ({ run }) => bank.pay("deposit", run)
+    })
+      .journal({ deposit: Schema.String })
+      .undo({ deposit: bank.refund })
+      .join(Join.any, done)
+    const quote = Quote.implement({ Ask: ({ payload, to }) => Effect.as(Effect.sleep(payload), to.Quoted()) })
+    yield* boot(Layer.provide(Durable.layer(Cart.implement({ Buy }), abruptly), Durable.layer(quote)))
+    yield* Durable.start(Cart, [], { id: "c" })
+    expect([yield* resultOf(bank), warnings]).toEqual([["Done"], []])
   })
 )
