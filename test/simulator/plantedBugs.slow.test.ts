@@ -17,7 +17,7 @@ const { begin, limit } = Program.prototype
 const { judgeJoin } = Timeouts.prototype
 const { log } = World.prototype
 const { report } = Auditor.prototype
-const { judgeAttempt } = Unloading.prototype
+const { judgeAttempt, judgeWinner } = Unloading.prototype
 
 const violatedLaw = async (life: Life) =>
   (await withStorages((storages) => play(life, storages, { settles: true }))).violation?.law
@@ -256,6 +256,60 @@ it.each<[string, Life, () => unknown, string]>([
     activities({ child, eachTimeout: "attempt", join: "allSettled" }, slowFirstBranch),
     changeLimits("attempt", 60_000),
     "work starts after its branch's timeout"
+  ],
+  [
+    "such a child in a state that has a longer timeout",
+    activities({ child, eachTimeout: "attempt", join: "allSettled", timeout: "long" }, slowFirstBranch),
+    changeLimits("attempt", 60_000),
+    "work starts after its branch's timeout"
+  ],
+  [
+    "such a child after a shutdown has restarted the timeouts of a mixed split",
+    activities(
+      { child, mixed: true, eachTimeout: "attempt", join: "allSettled" },
+      { grace: 100, faults: [{ step: "S0a", how: "slow", times: 99 }], events: [{ act: "stop", step: "S0a" }] }
+    ),
+    changeLimits("attempt", 60_000),
+    "work starts after its branch's timeout"
+  ],
+  [
+    "a wrong winner of a race that began after a slow write",
+    {
+      forward: "retry",
+      durable: true,
+      steps: [{ id: "S0" }, { ...charge, id: "S1", kind: "split", join: "any" }],
+      events: [{ act: "slowWrite", down: 7000, step: "S0" }]
+    },
+    () =>
+      vi.spyOn(Unloading.prototype, "judgeWinner").mockImplementation(function (this: Unloading, step, context) {
+        judgeWinner.call(this, step, context, "planted")
+      }),
+    "another branch wins"
+  ],
+  [
+    "a run with a breaker that stays blocked, although no trial call is in its way",
+    {
+      forward: "retry",
+      durable: true,
+      steps: [{ id: "S0", guardedBy: "breaker" }],
+      faults: [{ step: "S0", times: 99 }]
+    },
+    after("o-1/S0:", 0, ({ world }) => void Object.defineProperty(world, "isMended", { get: () => false, set() {} })),
+    "retried, and still blocked"
+  ],
+  [
+    "a lost refund of a child that was called after its waiting parent was taken back a step",
+    {
+      work: 10_000,
+      steps: [{ id: "S0" }, { id: "S1", child: { steps: [{ ...charge, id: "S1a" }] } }, { id: "S2" }],
+      faults: [
+        { step: "S1a", how: "slow" },
+        { step: "S2", times: 99 }
+      ],
+      events: [{ act: "retryVisit", step: "S1a", after: 1000 }]
+    },
+    dropRefunds,
+    "rolled back, and a payment stays"
   ],
   [
     "a race that loses its winner without a warning",
