@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot } from "./business.ts"
-import { bothOf, Cart, done, giveUp, line, playFamily, resultOf, Sale } from "./family.ts"
+import { allSales, bothOf, Cart, done, giveUp, line, playFamily, resultOf, Sale } from "./family.ts"
 
 /** The deposit's request takes 25 seconds, which its grace period allows. */
 const branchesOf = (bank: Bank, coupon: Effect.Effect<void> = Effect.void) => {
@@ -34,6 +34,25 @@ it.live.each(Object.entries({ ...carts, race }))(
       expect(yield* resultOf(bank)).toEqual(["GaveUp", "parcel a"])
       expect(warnings).toEqual([expect.stringMatching(/^Run 'c' .* 15s late, and undoes its child 'c\//)])
     })
+)
+
+it.live.each(Object.entries({ ...carts, race }))("so does one that ships after the %s under `work`", ([, cartOf]) =>
+  playFamily(function* ({ bank, warnings }) {
+    yield* Durable.start(Cart, [line("a", 15)], { id: "c" })
+    const work = Durable.work(bothOf(bank, cartOf(bank)), { timeout: "5 minutes" })
+    yield* Effect.forkScoped(Effect.forever(Effect.andThen(work, Effect.sleep(1000))))
+    expect(yield* resultOf(bank)).toEqual(["GaveUp", "parcel a"])
+    expect(warnings).toEqual([expect.stringMatching(/^Run 'c' .* 15s late, and undoes its child 'c\//)])
+  })
+)
+
+it.live("a forEach of children stops them at its timeout, so that none ships while a slow refund is made", () =>
+  playFamily(function* ({ bank, warnings }) {
+    bank.slow.set("refund", 20_000)
+    yield* boot(bothOf(bank, Cart.implement({ Buy: allSales.timeout(10_000).catch(giveUp) })))
+    yield* Durable.start(Cart, [line("a", 15), line("b", 15), line("c", 15)], { id: "c" })
+    expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp"], []])
+  })
 )
 
 it.live.each(Object.entries(carts))("a child that is still waiting after the state's %s causes none", ([, cartOf]) =>
