@@ -32,6 +32,13 @@ it("twenty scenarios with the guide's forms and a slow journal violate no invari
   expect(slowWrites).toBeGreaterThan(10)
 })
 
+it("a scenario that lists one fault twice plays as its JSON does, which replays and comparisons use", async () => {
+  const fault = { step: "S0" }
+  const life: Life = { steps: [{ id: "S0", retry: "short" }], faults: [fault, fault] }
+  const refusalsIn = async (life: Life) => (await played(life)).trace.filter((line) => line.includes("refuses")).length
+  expect([await refusalsIn(life), await refusalsIn(JSON.parse(JSON.stringify(life)))]).toEqual([2, 2])
+})
+
 const forms: ReadonlyArray<[string, Partial<Step>]> = [
   ["an Effect", {}],
   ["an async function", { async: true }],
