@@ -32,6 +32,7 @@ export const workers = shop.layer({ shutdownTimeout: "20 seconds" })
 
 export const dashboard = Layer.provide(Page.layer({ workflows: shop.workflows }), shop.client)
 
-Effect.runFork(
-  Layer.launch(Layer.provide(workers, [MemoryJournal.layer, Layer.succeed(Courier, { book: Effect.void })]))
-)
+// The workers need no other service. They are not started, because a release's snapshot loads this file and waits for it to end.
+Layer.launch(
+  Layer.provide(workers, [MemoryJournal.layer, Layer.succeed(Courier, { book: Effect.void })])
+) satisfies Effect.Effect<never, unknown, never>
