@@ -19,6 +19,15 @@ const lastRelease = "0.7.0"
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
 const releases = isLong ? all : ["0.1.0a", lastRelease]
 
+// `take.ts` runs only at a release, and would never end if one of these files started a worker.
+it("every type fixture ends once it is loaded, so that the next snapshot can be taken", async ({ onTestFinished }) => {
+  const project = makeProject()
+  onTestFinished(() => rmSync(project, { recursive: true }))
+  linkPackages(project)
+  cpSync(join(import.meta.dirname, "../types/right"), join(project, "right"), { recursive: true })
+  assert.include(await run(project), "== right/group.ts")
+})
+
 describe.each(releases)("what was written against %s", (release) => {
   let project: string
   beforeAll(() => {
