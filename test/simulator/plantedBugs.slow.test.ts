@@ -38,6 +38,9 @@ const refund = ({ bank }: Business, index: number, key = "planted", isSure = tru
 
 const dropRefunds = () => vi.spyOn(Bank.prototype, "reverse").mockImplementation(() => {})
 
+/** Ignores the simulator's attempt to let the bank recover at the end of the scenario. */
+const keepBankDown = ({ world }: Business) => Object.defineProperty(world, "isMended", { get: () => false, set() {} })
+
 const charge: Step = { id: "S0", undo: true, byKey: true }
 
 const shop = (shipment: Partial<Step>): Life => ({
@@ -258,13 +261,13 @@ it.each<[string, Life, () => unknown, string]>([
     "work starts after its branch's timeout"
   ],
   [
-    "such a child in a state that has a longer timeout",
+    "a child that ships after its branch's timeout, in a state that has a longer timeout",
     activities({ child, eachTimeout: "attempt", join: "allSettled", timeout: "long" }, slowFirstBranch),
     changeLimits("attempt", 60_000),
     "work starts after its branch's timeout"
   ],
   [
-    "such a child after a shutdown has restarted the timeouts of a mixed split",
+    "a child that ships after its branch's timeout, which a shutdown has restarted",
     activities(
       { child, mixed: true, eachTimeout: "attempt", join: "allSettled" },
       { grace: 100, faults: [{ step: "S0a", how: "slow", times: 99 }], events: [{ act: "stop", step: "S0a" }] }
@@ -294,7 +297,7 @@ it.each<[string, Life, () => unknown, string]>([
       steps: [{ id: "S0", guardedBy: "breaker" }],
       faults: [{ step: "S0", times: 99 }]
     },
-    after("o-1/S0:", 0, ({ world }) => void Object.defineProperty(world, "isMended", { get: () => false, set() {} })),
+    after("o-1/S0:", 0, keepBankDown),
     "retried, and still blocked"
   ],
   [

@@ -36,14 +36,16 @@ it.live.each(Object.entries({ ...carts, race }))(
     })
 )
 
-it.live.each(Object.entries({ ...carts, race }))("so does one that ships after the %s under `work`", ([, cartOf]) =>
-  playFamily(function* ({ bank, warnings }) {
-    yield* Durable.start(Cart, [line("a", 15)], { id: "c" })
-    const work = Durable.work(bothOf(bank, cartOf(bank)), { timeout: "5 minutes" })
-    yield* Effect.forkScoped(Effect.forever(Effect.andThen(work, Effect.sleep(1000))))
-    expect(yield* resultOf(bank)).toEqual(["GaveUp", "parcel a"])
-    expect(warnings).toEqual([expect.stringMatching(/^Run 'c' .* 15s late, and undoes its child 'c\//)])
-  })
+it.live.each(Object.entries({ ...carts, race }))(
+  "under `Durable.work`, a child that ships after the state's %s causes one warning",
+  ([, cartOf]) =>
+    playFamily(function* ({ bank, warnings }) {
+      yield* Durable.start(Cart, [line("a", 15)], { id: "c" })
+      const work = Durable.work(bothOf(bank, cartOf(bank)), { timeout: "5 minutes" })
+      yield* Effect.forkScoped(Effect.forever(Effect.andThen(work, Effect.sleep(1000))))
+      expect(yield* resultOf(bank)).toEqual(["GaveUp", "parcel a"])
+      expect(warnings).toEqual([expect.stringMatching(/^Run 'c' .* 15s late, and undoes its child 'c\//)])
+    })
 )
 
 it.live("a forEach of children stops them at its timeout, so that none ships while a slow refund is made", () =>
