@@ -3,8 +3,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Array, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { abruptly, type Bank, boot, play } from "../stopping/business.ts"
 
 class Billing extends Workflow.durable("Billing", { timeout: "1 day" })
   .store({ attempts: Schema.Int }, { attempts: 0 })

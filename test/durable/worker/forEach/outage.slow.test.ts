@@ -4,8 +4,8 @@ import { Array, Effect, Layer, type Scope } from "effect"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
+import { boot, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { boot, play } from "../stopping/business.ts"
 import { billingOf, chargeCounts, childForms, forms, letterKeyCounts, type Outage, untilLetter } from "./outage.ts"
 
 /** Returns the changes that billing `count` customers writes. */

@@ -2,7 +2,7 @@
 import { Array, Effect, Layer, Schema } from "effect"
 import * as Sluice from "sluice"
 import * as Durable from "sluice/durable"
-import type { Bank } from "../stopping/business.ts"
+import type { Bank } from "../../../support/business.ts"
 
 export const currentRelease = { ...Sluice, Durable }
 

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "@effect/vitest"
 import { Array, Effect, Layer } from "effect"
+import { boot, play } from "../../../support/business.ts"
 import { extract } from "../../../support/commits.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { boot, play } from "../stopping/business.ts"
 import { billingOf, chargeCounts, currentRelease, forms, letterKeyCounts, untilLetter } from "./outage.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "sluice-release-"))

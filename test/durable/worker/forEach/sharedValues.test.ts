@@ -4,7 +4,7 @@ import { Array, Effect, Schema, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { readData, writeData } from "../../../../src/durable/encoding/schemalessCodec.ts"
-import { boot, play } from "../stopping/business.ts"
+import { boot, play } from "../../../support/business.ts"
 
 /** Returns a function that tells how many characters of JSON have been produced since. */
 const meter = () => {

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Schema } from "effect"
 import { Join } from "sluice"
+import { everySecond } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
-import { everySecond } from "../stopping/business.ts"
 import { done, type Form, giveUp, items, playStalled, Shop, stallKinds } from "./shop.ts"
 
 /** Runs start at the second 1. */

@@ -3,8 +3,8 @@
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Guard, Join, Workflow } from "sluice"
+import { type Bank, everySecond } from "../../../support/business.ts"
 import { type LooseHandler, untyped } from "../../../support/loose.ts"
-import { type Bank, everySecond } from "../stopping/business.ts"
 import {
   activity,
   Counters,

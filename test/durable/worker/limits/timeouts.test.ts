@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Array, Effect, Schema } from "effect"
 import { Guard, Join } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, everySecond } from "../stopping/business.ts"
+import { boot, everySecond } from "../../../support/business.ts"
 import {
   Desk,
   disturbJournal,

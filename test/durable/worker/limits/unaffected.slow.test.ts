@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot } from "../stopping/business.ts"
+import { boot } from "../../../support/business.ts"
 import {
   bothOf,
   Cart,

@@ -4,8 +4,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schedule, Schema, Semaphore } from "effect"
 import { Guard, Join, Observer, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { boot } from "../../../support/business.ts"
 import { Desk } from "../limits/shop.ts"
-import { boot } from "../stopping/business.ts"
 import {
   type Carriers,
   drop,

@@ -3,8 +3,8 @@ import { Clock, Effect, Layer, Logger, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { Down } from "../../../support/business.ts"
 import { passing } from "../../../support/processes.ts"
-import { Down } from "../stopping/business.ts"
 
 export class Parcel extends Workflow.durable("Parcel", { timeout: "7 days" })
   .signal("Note")

@@ -4,7 +4,7 @@ import { expect, it } from "@effect/vitest"
 import { Array, Effect, Layer } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot } from "../stopping/business.ts"
+import { boot } from "../../../support/business.ts"
 import { forms, Parcel, play, Shipment, send, workerOf } from "./parcels.ts"
 
 it.live("fifty children that park within a second share the reads of a parent in another process", () =>

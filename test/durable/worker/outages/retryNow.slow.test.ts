@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
-import { boot } from "../stopping/business.ts"
+import { boot } from "../../../support/business.ts"
 import {
   drop,
   type Form,

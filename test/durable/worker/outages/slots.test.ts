@@ -6,7 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { workersFor } from "../../../../src/durable/worker/Worker.ts"
-import { boot } from "../stopping/business.ts"
+import { boot } from "../../../support/business.ts"
 import { type Form, forms, opaque, Parcel, play, Shipment, send, start, workerOf } from "./parcels.ts"
 
 const page = readFileSync(new URL("../../../../docs/reference/queues.md", import.meta.url), "utf8")

@@ -5,8 +5,8 @@ import { Effect, Layer } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { boot } from "../../../support/business.ts"
 import { done, items, playShop, Shop, shopsOf, startShop } from "../limits/shop.ts"
-import { boot } from "../stopping/business.ts"
 
 it.live.each<[string, Effect.Effect<unknown, unknown, Shop | Durable.Journal>]>([
   ["`retry` with `now`", Durable.retry(Shop, "s", { now: true })],

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Latch, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, boot, play } from "../stopping/business.ts"
+import { abruptly, boot, play } from "../../../support/business.ts"
 
 class Billing extends Workflow.durable("Billing", { timeout: "1 day" })
   .store({ tried: Schema.Array(Schema.String) }, { tried: [] })

@@ -3,8 +3,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { abruptly, boot } from "../../../support/business.ts"
 import { local, shareOf } from "../../../support/shares.ts"
-import { abruptly, boot } from "./business.ts"
 import {
   allSales,
   bothOf,

@@ -3,9 +3,9 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Struct } from "effect"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { abruptly, Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { local, shareOf } from "../../../support/shares.ts"
-import { abruptly, Bank, boot, Down, everySecond, play } from "./business.ts"
 
 class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
   .signal("Go")

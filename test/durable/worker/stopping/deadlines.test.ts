@@ -3,9 +3,9 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { abruptly, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { abruptly, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
 
 it.live("a run that a left-over signal starts gets its whole timeout, and no more", () =>
   play(function* () {

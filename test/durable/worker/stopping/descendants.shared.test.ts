@@ -4,7 +4,6 @@ import { Effect, Layer, Schema, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { local, shareOf } from "../../../support/shares.ts"
 import {
   abruptly,
   allOrders,
@@ -20,7 +19,8 @@ import {
   orders,
   play,
   shipOf
-} from "./business.ts"
+} from "../../../support/business.ts"
+import { local, shareOf } from "../../../support/shares.ts"
 
 const rows = ["a", "b", "c"]
 const allRefunded = ["+a", "+b", "+c", "-c", "-b", "-a"]

@@ -2,8 +2,8 @@
 import { Clock, Effect, Layer, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { abruptly, type Bank, boot, play } from "./business.ts"
 
 /** After its charge, a sale waits for `waitSeconds`. It then ships in the state `via`. */
 const Line = Schema.Struct({

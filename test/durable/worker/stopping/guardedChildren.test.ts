@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import { Guard, Join } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, boot } from "./business.ts"
+import { abruptly, boot } from "../../../support/business.ts"
 import { Cart, done, eachSale, line, playFamily, resultOf, salesOf } from "./family.ts"
 
 const breaker = Guard.circuitBreaker({ key: "sales" })

@@ -3,8 +3,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema, Struct } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
+import { type Bank, boot } from "../../../support/business.ts"
 import { local, shareOf } from "../../../support/shares.ts"
-import { type Bank, boot } from "./business.ts"
 import {
   allSales,
   Cart,

@@ -3,9 +3,9 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { type Bank, boot } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import * as shop from "../limits/shop.ts"
-import { type Bank, boot } from "./business.ts"
 import {
   allSales,
   bothOf,

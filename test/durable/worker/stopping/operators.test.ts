@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { fork } from "../../../../src/durable/client/operations.ts"
 import { makeClientForRun } from "../../../../src/operate/cli/journal.ts"
-import { type Bank, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
+import { type Bank, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "../../../support/business.ts"
 
 const blockInCharge = function* (bank: Bank) {
   bank.losing.add("ada")

@@ -3,8 +3,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { boot } from "../../../support/business.ts"
 import { local, shareOf } from "../../../support/shares.ts"
-import { boot } from "./business.ts"
 import {
   allSales,
   bothOf,

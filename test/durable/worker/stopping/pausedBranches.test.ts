@@ -4,7 +4,18 @@ import { Effect, Layer, Schedule, Schema, Struct } from "effect"
 import { Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
-import { allOrders, Bank, Batch, batchAfter, boot, everySecond, Order, orderOf, orders, play } from "./business.ts"
+import {
+  allOrders,
+  Bank,
+  Batch,
+  batchAfter,
+  boot,
+  everySecond,
+  Order,
+  orderOf,
+  orders,
+  play
+} from "../../../support/business.ts"
 
 const slowly = { times: 3, delay: 10_000, maxDelay: 10_000 }
 const rate = Guard.sharedRate("bank", () => ({ limits: { calls: { limit: 100, window: "1 second" } } }))

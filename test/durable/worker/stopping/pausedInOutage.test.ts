@@ -4,7 +4,7 @@ import { Array, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { WaitSet } from "../../../../src/durable/worker/host/WaitSet.ts"
-import { boot, Down, play } from "./business.ts"
+import { boot, Down, play } from "../../../support/business.ts"
 
 class Mailing extends Workflow.durable("Mailing", { timeout: "1 day" })
   .state("Send", Schema.Int, ["Done"])

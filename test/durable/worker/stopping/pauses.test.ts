@@ -4,7 +4,17 @@ import { Effect, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
-import { type Bank, boot, chargeOf, everySecond, Order, orderAfter, orderOf, play, shipOf } from "./business.ts"
+import {
+  type Bank,
+  boot,
+  chargeOf,
+  everySecond,
+  Order,
+  orderAfter,
+  orderOf,
+  play,
+  shipOf
+} from "../../../support/business.ts"
 
 it.live("a run that is paused between quick attempts makes the rest after `resume`, with the same key", () =>
   play(function* ({ bank }) {

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, Batch, batchAfter, boot, play } from "./business.ts"
+import { abruptly, Batch, batchAfter, boot, play } from "../../../support/business.ts"
 
 it.live("a branch that missed `within` is not booked again after `work` has waited out its grace period", () =>
   play(function* ({ bank }) {

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, boot } from "./business.ts"
+import { abruptly, type Bank, boot } from "../../../support/business.ts"
 import { allSales, bothOf, Cart, done, giveUp, line, playFamily, resultOf, Sale } from "./family.ts"
 
 /** The deposit's request takes 25 seconds, which its grace period allows. */

@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Rejected } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, Batch, batchAfter, boot, everySecond, play } from "./business.ts"
+import { abruptly, Batch, batchAfter, boot, everySecond, play } from "../../../support/business.ts"
 
 class HttpError extends Error {
   readonly response = { data: { isRetryable: true } }

@@ -3,7 +3,6 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Struct } from "effect"
 import { Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { keepUp } from "../../../support/processes.ts"
 import {
   abruptly,
   allOrders,
@@ -18,7 +17,8 @@ import {
   orderOf,
   play,
   shipOf
-} from "./business.ts"
+} from "../../../support/business.ts"
+import { keepUp } from "../../../support/processes.ts"
 
 class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
   .store({ attempts: Schema.Int, catches: Schema.Int }, { attempts: 0, catches: 0 })

@@ -2,8 +2,8 @@
 import { Clock, type Duration, Effect, Exit, Layer, Logger, Schema, Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passing } from "../../../support/processes.ts"
+import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { passing } from "./processes.ts"
 
 export class Down extends Schema.TaggedError<Down>()("Down", {}) {}
 
