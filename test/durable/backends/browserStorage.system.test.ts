@@ -162,7 +162,7 @@ describe("journal data in browser storage", () => {
   it.effect("a run can be resumed from data that an earlier Sluice release saved", () =>
     Effect.gen(function* () {
       const browser = new Browser()
-      browser.texts.set("form", readFileSync(new URL("../formats/storage-1.json", import.meta.url), "utf8"))
+      browser.texts.set("form", readFileSync(new URL("../formats/journals/storage-1.json", import.meta.url), "utf8"))
       const outcome = yield* browser.load(
         Effect.gen(function* () {
           const run = yield* fork
@@ -180,7 +180,7 @@ describe("journal data in browser storage", () => {
     Effect.gen(function* () {
       const { Chat, live } = chats
       const browser = new Browser()
-      browser.texts.set("form", readFileSync(new URL("../formats/storage-2.json", import.meta.url), "utf8"))
+      browser.texts.set("form", readFileSync(new URL("../formats/journals/storage-2.json", import.meta.url), "utf8"))
       yield* TestClock.setTime(Date.parse("2027-01-01"))
       const close = Effect.andThen(Durable.signal(Chat, "c", { signal: "Close" }), TestClock.adjust(1))
       const found = yield* Effect.gen(function* () {

@@ -17,7 +17,7 @@ export interface Stored {
 }
 
 const pathOf = (name: string, ending: "db" | "sql" | "storage" | "object.sql") =>
-  join(import.meta.dirname, `${name}.${ending}`)
+  join(import.meta.dirname, "journals", `${name}.${ending}`)
 
 /** Gives a text with all its times moved, which are milliseconds since 1970. */
 const moving = ({ written }: Stored, age: Duration.Input) => {

@@ -1,5 +1,5 @@
 /**
- * Writes the stored runs of a release into this folder: `node test/durable/formats/write.ts format-2` makes `format-2.db` and
+ * Writes the stored runs of a release into `journals`: `node test/durable/formats/write.ts format-2` makes `format-2.db` and
  * `format-2.sql`, with the package as it was built last. It needs `pg_dump`, which comes with PostgreSQL.
  * A second argument names a folder whose `runs.ts` leaves the runs in place of `leave.ts`, such as `names`.
  */
@@ -12,7 +12,7 @@ import { startServer } from "../server.ts"
 
 const [name, ...runs] = process.argv.slice(2)
 if (name === undefined) throw new Error("Name the files, such as `format-2`")
-const path = join(import.meta.dirname, name)
+const path = join(import.meta.dirname, "journals", name)
 if (existsSync(`${path}.db`)) throw new Error(`${name} has been written: what a release has stored is never edited`)
 
 /** The statements of a dump, with a line `--` between them, as `copies.ts` reads them. */

@@ -49,7 +49,7 @@ const ofStorage = async (): Promise<string> => {
 }
 
 // What a release has stored is never replaced.
-writeFileSync(join(import.meta.dirname, `${name}.object.sql`), await ofObject(), { flag: "wx" })
-writeFileSync(join(import.meta.dirname, `${name}.storage`), await ofStorage(), { flag: "wx" })
+writeFileSync(join(import.meta.dirname, "journals", `${name}.object.sql`), await ofObject(), { flag: "wx" })
+writeFileSync(join(import.meta.dirname, "journals", `${name}.storage`), await ofStorage(), { flag: "wx" })
 // Some runs are still at work.
 process.exit()
