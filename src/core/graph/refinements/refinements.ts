@@ -8,11 +8,6 @@ import { Function, Predicate, Schema, SchemaAST } from "effect"
 import { someReachable } from "../../base/graphSearch.ts"
 import { withChanges } from "../../base/withChanges.ts"
 import { getRelaxedVariant } from "../standardSchema/convert.ts"
-import type { ForeignSchema } from "../standardSchema/safeCalls.ts"
-import { relaxArkType } from "./arktype.ts"
-import { relaxValibot } from "./valibot.ts"
-import { relaxZod } from "./zod.ts"
-import { relaxZod3 } from "./zod3.ts"
 
 type AST = SchemaAST.AST
 type Check = SchemaAST.Check<unknown>
@@ -62,20 +57,9 @@ const containsRefinement: (ast: AST) => boolean = Function.memoize(
     someReachable(
       root,
       nestedSchemas,
-      (ast) => getRelaxedVariant(ast)?.(stripRefinements) !== undefined || checksOf(ast).some(isRefinement)
+      (ast) => getRelaxedVariant(ast)?.() !== undefined || checksOf(ast).some(isRefinement)
     )
 )
-
-/**
- * Returns a Standard Schema without its refinements, or `undefined` if it has none or its library offers no way to remove
- * them.
- */
-const stripRefinements = (schema: ForeignSchema): ForeignSchema | undefined => {
-  const relax = { zod: "_zod" in schema ? relaxZod : relaxZod3, valibot: relaxValibot, arktype: relaxArkType }[
-    schema["~standard"].vendor
-  ]
-  return relax?.(schema)
-}
 
 const checksOf = (ast: AST): ReadonlyArray<Check> => [
   ...(ast.checks ?? []),
@@ -114,7 +98,7 @@ const childrenOf = (ast: AST): ReadonlyArray<AST> => {
 
 const relax: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
   if (!containsRefinement(ast)) return ast
-  const standard = getRelaxedVariant(ast)?.(stripRefinements)
+  const standard = getRelaxedVariant(ast)?.()
   const { checks, context, encoding } = ast
   if (standard !== undefined)
     return withChanges(standard, { annotations: ast.annotations, checks: disableRefinements(checks), context })

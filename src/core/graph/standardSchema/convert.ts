@@ -3,32 +3,18 @@
  * with one kind.
  */
 
-import {
-  Effect,
-  Function,
-  Predicate,
-  Result,
-  Schema,
-  type SchemaAST,
-  type SchemaIssue,
-  SchemaTransformation
-} from "effect"
+import { Effect, Function, Predicate, Result, Schema, type SchemaAST, SchemaTransformation } from "effect"
+import { relaxArkType } from "../refinements/arktype.ts"
+import { relaxValibot } from "../refinements/valibot.ts"
+import { relaxZod } from "../refinements/zod.ts"
+import { relaxZod3 } from "../refinements/zod3.ts"
 import type { ForeignSchema, ValidationResult } from "./safeCalls.ts"
 import { checkDecoded, decodeJson, encodeJson } from "./storedJson.ts"
+import { findCoercionIssue } from "./strictRequests.ts"
 import { toJsonSchema } from "./toJsonSchema.ts"
 
 const sourceKey = "sluice/standard"
 const relaxedKey = "sluice/relaxed"
-
-/**
- * The name of a parse option that holds an extra check for JSON input. The HTTP API passes its check as an option, so
- * that applications without HTTP don't bundle the check.
- */
-export const requestCheckKey = "sluice/requestCheck"
-
-interface ParseOptions extends SchemaAST.ParseOptions {
-  readonly [requestCheckKey]?: ((schema: ForeignSchema, json: unknown) => SchemaIssue.Issue | undefined) | undefined
-}
 
 const isStandardSchema = (schema: unknown): schema is ForeignSchema =>
   !Schema.isSchema(schema) && Predicate.hasProperty(schema, "~standard")
@@ -67,20 +53,26 @@ export const getSourceSchema = (schema: unknown): ForeignSchema | undefined => {
   return (source as (() => ForeignSchema) | undefined)?.()
 }
 
-type StripRefinements = (schema: ForeignSchema) => ForeignSchema | undefined
-
-type GetRelaxedAst = (strip: StripRefinements) => SchemaAST.AST | undefined
-
 /**
- * Returns a function that removes this AST's refinements. Only ASTs from a Standard Schema have one. The function
- * returns `undefined` if there are no refinements. The caller supplies `strip`, so that applications without durable
- * workflows don't bundle it.
+ * If the AST was converted from a Standard Schema, returns a getter for the same schema without refinements. The getter
+ * returns `undefined` if the schema has no refinements.
  */
-export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): GetRelaxedAst | undefined =>
+export const getRelaxedVariant = ({ annotations }: SchemaAST.AST): (() => SchemaAST.AST | undefined) | undefined =>
   // The cast is safe because only `makeCodec` writes this annotation.
-  annotations?.[relaxedKey] as GetRelaxedAst | undefined
+  annotations?.[relaxedKey] as (() => SchemaAST.AST | undefined) | undefined
 
 const convertCached = Function.memoize((schema: ForeignSchema): Schema.Top => makeCodec(schema, decodeJson))
+
+/**
+ * Returns the schema without its refinements, or `undefined` if it has none or its library offers no way to remove
+ * them.
+ */
+const stripRefinements = (schema: ForeignSchema): ForeignSchema | undefined => {
+  const relax = { zod: "_zod" in schema ? relaxZod : relaxZod3, valibot: relaxValibot, arktype: relaxArkType }[
+    schema["~standard"].vendor
+  ]
+  return Result.getOrUndefined(Result.try(() => relax?.(schema)))
+}
 
 /**
  * If `schema` rejects a value, the codec tries `relaxed`, which is `schema` without its refinements. The order matters,
@@ -92,8 +84,8 @@ const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?:
       ? (value) => operation(schema, value)
       : (value) => Result.orElse(operation(schema, value), () => operation(relaxed, value))
   const [decode, encode, checkAgain] = [withFallback(readJson), withFallback(encodeJson), withFallback(checkDecoded)]
-  const getRelaxedCodec = Function.memoize((strip: StripRefinements) => {
-    const relaxed = Result.getOrUndefined(Result.try(() => strip(schema)))
+  const getRelaxedCodec = Function.memoize((schema: ForeignSchema) => {
+    const relaxed = stripRefinements(schema)
     return { ast: relaxed && makeCodec(schema, readJson, relaxed).ast }
   })
   // Effect validates each value again after decoding it, but a schema with a one-way transform would reject its own
@@ -106,7 +98,7 @@ const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?:
   }
   const values = Schema.declareConstructor<unknown>()([], () => (value) => Effect.fromResult(checkValue(value)), {
     [sourceKey]: () => schema,
-    [relaxedKey]: (strip: StripRefinements) => getRelaxedCodec(strip).ast
+    [relaxedKey]: () => getRelaxedCodec(schema).ast
   })
   const transformation = SchemaTransformation.transformEffect<unknown, unknown>({
     decode: (json) => {
@@ -115,9 +107,8 @@ const makeCodec = (schema: ForeignSchema, readJson: typeof decodeJson, relaxed?:
     },
     encode: (value) => Effect.fromResult(encode(value))
   })
-  const documentedFilter = Schema.makeFilter(
-    (json, _, options: ParseOptions) => options[requestCheckKey]?.(schema, json),
-    { toJsonSchema: () => toJsonSchema(schema) }
-  )
+  const documentedFilter = Schema.makeFilter((json, _, options) => findCoercionIssue(schema, json, options), {
+    toJsonSchema: () => toJsonSchema(schema)
+  })
   return Schema.Any.check(documentedFilter).pipe(Schema.decodeTo(values, transformation))
 }

@@ -2,11 +2,18 @@
  * Rejects HTTP requests that a Zod schema accepts through coercion, but that its published JSON Schema forbids. For
  * example, `z.coerce.date()` would read `null` as 1 January 1970.
  */
-import { Function, Predicate, Result, type SchemaIssue } from "effect"
-import { requestCheckKey } from "./convert.ts"
+import { Function, Predicate, Result, type SchemaAST, type SchemaIssue } from "effect"
 import { type ForeignSchema, makeIssue, validate } from "./safeCalls.ts"
 import { decodeJson } from "./storedJson.ts"
 import { bigintPattern, describeZod, withoutReferences, type ZodOverrideContext } from "./toJsonSchema.ts"
+
+const optionKey = "sluice/documented"
+
+/**
+ * A parse option that makes `z.coerce` accept only the type stated in the JSON Schema, plus unambiguous conversions
+ * such as `"42"` to 42.
+ */
+export const strictCoercion = { [optionKey]: true } as const
 
 /**
  * Marks the JSON Schema of a `z.preprocess` or `.catch`. We do not check requests against that JSON Schema, because it
@@ -48,8 +55,12 @@ const converts = (node: unknown): boolean =>
  * Returns an issue if Zod accepts a value that its JSON Schema forbids. If Zod rejects the value too, we leave the
  * error message to Zod.
  */
-const findCoercionIssue = (schema: ForeignSchema, json: unknown): SchemaIssue.Issue | undefined => {
-  if (schema["~standard"].vendor !== "zod") return undefined
+export const findCoercionIssue = (
+  schema: ForeignSchema,
+  json: unknown,
+  options: SchemaAST.ParseOptions
+): SchemaIssue.Issue | undefined => {
+  if (!(optionKey in options) || schema["~standard"].vendor !== "zod") return undefined
   const document = getMarkedJsonSchema(schema)
   const found = findMismatch(document, json)
   if (found === undefined || Result.isFailure(decodeJson(schema, json))) return undefined
@@ -59,12 +70,6 @@ const findCoercionIssue = (schema: ForeignSchema, json: unknown): SchemaIssue.Is
     return undefined
   return makeIssue(`Expected ${found.expected}`, found.path)
 }
-
-/**
- * A parse option that makes `z.coerce` accept only the type stated in the JSON Schema, plus unambiguous conversions
- * such as `"42"` to 42.
- */
-export const strictCoercion = { [requestCheckKey]: findCoercionIssue } as const
 
 interface Mismatch {
   readonly expected: string
