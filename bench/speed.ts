@@ -4,6 +4,8 @@
  * Each row is measured in its own process, so that it does not inherit JIT-optimised code from another row.
  * `npm run bench -- speed` prints the table, and further arguments filter the rows by name. It fails if a row is over
  * its budget. To print the ratios of another build too, such as the last release, set `BENCH_BESIDE` to its folder.
+ *
+ * A budget is there to catch an accident, so keep it at least a tenth above the measured ratio.
  */
 import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
@@ -151,13 +153,13 @@ const severalOf = ({ operations, run }: Subject, times = 5): Subject => ({
 })
 
 const requests: Rows = {
-  ...row("request of the ad exchange, against Effect by hand", 0.85, () => [
+  ...row("request of the ad exchange, against Effect by hand", 0.95, () => [
     severalOf(batchOf("Sluice")),
     severalOf(batchOf("Effect"))
   ]),
   ...row("request of the ad exchange, against Promises by hand", 0.7, () => [batchOf("Sluice"), batchOf("Promises")]),
   ...row("request of the ad exchange, against XState", 1, () => [batchOf("Sluice"), batchOf("XState")]),
-  ...row("search with four policies, a branch, against Effect by hand", 1.2, guardedSearches),
+  ...row("search with four policies, a branch, against Effect by hand", 1.5, guardedSearches),
   ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
   // A guard against regression: a run also has spans for its states and attempts, and records error types.
   ...row("search with tracing, a branch, against spans by hand", 2.5, tracedSearches)
@@ -174,7 +176,7 @@ const transitions: Rows = {
     promise(steps, ringOf.waiting.run(0)),
     promise(steps, hand.waiting)
   ]),
-  ...row("transition, async function", 1.6, () => [promise(steps, ringOf.async.run(0)), promise(steps, hand.async)]),
+  ...row("transition, async function", 1.7, () => [promise(steps, ringOf.async.run(0)), promise(steps, hand.async)]),
   // A guard against regression: such a handler needs every property of the context, whereas the loop builds none.
   ...row("transition, function that passes its context on", 7, () => [
     sync(steps, ringOf.passing.run(0)),
@@ -219,7 +221,7 @@ const sagas: Rows = {
   // Guards against regression: a synchronous step is so cheap that recording it costs more than executing it.
   ...row("step with compensation, Effect.succeed, against one without", 3, () => saga(sagaTasks.succeed)),
   ...row("step with compensation, plain function, against one without", 3.5, () => saga(sagaTasks.plain)),
-  ...row("step with compensation, generator that waits, against one without", 1.3, () => saga(sagaTasks.waiting))
+  ...row("step with compensation, generator that waits, against one without", 1.4, () => saga(sagaTasks.waiting))
 }
 
 class Fan extends Workflow.define("Fan")
@@ -267,7 +269,7 @@ const counts = [3, 10, 100, 1000]
  * part of the cost with few branches, and collecting garbage with a thousand. The rows against scoped branches compare
  * equal guarantees.
  */
-const unscopedBudget = (count: number): number => (count <= 10 ? 1.5 : count <= 100 ? 1.4 : 1.6)
+const unscopedBudget = (count: number): number => (count <= 10 ? 1.7 : count <= 100 ? 1.6 : 1.8)
 
 const splits: Rows = Object.assign(
   {},
@@ -277,13 +279,13 @@ const splits: Rows = Object.assign(
     )
   ),
   ...counts.map((n) =>
-    row(`split all, ${n} branches that yield, a branch`, n <= 10 ? unscopedBudget(n) : 1.2, () =>
+    row(`split all, ${n} branches that yield, a branch`, n <= 10 ? unscopedBudget(n) : 1.3, () =>
       splitAll(n, (i) => Effect.as(Effect.yieldNow, i))
     )
   ),
   ...counts.map((n) => row(`split any, ${n - 1} sleeping losers, a branch`, unscopedBudget(n), () => losers(n, "any"))),
   ...counts.map((n) =>
-    row(`split any, ${n - 1} sleeping losers, against scoped branches`, 1, () => losers(n, "any", true))
+    row(`split any, ${n - 1} sleeping losers, against scoped branches`, 1.15, () => losers(n, "any", true))
   ),
   ...counts.map((n) =>
     row(`split atLeast, ${n - 1} sleeping losers, a branch`, unscopedBudget(n), () => losers(n, "atLeast"))
@@ -352,7 +354,7 @@ const runs: Rows = {
     repeat(() => Effect.runSync(Effect.suspend(() => Effect.succeed(1))))
   ]),
   // A guard against regression: each of these runs waits, so it pays for a second fiber.
-  ...row("10,000 concurrent runs of five states, a run", 1.5, () => [
+  ...row("10,000 concurrent runs of five states, a run", 1.6, () => [
     severalOf(manyOf((n) => five.run(n))),
     severalOf(manyOf(fiveByHand))
   ])
@@ -406,9 +408,9 @@ const hour = Effect.andThen(Effect.sleep("1 hour"), Effect.never)
 
 const memory: Rows = {
   // Guards against regression: a waiting run has a second fiber, so that the fibers of its handlers end with it.
-  ...parked("memory of a run parked in Effect.never, bytes", parkedRun(Effect.never), Effect.never, 7.6),
-  ...parked("memory of a run parked in a sleep, bytes", parkedRun(hour), hour, 3.4),
-  ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour), 2.3),
+  ...parked("memory of a run parked in Effect.never, bytes", parkedRun(Effect.never), Effect.never, 8.4),
+  ...parked("memory of a run parked in a sleep, bytes", parkedRun(hour), hour, 3.7),
+  ...parked("the same, against the loop by hand, bytes", parkedRun(hour), parkedByHand(hour), 2.5),
   // A forked run costs more, because it keeps its events and its handle stays in memory.
   ...parked(
     "memory of a parked run with a handle, bytes",

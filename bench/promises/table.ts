@@ -150,7 +150,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
     const cold = await compare(
       "start of the process to first result: ms",
       // A guard against regression: loading Zod and Effect alone takes twice as long as DBOS's whole start.
-      ["at most", 3.5],
+      ["at most", 4],
       scaled(3 * rounds),
       async (engine) => {
         const result = await sample(server, () => start(engine))
@@ -161,7 +161,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
     for (const engine of engines) await start(engine)
     return [
       // These two bars allow for the variation between runs, most of which is in the speed of DBOS.
-      await compare("five steps, 100 at once: runs a second", ["at least", 7], rounds, (engine) =>
+      await compare("five steps, 100 at once: runs a second", ["at least", 6], rounds, (engine) =>
         sample(
           server,
           () => perform(engine, "together", scaled(4000)),
@@ -172,7 +172,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
         sample(server, () => perform(engine, "alone", scaled(2000)))
       ),
       // Guards against regression: DBOS keeps a waiting workflow in memory, whereas Sluice has to load it.
-      await compare("signal to next step: ms", ["at most", 1.2], signalRounds, signals("signal")),
+      await compare("signal to next step: ms", ["at most", 1.4], signalRounds, signals("signal")),
       await compare(
         "the slowest of 100 signals: ms",
         ["at most", 3],

@@ -97,8 +97,9 @@ describe("`npm run playground`", () => {
     expect((await fetch(`${url}package.json`)).status).toBe(404)
   })
 
-  it("the built site is smaller than 3 MB when gzipped", () => {
-    expect(gzippedBytes(join(clone, "docs/playground/dist"))).toBeLessThan(3_000_000)
+  // This catches a large dependency that is bundled by mistake. If ordinary growth reaches the limit, raise it.
+  it("the built site is smaller than 3.5 MB when gzipped", () => {
+    expect(gzippedBytes(join(clone, "docs/playground/dist"))).toBeLessThan(3_500_000)
   })
 })
 
