@@ -8,7 +8,9 @@ import { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
+import { runsPerPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { concurrencyFor, dataLengthOf, maxHeldLength } from "../journal/runSize.ts"
 
 /** How many runs are changed together, in one transaction if the journal supports it. */
 export const batchSize = 100
@@ -42,9 +44,8 @@ export const applyToSelected = <E = never>(
   runs: ReadonlyArray<SelectedRun>,
   operation: (run: LoadedRun) => Effect.Effect<void, E | RunNotFound | RunNotReady>
 ): Effect.Effect<ReadonlyArray<SkippedRun>, E | JournalUnavailable> => {
-  const applyToRun = Effect.fnUntraced(function* ({ id, stamp, workflow }: SelectedRun) {
+  const applyToRun = Effect.fnUntraced(function* ({ id, run, stamp, workflow }: Reloaded) {
     const skip = (why: string): ReadonlyArray<SkippedRun> => [{ workflow, id, why }]
-    const run = yield* journal.find(workflow, id, true)
     if (run === undefined) return skip("it was deleted")
     if (selectRun(statuses, run).stamp !== stamp)
       return skip(`it has changed or was replaced since it was selected, and is ${run.status}`)
@@ -54,8 +55,42 @@ export const applyToSelected = <E = never>(
       return Effect.succeed(skip(isEnded(run.status) ? `it is already ${run.status}` : "it has just ended"))
     })
   })
-  return Effect.map(Effect.forEach(runs, applyToRun, { concurrency: batchSize }), Array.flatten)
+  const applyToBatch = (batch: ReadonlyArray<Reloaded>) =>
+    Effect.forEach(batch, applyToRun, { concurrency: concurrencyFor(batch.map(({ length }) => length)) })
+  return Effect.gen(function* () {
+    const results: Array<ReadonlyArray<SkippedRun>> = []
+    while (results.length < runs.length) {
+      const next = runs.slice(results.length, results.length + batchSize)
+      results.push(...(yield* Effect.flatMap(reloadWhatFits(journal, next), applyToBatch)))
+    }
+    return results.flat()
+  })
 }
+
+interface Reloaded extends SelectedRun {
+  readonly run: LoadedRun | undefined
+  readonly length: number
+}
+
+/** Loads the first page of `runs`, and further pages for as long as they take little memory. */
+const reloadWhatFits = (
+  journal: Journal,
+  runs: ReadonlyArray<SelectedRun>
+): Effect.Effect<ReadonlyArray<Reloaded>, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const reload = (selected: SelectedRun): Effect.Effect<Reloaded, JournalUnavailable> =>
+      Effect.map(journal.find(selected.workflow, selected.id, true), (run) => ({
+        ...selected,
+        run,
+        length: run === undefined ? 0 : dataLengthOf(run)
+      }))
+    const batch: Array<Reloaded> = []
+    for (const page of Array.chunksOf(runs, runsPerPage)) {
+      batch.push(...(yield* Effect.forEach(page, reload, { concurrency: "unbounded" })))
+      if (batch.reduce((sum, { length }) => sum + length, 0) > maxHeldLength) break
+    }
+    return batch
+  })
 
 export const describeChanged = (changedCount: number, total: number): string =>
   `${count(changedCount, "run")} changed${changedCount === total ? "" : `, ${total - changedCount} skipped`}`

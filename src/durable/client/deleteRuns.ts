@@ -80,12 +80,15 @@ const findUnrefunded = (
 ): JournalEffect<ReadonlyArray<RunHeader>> =>
   Effect.gen(function* () {
     const parentKeys = new Set(descendants.map(({ caller }) => caller))
-    const steps = yield* Effect.forEach(
+    const calledIds = yield* Effect.forEach(
       parents.filter((run) => hasFailed(run) && parentKeys.has(run.key)),
-      ({ key }) => journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER),
+      ({ key }) =>
+        Effect.map(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
+          steps.flatMap(({ kind, name }) => (kind === "run" ? name : []))
+        ),
       { concurrency: batchSize }
     )
-    const childIds = new Set(steps.flat().flatMap(({ kind, name }) => (kind === "run" ? name : [])))
+    const childIds = new Set(calledIds.flat())
     return yield* withStepsToUndo(
       journal,
       descendants.filter(({ id }) => childIds.has(id))

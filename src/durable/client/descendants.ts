@@ -16,6 +16,9 @@ export type RunHeader = Pick<LoadedRun, (typeof headerFields)[number]>
 
 export const toHeader = (run: LoadedRun): RunHeader => Struct.pick(run, headerFields)
 
+/** Each search holds a page of runs. */
+const maxConcurrentSearches = 3
+
 /** Returns the descendants of all `roots`. Most runs have none, so we first rule those out in batches. */
 export const findAllDescendants = (
   journal: Journal,
@@ -30,7 +33,7 @@ export const findAllDescendants = (
       const used = new Set(yield* shortcutsOf(journal)?.originsWithDescendants(origins) ?? Effect.succeed(origins))
       const parents = batch.filter((_, i) => used.has(origins[i]!))
       const families = yield* Effect.forEach(parents, (root) => findDescendants(journal, root), {
-        concurrency: "unbounded"
+        concurrency: maxConcurrentSearches
       })
       for (const run of families.flat()) found.set(run.key, run)
     }

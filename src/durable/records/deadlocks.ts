@@ -6,7 +6,9 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
+import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
+import { withoutData } from "../journal/runSize.ts"
 import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits, sameQueueFilter, waitsForSlot } from "../journal/tagLimits.ts"
 import { workflowOf } from "./parts.ts"
@@ -68,7 +70,8 @@ const readSlotHolders = (journal: Journal, run: LoadedRun): Runs =>
     const { concurrency = Number.POSITIVE_INFINITY } = limits
     if (concurrency > maxRunsPerQueue) return []
     const filter = { ...sameQueueFilter(limits, run), statuses: ["running", "waiting"] } as const
-    const open = yield* journal.list(filter, undefined, maxRunsPerQueue, true)
+    const open: Array<LoadedRun> = []
+    yield* forEachRun(journal, filter, (run) => open.push(withoutData(run)), { limit: maxRunsPerQueue })
     const holders = open.filter(({ isFirst, queue }) => isFirst && queue === run.queue)
     return holders.length < concurrency ? [] : holders
   })
@@ -77,7 +80,9 @@ const readOpenChildren = (journal: Journal, { parts, status }: LoadedRun): Runs 
   const isActive = status === "running" || status === "waiting"
   const calls = isActive ? parts.filter(({ kind, value }) => kind === "run" && !isEncoded(value)) : []
   return Effect.map(
-    Effect.forEach(calls, (call) => journal.find(workflowOf(call), call.name, true)),
+    Effect.forEach(calls, (call) =>
+      Effect.map(journal.find(workflowOf(call), call.name, true), (child) => child && withoutData(child))
+    ),
     (children) => children.flatMap((child) => (child === undefined || isEnded(child.status) ? [] : child))
   )
 }

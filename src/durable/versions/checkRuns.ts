@@ -72,6 +72,12 @@ interface EndedChild {
   readonly steps: ReadonlyArray<StepInVisit>
 }
 
+/** All that is kept of an ended child, because a parent may have thousands with large payloads. */
+interface ChildFindings {
+  readonly undoProblem: { readonly problem: string; readonly isCertain: boolean } | undefined
+  readonly missingMigration: Error | undefined
+}
+
 const encodedDataProblem = "its data is encoded, and the CLI cannot decode it"
 
 const exportHandlersAdvice = "export the result of `implement` from the module"
@@ -105,17 +111,17 @@ class RunsCheck {
       if (obstacle?.to === "continue") return report(this.stranded, describeDecodeError(obstacle.error))
       const childProblem = yield* this.findChildOutcomeProblem(run, steps)
       if (childProblem !== undefined) return report(this.stranded, childProblem)
-      const ended = yield* this.readEndedChildren(steps)
-      const undoProblems = ended.flatMap((child) => this.findUndoProblem(child) ?? [])
+      const ended = yield* this.checkEndedChildren(steps)
+      const undoProblems = ended.flatMap(({ undoProblem }) => undoProblem ?? [])
       const broken = undoProblems.find(({ isCertain }) => isCertain)
       if (broken !== undefined && obstacle?.to !== "rollback")
         return report(this.stranded, broken.problem, { only: "rollback" })
       if (obstacle !== undefined)
         return report(this.stranded, describeDecodeError(obstacle.error), { only: obstacle.to })
-      for (const runWithSteps of [{ run, steps }, ...ended]) {
-        const error = yield* this.findMissingMigration(runWithSteps)
-        if (error !== undefined) return report(this.stranded, describeDecodeError(error), { only: "rollback" })
-      }
+      const error =
+        (yield* this.findMissingMigration({ run, steps })) ??
+        ended.find((child) => child.missingMigration)?.missingMigration
+      if (error !== undefined) return report(this.stranded, describeDecodeError(error), { only: "rollback" })
       if (deployed.specs === undefined && needsOwnCompensation(steps))
         return report(this.notLookedAt, `its compensations: ${exportHandlersAdvice}`)
       if (deployed.specs === undefined && taken.length > 0)
@@ -162,19 +168,22 @@ class RunsCheck {
   }
 
   /**
-   * Returns the descendant runs that have reached an exit. Children that are still in flight are checked separately.
+   * Checks the descendant runs that have reached an exit. Children that are still in flight are checked separately.
    */
-  private readEndedChildren(
+  private checkEndedChildren(
     steps: ReadonlyArray<StepInVisit>
-  ): Effect.Effect<ReadonlyArray<EndedChild>, JournalUnavailable> {
+  ): Effect.Effect<ReadonlyArray<ChildFindings>, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
-      const ended: Array<EndedChild> = []
+      const ended: Array<ChildFindings> = []
       for (const { step } of steps) {
         if (step.kind !== "run") continue
         const run = yield* this.journal.find(workflowOf(step), step.name)
         if (run?.status !== "done") continue
-        const childSteps = yield* this.stepsOf(run)
-        ended.push({ run, steps: childSteps }, ...(yield* this.readEndedChildren(childSteps)))
+        const child = { run, steps: yield* this.stepsOf(run) }
+        ended.push(
+          { undoProblem: this.findUndoProblem(child), missingMigration: yield* this.findMissingMigration(child) },
+          ...(yield* this.checkEndedChildren(child.steps))
+        )
       }
       return ended
     })
@@ -184,10 +193,7 @@ class RunsCheck {
    * Explains why an ended child run could not be rolled back (`isCertain` is true), or why we cannot tell (`isCertain`
    * is false).
    */
-  private findUndoProblem({
-    run,
-    steps
-  }: EndedChild): { readonly problem: string; readonly isCertain: boolean } | undefined {
+  private findUndoProblem({ run, steps }: EndedChild): ChildFindings["undoProblem"] {
     const childProblem = (reason: string, isCertain = false) => ({
       problem: `its ended child run of '${run.workflow}': ${reason}`,
       isCertain
@@ -205,9 +211,13 @@ class RunsCheck {
 
   private stepsOf({ key }: LoadedRun): Effect.Effect<ReadonlyArray<StepInVisit>, JournalUnavailable> {
     const { journal } = this
-    return Effect.flatMap(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
-      Effect.forEach(steps, (step) => Effect.map(journal.visits(key, step.seq, 1), ([visit]) => ({ step, visit })))
-    )
+    return Effect.gen(function* () {
+      const steps = yield* journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER)
+      // The items of a `forEach` share their visit, so its payload is loaded only once.
+      const visits = new Map<number, StepInVisit["visit"]>()
+      for (const { seq } of steps) if (!visits.has(seq)) visits.set(seq, (yield* journal.visits(key, seq, 1))[0])
+      return steps.map((step) => ({ step, visit: visits.get(step.seq) }))
+    })
   }
 
   /** Explains why the run could not decode the outcome of an awaited child that has already ended. */

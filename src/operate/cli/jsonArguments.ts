@@ -1,11 +1,17 @@
 /** Parses command-line flags and arguments that contain JSON. */
 import { Option } from "effect"
+import { Flag } from "effect/cli"
 import { formatErrorLine, getErrorMessage } from "../../core/base/formatErrorLine.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { describeFormats } from "../../durable/versions/stringFormats.ts"
 import { findJsonMistake } from "./jsonSyntax.ts"
+
+export const jsonFlag = Flag.Boolean("json").pipe(
+  Flag.withDescription("Prints the output as JSON"),
+  Flag.withDefault(false)
+)
 
 export const validateJson = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)

@@ -1,8 +1,7 @@
 /** The flags that filter runs by tag and time. The CLI applies them while it pages through the journal. */
 import { Clock, Console, Effect, Option, Result } from "effect"
 import { type Command, Flag } from "effect/cli"
-import type { Journal, LoadedRun, RunFilter } from "../../durable/journal/Journal.ts"
-import type { JournalEffect } from "../../durable/records/declareRecord.ts"
+import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { describeTimeRange, isInRange, parseTimeRange } from "../page/timeRange.ts"
 import { cliErrors, type UserError } from "./userErrors.ts"
 
@@ -44,23 +43,4 @@ export const makeRunMatcher = (filters: ScanFilters): Effect.Effect<(run: Loaded
     return (run) =>
       isInRange(range.success, run) &&
       Object.entries(tags).every(([name, value]) => [value, JSON.stringify(value)].includes(run.tags[name] ?? ""))
-  })
-
-const pageSize = 200
-
-/** Returns the newest `limit` matches, and reads no further. */
-export const listMatches = (
-  journal: Journal,
-  filter: RunFilter,
-  isMatch: (run: LoadedRun) => boolean,
-  limit: number
-): JournalEffect<ReadonlyArray<LoadedRun>> =>
-  Effect.gen(function* () {
-    const matches: Array<LoadedRun> = []
-    let page: ReadonlyArray<LoadedRun> = []
-    do {
-      page = yield* journal.list(filter, page.at(-1)?.key, pageSize, true)
-      matches.push(...page.filter(isMatch))
-    } while (page.length === pageSize && matches.length < limit)
-    return matches.slice(0, limit)
   })

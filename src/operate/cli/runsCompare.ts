@@ -11,7 +11,8 @@ import {
   compareDecisions,
   type DecisionComparison,
   type Difference,
-  groupDifferences
+  groupDifferences,
+  maxExamples
 } from "../deploy/compareDecisions.ts"
 import { describeDifference, formatSkippedStates } from "../deploy/report.ts"
 import { journalFlags } from "./journal.ts"
@@ -84,7 +85,7 @@ export const formatComparison = (workflow: string, decisions: DecisionComparison
     ...groupDifferences(differences).flatMap((group) => [
       `  ${describeDifference(group[0])}: ${group.length}`,
       `    ${formatFirstEntries(group, ({ runId }) => escapeControlChars(runId)).join(", ")}`,
-      ...(showsPayloads ? group.slice(0, 3).map(formatPayloads) : [])
+      ...(showsPayloads ? group.slice(0, maxExamples).map(formatPayloads) : [])
     ]),
     `  ${count(total, "decision")} repeated`,
     ...formatSkippedStates(skippedAsUnsafe).map((line) => `  ${line}`),

@@ -9,6 +9,27 @@ import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { type Content, type Html, html, truncate } from "./html.ts"
 import type { DashboardWorkflow } from "./Site.ts"
 
+export const labeledFields = [
+  "attempt",
+  "callee",
+  "id",
+  "queuedFor",
+  "reason",
+  "retrying",
+  "seq",
+  "since",
+  "stalled",
+  "startedAt",
+  "state",
+  "status",
+  "tags",
+  "waitsFor",
+  "wakeAt"
+] as const
+
+/** What the labels and the list show of a run. */
+export type LabeledRun = Pick<Run<AnyDefinition>, (typeof labeledFields)[number]>
+
 export const drawStatusBadge = (status: RunStatus): Html =>
   html`<span class="status ${status}">${String.capitalize(status)}</span>`
 
@@ -18,11 +39,11 @@ export const placeNameOf = (
 ): string => run.state ?? run.stored?.state ?? ""
 
 /** Returns the error to display for a run. A cancelled run has none, because its status says enough. */
-export const displayedReason = ({ reason, status }: Run<AnyDefinition>): string | undefined =>
+export const displayedReason = ({ reason, status }: LabeledRun): string | undefined =>
   status === "cancelled" ? undefined : reason
 
 /** Returns only the signals that the run needs in order to continue, not those that it merely accepts. */
-export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: Run<AnyDefinition>): ReadonlyArray<string> => {
+export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: LabeledRun): ReadonlyArray<string> => {
   const { callee, status, waitsFor } = run
   if (status !== "waiting" || callee !== undefined) return []
   const work = drawable.graph.places.find(({ name }) => name === placeNameOf(run))?.work
@@ -32,14 +53,14 @@ export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: Run<AnyDefi
 }
 
 /** Draws a run's status and its state or exit, such as "Waiting for Payment in Checkout" or "Done at Shipped". */
-export const drawStatusPhrase = (workflow: DashboardWorkflow, run: Run<AnyDefinition>, place: Content): Html => {
+export const drawStatusPhrase = (workflow: DashboardWorkflow, run: LabeledRun, place: Content): Html => {
   const awaited = run.callee === undefined ? awaitedSignals(workflow, run).join(" or ") : "a child workflow"
   const isAwaiting = run.status === "waiting" && awaited !== ""
   return html`${drawStatusBadge(run.status)}${isAwaiting && ` for ${awaited}`} ${isEnded(run.status) ? "at" : "in"} ${place}`
 }
 
 /** Explains why a run without an error is delayed: it is stalled, queued or retrying. */
-export const describeDelay = ({ attempt, queuedFor, retrying, stalled }: Run<AnyDefinition>): string | undefined => {
+export const describeDelay = ({ attempt, queuedFor, retrying, stalled }: LabeledRun): string | undefined => {
   if (stalled !== undefined) return truncate(stalled)
   if (queuedFor !== undefined) return `waiting for ${queuedFor}`
   if (retrying !== undefined) return describePendingRetry(retrying)
@@ -60,7 +81,7 @@ export const formatTagValue = (value: unknown): string => {
   return truncate(text === text.trim() ? text : JSON.stringify(text))
 }
 
-export const drawTags = ({ tags }: Run<AnyDefinition>): Html | undefined => {
+export const drawTags = ({ tags }: LabeledRun): Html | undefined => {
   const entries = Object.entries(tags)
   if (entries.length === 0) return undefined
   return html`<span class="tags">${entries.map(

@@ -1,12 +1,13 @@
 /** Groups child runs under their top-level run in the dashboard's list. */
-import type { AnyDefinition } from "../../core/types/Table.ts"
-import type { Run } from "../../durable/client/DurableRun.ts"
+
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
+import type { LabeledRun } from "./runLabels.ts"
 import { possibleRootIds } from "./runNames.ts"
 
 export interface ListEntry {
   readonly workflow: string
-  readonly run: Run<AnyDefinition>
+  readonly run: LabeledRun
+  /** The stored run, without its data. */
   readonly loaded: LoadedRun
   /** The id prefix shared by all descendants of the top-level run, used to group them. */
   readonly origin: string

@@ -45,7 +45,8 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
     yield* journal.send({ workflow: "A", id: "a" }, { kind: "cancel", name: "", payload: "null", at: 4 })
     const family = (yield* journal.list({}, undefined, 10, true)).slice(1)
 
-    expect(yield* shortcuts.listAcross({ workflows: ["A", "B"] }, undefined, 10)).toEqual(family)
+    const keys = yield* shortcuts.listKeys({ workflows: ["A", "B"] }, undefined, 10)
+    expect(yield* shortcuts.loadRuns(keys, true)).toEqual(family)
     expect(yield* shortcuts.countAcross(["A", "B"], 10)).toEqual({ running: 1, waiting: 2 })
     expect(yield* shortcuts.countAcross(["B", "C"], 2)).toEqual({ waiting: 2 })
     expect(yield* shortcuts.originsWithDescendants(["a/1", "a/1/1", "c"])).toEqual(["a/1"])
