@@ -53,3 +53,44 @@ it.each([
 ])("%j is refused", (text, why) => expect(rangeOf(undefined, text)).toContain(why))
 
 it("a range that ends before it begins is refused", () => expect(rangeOf("1h", "2h")).toContain("swap"))
+
+it.each([
+  "Sat Nov 28 22:00:00 UTC 2026",
+  "Sat Nov 28 10:00:00 PM UTC 2026",
+  "Sat 28 Nov 23:00:00 CET 2026",
+  "Sat 28 Nov 2026 05:00:00 PM EST",
+  "Sun Nov 29 01:00:00 +03 2026",
+  "Date:   Sat Nov 28 23:00:00 2026 +0100",
+  "1795903200 +0100",
+  "2026-11-28, 10:00:00 p.m.",
+  "2026-11-28 22:00:00 +0000 UTC"
+])("%j, as another program prints it, is two hours ago", (text) => expect(rangeOf(text)).toEqual(rangeOf("2h")))
+
+it.each(["BST", "CST", "IST", "PST"])("the output of `date` is refused in the zone %s", (zone) =>
+  expect(rangeOf(`Sat Nov 28 22:00:00 ${zone} 2026`)).toContain("ambiguous or unknown time zone")
+)
+
+it.each(["3M ago", "3 M AGO", "-3M", "1.5M", "1M 2d", "2d 1M", "1M2H", "３Ｍ"])(
+  "%j could mean months, and is refused",
+  (text) => expect(rangeOf(text)).toContain("minutes or months")
+)
+
+it.each(["1H60M", "1h60M", "119M60S", "120 MIN AGO"])("%j can only mean minutes", (text) =>
+  expect(rangeOf(text)).toEqual(rangeOf("2h"))
+)
+
+it("a Unix time is refused only if it lies years ahead and also spells a date and an hour", () => {
+  expect(rangeOf("2026112822")).toContain("2026-11-28 22:00")
+  for (const text of ["9999999999", "2147483647", "2026112824", "2026023012", "1795112822"])
+    expect(rangeOf(text)).toMatchObject({ first: 1000 * Number(text) })
+})
+
+it.each([
+  ["yesterday 22:00 -11:00", 0, "2026-11-27T22:00-11:00"],
+  ["yesterday 22:00 +13:00", 12, "2026-11-29T22:00+13:00"],
+  ["today 9am EST", 0, "2026-11-28T09:00-05:00"]
+])("%j takes its day from its own zone at %i:00 UTC", (text, hour, meant) =>
+  expect(Result.merge(parseTimeRange(text, undefined, now + hour * 3_600_000))).toMatchObject({
+    first: Date.parse(meant)
+  })
+)
