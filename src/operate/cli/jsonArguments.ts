@@ -6,7 +6,7 @@ import type { Graph } from "../../core/graph/Graph.ts"
 import { rememberRawRequest } from "../../core/graph/rawRequests.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { describeFormats } from "../../durable/versions/stringFormats.ts"
-import { findJsonMistake } from "./jsonSyntax.ts"
+import { describeJsonMistake } from "../page/jsonSyntax.ts"
 
 export const jsonFlag = Flag.Boolean("json").pipe(
   Flag.withDescription("Prints the output as JSON"),
@@ -17,11 +17,8 @@ export const validateJson = (text: string): Option.Option<string> =>
   Option.as(Option.liftThrowable((text: string): unknown => JSON.parse(text))(text), text)
 
 /** The message does not quote `text`, because the argument parser already does. */
-export const invalidJsonMessage = (text: string): string => {
-  const position = findJsonMistake(text)
-  const problem = position === text.length ? "ends too early" : "has a mistake"
-  return `Expected JSON, such as '"hello"' or '{"sum":3}', but it ${problem} at position ${position}`
-}
+export const invalidJsonMessage = (text: string): string =>
+  `Expected JSON, such as '"hello"' or '{"sum":3}', but it ${describeJsonMistake(text)}`
 
 /** Decodes JSON as the payload of the named state or exit, which must exist. Throws if it does not match the schema. */
 export const decodePayload = ({ places }: Graph, place: string, json: string): unknown =>

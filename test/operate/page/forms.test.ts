@@ -1,4 +1,5 @@
 /** Submits the dashboard's forms as a browser does: with their prefilled values, and sometimes twice. */
+
 import { Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
@@ -80,4 +81,17 @@ it("submitting a dashboard form twice performs its action once", async () => {
   const shown = [await fork(), await fork()].map(({ headers }) => headers.get("location"))
   const [forked, ...others] = (await accounts.list()).map(({ id }) => `/runs/Account/${id}`)
   expect([shown, others]).toEqual([[forked, forked], ["/runs/Account/a-1"]])
+})
+
+it.each([
+  ["[1,]", "The JSON has a mistake at position 3"],
+  ["[“1”]", "The JSON has a mistake at position 1"],
+  ["[1", "The JSON ends too early at position 2"],
+  ['"1"', '">Invalid input: expected array']
+])("a form says whether %s has a mistake in its syntax or in its type", async (payload, message) => {
+  await using accounts = await open(account, { journal, logger: false })
+  await accounts.cancel(await accounts.start([], { id: "a-1" }))
+  await expect(accounts.wait("a-1")).rejects.toThrow()
+  const send = await loadForm(accounts.handler({ page: "/runs" }), "Account/a-1", "retry")
+  expect(await (await send({ payload })).text()).toContain(message)
 })

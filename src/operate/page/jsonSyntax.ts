@@ -1,11 +1,19 @@
 /** Locates a mistake in JSON. The errors of `JSON.parse` often have no position, and differ between runtimes. */
+import { tryOr } from "../../core/base/tryOr.ts"
 
 const whitespace = /[ \t\r\n]*/y
 const literal = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[Ee][+-]?\d+)?/y
 const unclosedString = /"(?:[ !#-[\]-\uffff]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*/y
 
+/** Continues a sentence about invalid JSON, such as with "has a mistake at position 7". */
+export const describeJsonMistake = (text: string): string =>
+  tryOr(() => {
+    const position = findJsonMistake(text)
+    return `${position === text.length ? "ends too early" : "has a mistake"} at position ${position}`
+  }, "is nested too deeply")
+
 /** Returns the zero-based position of the first mistake in invalid JSON, or its length if it ends too early. */
-export const findJsonMistake = (text: string): number => {
+const findJsonMistake = (text: string): number => {
   let position = 0
   const take = (pattern: RegExp): boolean => {
     pattern.lastIndex = position
