@@ -14,7 +14,6 @@ import { createActor, setup } from "xstate"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
 import { type Comparison, compare, type Subject } from "./harness.ts"
-import { loadUnwatched, unwatched } from "./unwatched.ts"
 
 const steps = 100_000
 
@@ -162,7 +161,7 @@ const requests: Rows = {
   ...row("search with four policies, a branch, against Effect by hand", 1.5, guardedSearches),
   ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
   // A guard against regression: a run also has spans for its states and attempts, and records error types.
-  ...row("search with tracing, a branch, against spans by hand", 2.5, tracedSearches)
+  ...row("search with tracing, a branch, against spans by hand", 1.65, tracedSearches)
 }
 
 const transitions: Rows = {
@@ -420,18 +419,7 @@ const memory: Rows = {
   )
 }
 
-/** Observer support should be free. The budget allows for the variation between two copies of the same code. */
-const watchable: Rows = Object.assign(
-  {},
-  ...unwatched.map((name) =>
-    row(`nobody watches, ${name}, against no watching`, 1.1, async () => {
-      const [[operations, ours], [, theirs]] = await loadUnwatched(name)
-      return [severalOf(promise(operations, ours)), severalOf(promise(operations, theirs))]
-    })
-  )
-)
-
-const rows: Rows = { ...requests, ...transitions, ...watchable, ...sagas, ...splits, ...runs, ...memory }
+const rows: Rows = { ...requests, ...transitions, ...sagas, ...splits, ...runs, ...memory }
 
 const columns = (name: string, ...values: ReadonlyArray<string>) =>
   console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))

@@ -1,22 +1,9 @@
-/** Two tools find parts of the engine by name. A rename must make them fail, and not leave them doing nothing. */
+/** SLUICE_HIDE_SOURCES finds a module of the engine by name. A rename must make it fail, and not leave it doing nothing. */
 import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { Effect } from "effect"
 import { expect, it, onTestFinished } from "vitest"
-import { loadUnwatched } from "../../bench/unwatched.ts"
-
-it("the benchmark's engine without observer support gives the same result as the real one", async () => {
-  for (const [, run] of await loadUnwatched("split of 10 branches that yield"))
-    expect(await Effect.runPromise<unknown, never>(run)).toMatchObject({ _tag: "Done", payload: 0 })
-})
-
-it("the benchmark fails if one of its edits matches nothing in the engine", async () => {
-  await expect(loadUnwatched("plain function", new Map([[/renamedHooks/g, ""]]))).rejects.toThrow(
-    "Nothing in the engine matches /renamedHooks/g"
-  )
-})
 
 const execute = (program: string, env: Record<string, string>) =>
   spawnSync(process.execPath, ["--import", "./test/support/register.mjs", "--eval", program], {
