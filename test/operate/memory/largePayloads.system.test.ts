@@ -43,7 +43,7 @@ long.describe("with other runs and journals", () => {
     [1000, 200, "blocked", "children", "--db"],
     [200, 900, "waiting", "runs", "--db"],
     [200, 900, "done", "children", "--db"],
-    [200, 900, "blocked", "runs", "--url"],
-    [1000, 200, "waiting", "children", "--url"]
+    [200, 900, "done", "runs", "--url"],
+    [200, 900, "blocked", "runs", "--db"]
   ])("the tools handle %i × %i kB of %s %s (%s)", check)
 })
