@@ -1,5 +1,6 @@
 /** Computes how long a job waits after consecutive failures, by advancing a schedule once per failure. */
 import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
+import { logSafely } from "../core/base/BackgroundTask.ts"
 import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 
 /** Exponential backoff, without writing a `Schedule`. */
@@ -66,7 +67,9 @@ export class Backoff {
     return Effect.exit(stepping).pipe(
       Effect.tap((exit) =>
         Exit.isFailure(exit) && Cause.hasDies(exit.cause)
-          ? Effect.logError("The schedule in `backoff` failed. The job uses its last delay again", exit.cause)
+          ? logSafely(
+              Effect.logError("The schedule in `backoff` failed. The job uses its last delay again", exit.cause)
+            )
           : Effect.void
       ),
       Effect.map(() => this.lastDelayMillis)

@@ -37,6 +37,16 @@ export class SharedState {
     })
   }
 
+  /**
+   * Like `change`, but retries after a defect in the journal, because a run whose end was never recorded would hold up
+   * the job for good. Once the scheduler has stopped, the change is left to other processes.
+   */
+  record(change: JobChange): Effect.Effect<boolean> {
+    const { durable } = this.job
+    if (durable === undefined) return this.change(change)
+    return Effect.catchDefect(durable.task.run(Effect.suspend(() => this.change(change))), () => Effect.succeed(false))
+  }
+
   /** Reloads a durable job's state, to pick up changes made by other processes. */
   readonly refresh: Effect.Effect<unknown> = Effect.suspend(() => this.change(Function.identity))
 

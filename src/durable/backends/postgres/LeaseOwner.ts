@@ -12,6 +12,7 @@
 
 import { Effect, Schedule, type Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
+import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import {
   failOrDie,
@@ -78,11 +79,15 @@ export class LeaseOwner extends Membership {
         Math.min(this.heartbeatIntervalMillis, maxHeartbeatIntervalMillis)
       )
       const heartbeat = Effect.retry(this.sendHeartbeat, Schedule.spaced(reconnectDelayMillis))
-      yield* Effect.forkScoped(Effect.forever(Effect.andThen(wait, heartbeat)))
+      yield* new BackgroundTask("renew its lease in PostgreSQL").start(
+        Effect.forever(Effect.andThen(wait, Effect.orDie(heartbeat)))
+      )
       // Free the runs of dead processes now, because a short `Durable.work` call could return before the first
       // background poll.
       yield* Effect.ignore(this.poll)
-      yield* Effect.forkScoped(Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollIntervalMillis)))
+      yield* new BackgroundTask("poll PostgreSQL").start(
+        Effect.schedule(Effect.ignore(this.poll), Schedule.spaced(pollIntervalMillis))
+      )
     })
   }
 

@@ -13,7 +13,8 @@
  *
  * All timing uses the real clock, not the application's `Clock`.
  */
-import { Effect, Function, Latch, type Scope } from "effect"
+import { Clock, Effect, Function, Latch, type Scope } from "effect"
+import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { tryFileOperation } from "./connection.ts"
 import type { Database } from "./Database.ts"
@@ -89,9 +90,10 @@ export class Owner {
       yield* Effect.catch(this.becomeOwner, () => sleepOnePoll)
       if (this.term !== undefined) onRegained()
     })
+    const reacquiring = new BackgroundTask("take over the runs of the SQLite journal").start(Effect.forever(reacquire))
     return Effect.addFinalizer(() => Effect.sync(() => this.endTerm())).pipe(
       Effect.andThen(this.becomeOwner),
-      Effect.andThen(Effect.forkScoped(Effect.forever(reacquire))),
+      Effect.andThen(Effect.provideService(reacquiring, Clock.Clock, Clock.Clock.defaultValue())),
       Effect.asVoid
     )
   }

@@ -34,7 +34,8 @@ export class TimerHandover {
     const asking = shortcutsOf(worker.journal)?.askOthersToPoll?.([worker.code.graph.name])
     if (asking === undefined) return
     this.isAsking = true
-    worker.fork(
+    worker.forkTask(
+      "hand over the timers",
       Effect.map(Effect.ignore(asking), () => {
         this.isAsking = false
         this.askIfUnavailable()

@@ -1,7 +1,7 @@
 /**
  * Batches the journal writes for stored events, so that a run that emits many events is written at most once a second.
  */
-import { Effect, Latch } from "effect"
+import { Effect, Exit, Latch } from "effect"
 
 interface RunWithEvents {
   readonly writeEvents: Effect.Effect<void>
@@ -24,7 +24,12 @@ export class EventWriter {
       const runs = [...this.runs]
       this.runs.clear()
       // Write all runs concurrently, so that the journal combines them into one transaction.
-      yield* Effect.forEach(runs, ({ writeEvents }) => writeEvents, { concurrency: "unbounded", discard: true })
+      yield* Exit.asVoidAll(yield* Effect.forEach(runs, (run) => this.write(run), { concurrency: "unbounded" }))
     }
   })
+
+  /** One run's defect must not interrupt the writes of the others. That run gets another turn. */
+  private write(run: RunWithEvents): Effect.Effect<Exit.Exit<void>> {
+    return Effect.exit(Effect.tapDefect(run.writeEvents, () => Effect.sync(() => this.add(run))))
+  }
 }
