@@ -4,20 +4,32 @@
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { EndedStatus } from "../../core/base/status.ts"
 import type { Journal } from "../journal/Journal.ts"
 
 /** Like `Journal.purge`, but skips runs that ended before `from`, and returns when each deleted run had ended. */
 type PurgeFrom = (
-  ...args: [...Parameters<Journal["purge"]>, from: number]
+  workflow: string,
+  status: EndedStatus,
+  endedBefore: number,
+  limit: number,
+  withParent: boolean,
+  from: number
 ) => Effect.Effect<ReadonlyArray<{ readonly since: number }>, JournalUnavailable>
 
 export const resumablePurge = (purgeFrom: PurgeFrom): Journal["purge"] => {
   const cursors = new Map<string, number>()
-  const purge: Journal["purge"] = Effect.fnUntraced(function* (workflow, status, endedBefore, limit) {
+  const purge: Journal["purge"] = Effect.fnUntraced(function* (
+    workflow,
+    status,
+    endedBefore,
+    limit,
+    withParent = true
+  ) {
     const name = `${status} ${workflow}`
     const from = cursors.get(name)
     cursors.delete(name)
-    const deleted = yield* purgeFrom(workflow, status, endedBefore, limit, from ?? Number.MIN_SAFE_INTEGER)
+    const deleted = yield* purgeFrom(workflow, status, endedBefore, limit, withParent, from ?? Number.MIN_SAFE_INTEGER)
     if (deleted.length === limit)
       cursors.set(
         name,
@@ -25,7 +37,7 @@ export const resumablePurge = (purgeFrom: PurgeFrom): Journal["purge"] => {
       )
     if (deleted.length === limit || from === undefined) return deleted.length
     // Look at the skipped runs once more, because their parents may have been deleted meanwhile.
-    return deleted.length + (yield* purge(workflow, status, endedBefore, limit - deleted.length))
+    return deleted.length + (yield* purge(workflow, status, endedBefore, limit - deleted.length, withParent))
   })
   return purge
 }

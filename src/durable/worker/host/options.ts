@@ -6,7 +6,7 @@ import { defaultPayloadLimitBytes } from "../../journal/payloadLimit.ts"
 import type { AnyMigration } from "../../versions/Migration.ts"
 import type { DurableOptions } from "../DurableOptions.ts"
 
-export type Keep = { readonly [S in EndedStatus]: Duration.Duration }
+export type Keep = { readonly [S in EndedStatus]: Duration.Duration } & { readonly withParent: boolean }
 
 export interface WorkerOptions {
   readonly concurrency: number
@@ -37,7 +37,7 @@ export const ShutdownTime: Context.Reference<() => Duration.Duration> = Context.
 
 export const optionProblems = ({
   concurrency = 1,
-  keep: { visits, ...keep } = {},
+  keep: { visits, withParent = true, ...keep } = {},
   maxRecoveries = 0,
   payloadLimit = 1,
   shutdownTimeout = 0,
@@ -49,6 +49,7 @@ export const optionProblems = ({
   ...durationProblems("shutdownTimeout", shutdownTimeout),
   ...durationProblems("stopWithin", stopWithin),
   ...countProblems("`keep.visits`", visits ?? 1, 1),
+  ...(typeof withParent === "boolean" ? [] : ["`keep.withParent` must be `true` or `false`"]),
   ...Object.entries(keep).flatMap(([status, retention]) => durationProblems(`\`keep.${status}\``, retention ?? 0))
 ]
 
@@ -67,6 +68,9 @@ export const resolveOptions = ({
     ...{ concurrency: concurrency ?? 1000, countsParents: concurrency !== undefined },
     ...{ maxRecoveries, migrations, payloadLimit, readBack, visits: keep.visits },
     shutdownTimeout: shutdownTimeout === undefined ? undefined : Duration.fromInputUnsafe(shutdownTimeout),
-    keep: Record.map({ cancelled, done, failed, undone }, (retention) => Duration.fromInputUnsafe(retention))
+    keep: {
+      ...Record.map({ cancelled, done, failed, undone }, (retention) => Duration.fromInputUnsafe(retention)),
+      withParent: keep.withParent ?? true
+    }
   }
 }
