@@ -1,5 +1,5 @@
 /** Restarts a simulated process on the same in-memory journal whenever it crashes. */
-import { Context, Effect, Layer, Scope } from "effect"
+import { type Cause, Context, Effect, Layer, Scope } from "effect"
 import { type MemoryDatabase, make } from "../durable/backends/memory/MemoryJournal.ts"
 import { Journal } from "../durable/journal/Journal.ts"
 import { type CrashTriggers, SimulatedProcess } from "./SimulatedProcess.ts"
@@ -10,6 +10,8 @@ export interface SupervisorOptions<A, E> extends CrashTriggers {
   readonly layer: Layer.Layer<A, E, Journal>
   /** Called when a process has died, before the next one starts. */
   readonly died: () => void
+  /** Called if a process could not build its Layer. No other process starts after that. */
+  readonly failed?: (cause: Cause.Cause<E>) => void
 }
 
 /**
@@ -18,6 +20,7 @@ export interface SupervisorOptions<A, E> extends CrashTriggers {
  */
 export const superviseProcess = <A, E>({
   died,
+  failed,
   layer,
   memory,
   ...crashTriggers
@@ -30,7 +33,7 @@ export const superviseProcess = <A, E>({
       current.run(Layer.launch(Layer.provide(Layer.fresh(layer), Layer.succeed(Journal, current.journal))))
     )
     const runThenReplace = Effect.tap(runUntilCrash, (exit) => {
-      if (exit !== undefined) return exit
+      if (exit !== undefined) return Effect.tapCause(exit, (cause) => Effect.sync(() => failed?.(cause)))
       died()
       current = startProcess()
       return Effect.void
