@@ -12,7 +12,7 @@ import { isExecuting } from "./runStatus.ts"
 export interface AttemptDelay extends Pick<Position, "count" | "until"> {
   /** The name of a branch's or compensation's position. The state's own delay has none. */
   readonly name?: string
-  /** A poll has no error. */
+  /** A poll has no error if its last call succeeded. */
   readonly error?: string | undefined
 }
 
@@ -33,7 +33,7 @@ export const readDelays = (run: LoadedRun, checkpoint: CheckpointData): Readonly
   const [progress] = Object.values(tries)
   return until === undefined || progress === undefined
     ? retries
-    : [...retries, { count: attempt, error: progress.error, until }]
+    : [...retries, { count: progress.failed || attempt, error: progress.error, until }]
 }
 
 export const isUndoRecord = (name: string | undefined): boolean => name?.startsWith(rollbackRecord) === true
