@@ -14,6 +14,7 @@ import { toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { onTestFinished, vi } from "vitest"
 import { blocksOf } from "../support/blocks.ts"
+import { peakOf } from "../support/rates.ts"
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler cannot see a program that is evaluated from a string
 type Untyped = any
@@ -539,4 +540,57 @@ test("the recipe for adding items converts each item under one key, wherever the
   })
   expect(report).toMatchObject({ run: { status: "done" }, effects: ["a", "b", "c"] })
   testing.assertSurvives(report)
+})
+
+test("the slow job recipe keeps every request within the partner's rate, also when requests fail", function* () {
+  const times: Array<number> = []
+  const request = (answer: (now: number) => string) =>
+    Effect.flatMap(Clock.currentTimeMillis, (now) =>
+      times.push(now) % 7 === 0 ? Effect.fail("down") : Effect.succeed(answer(now))
+    )
+  const { Encode, live } = yield* recipe("A slow job under a rate limit", {
+    submit: (video: string) => request(() => video),
+    progress: (job: string) => request((now) => (now < 180_000 ? "pending" : job === "v-0" ? "failed" : "done"))
+  })
+  yield* inProcess(live, function* () {
+    for (let n = 0; n < 30; n++) yield* durable.start(Encode, `v-${n}`)
+    yield* pass(60, "5 seconds")
+    expect(yield* durable.counts(Encode, { state: "Done" })).toEqual({ done: 29 })
+    expect(yield* durable.counts(Encode, { state: "Failed" })).toEqual({ done: 1 })
+  })
+  expect(peakOf(times, 60_000)).toBeGreaterThan(50)
+  expect(peakOf(times, 60_000)).toBeLessThanOrEqual(60)
+})
+
+test("the entity recipe queues commands while it is busy, reports their results, and lets old children expire", function* () {
+  const sizes: Array<number> = []
+  const resize = (_: string, size: number) =>
+    size === 1
+      ? Effect.fail("down")
+      : Effect.delay(
+          Effect.sync(() => sizes.push(size)),
+          "1 minute"
+        )
+  const { live, Resize, resultOf, Server, send } = yield* recipe("An entity that takes commands", { resize })
+  const all = [...Array(25).keys()]
+  yield* inProcess(live, function* () {
+    yield* durable.start(Server, undefined, { id: "s" })
+    const sending = yield* Effect.forkChild(
+      Effect.forEach([...all, 3], (size) => send("s", { ticket: `t-${size}`, size }))
+    )
+    yield* pass(30, "1 second")
+    expect(yield* Fiber.join(sending)).toEqual([...all, 3])
+    expect(yield* resultOf("s", "t-0")).toBeUndefined()
+    yield* pass(10, "1 minute")
+  })
+  yield* inProcess(live, function* () {
+    yield* pass(90, "1 minute")
+    expect(sizes).toEqual(all.filter((size) => size !== 1))
+    expect([(yield* resultOf("s", "t-1")).ok, (yield* resultOf("s", "t-24")).ok]).toEqual([false, true])
+  })
+  yield* TestClock.adjust("31 days")
+  yield* inProcess(live, function* () {
+    yield* pass(2, "1 second")
+    expect(yield* durable.counts(Resize)).toEqual({ done: 14 })
+  })
 })
