@@ -66,3 +66,21 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
     expect(shortcutsOf({ ...journal, inbox: (runs) => journal.inbox(runs) })).toBeUndefined()
   })
 )
+
+it.live("PostgreSQL calls a run small only if its input, payload, store and results all are", () =>
+  Effect.gen(function* () {
+    const layer = PostgresJournal.layer({ url: server().url, schema: newSchema() })
+    const journal = Context.get(yield* Layer.build(layer), Journal)
+    yield* journal.own(() => {})
+    const value = JSON.stringify("a".repeat(20_000))
+    for (const [n, fields] of [{}, { input: value }, { payload: value }, { cells: { value } }, {}].entries())
+      yield* journal.create(newRun(`${n}`, fields))
+    yield* journal.commit({
+      run: 5,
+      seq: 0,
+      parts: [{ seq: 0, n: 0, state: "Reserve", kind: "item", name: "0", value, undo: false }]
+    })
+    const answers = yield* Effect.forEach([1, 2, 3, 4, 5], (key) => shortcutsOf(journal)!.areSmall!([1, key], 16_000))
+    expect(answers).toEqual([true, false, false, false, false])
+  })
+)
