@@ -9,7 +9,9 @@ import * as journalNames from "../../../src/durable/journal/storedNames.ts"
 
 /** The stored rows, and the keys under which their runs continue. */
 const stored = readdirSync(import.meta.dirname, { encoding: "utf8", recursive: true })
-  .filter((file) => /-(names|marks|situations|joins|blocks|timeouts|catches|late|stops)\.sql$|\.txt$/.test(file))
+  .filter((file) =>
+    /-(names|marks|situations|joins|blocks|timeouts|catches|late|stops|reasons)\.sql$|\.txt$/.test(file)
+  )
   .flatMap((file) => readFileSync(join(import.meta.dirname, file), "utf8").match(/^(INSERT| {2}~).*/gm) ?? [])
   .join("\n")
 

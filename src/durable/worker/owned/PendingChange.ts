@@ -46,6 +46,8 @@ interface Handled {
 export class PendingChange {
   handled: Handled | undefined
   settled: ReadonlyArray<PartKey> | undefined
+  /** Set if the stored checkpoint has a time limit of an attempt that is over. */
+  needsCheckpoint = false
   /**
    * Records of the child workflows whose steps can no longer be undone. The journal may reject a write that changes the
    * run's status. So the following write includes these records again.
@@ -65,12 +67,17 @@ export class PendingChange {
    * exist.
    */
   settle({ n, seq }: PartKey): void {
-    this.settled = concatOptional(this.settled, [{ seq, n }])
+    this.settleAll([{ seq, n }])
+  }
+
+  settleAll(keys: ReadonlyArray<PartKey>): void {
+    this.settled = concatOptional(this.settled, keys)
   }
 
   mergeWith(later: PendingChange): this {
     if (later.handled !== undefined) this.addHandled(later.handled)
     this.settled = concatOptional(this.settled, later.settled)
+    this.needsCheckpoint ||= later.needsCheckpoint
     this.finalCalls = later.finalCalls
     return this
   }

@@ -25,6 +25,7 @@ import { concatOptional, type PartialChange } from "../owned/PendingChange.ts"
 import type { FailureRow } from "../writing/FailureRows.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
 import type { UndoProgress } from "../writing/UndoProgress.ts"
+import type { TakeFailedChanges } from "../writing/UnwrittenReasons.ts"
 import { isStoredFaithfully } from "./faithfulFailures.ts"
 import type { IdleCheckpoint } from "./IdleCheckpoint.ts"
 
@@ -41,8 +42,7 @@ interface Progress {
   readonly notes: IdleCheckpoint
   readonly waitSet: WaitSet
   encodeFailures(isWanted: (name: string) => boolean): ReadonlyMap<string, string>
-  /** Returns the store changes of the failed attempts of the state and of `branches`, and marks them as written. */
-  takeChanges(branches: ReadonlyArray<Named>): Readonly<Record<string, string | null>>
+  readonly takeChanges: TakeFailedChanges
 }
 
 interface WaitingFailure {

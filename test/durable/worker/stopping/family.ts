@@ -27,8 +27,8 @@ export class Sale extends Workflow.durable("Sale", { timeout: "30 minutes" })
   .exit("Closed", Schema.Void, { final: true })
   .start("Charge") {}
 
-export const salesOf = (bank: Bank) => {
-  const sale = Sale.implement({
+export const saleWorkflowOf = (bank: Bank) =>
+  Sale.implement({
     Charge: Sale.task("Charge", ({ payload: { name, via, waitSeconds }, run, to }) =>
       Effect.as(bank.pay(name, run), waitSeconds === 0 ? to[via](name) : to[via].after(waitSeconds * 1000, name))
     ).undo(bank.refund),
@@ -41,8 +41,8 @@ export const salesOf = (bank: Bank) => {
     ShipFinal: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Shipped()),
     ShipToFinalExit: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Closed())
   })
-  return Durable.layer(sale)
-}
+
+export const salesOf = (bank: Bank) => Durable.layer(saleWorkflowOf(bank))
 
 export class Cart extends Workflow.durable("Cart", { timeout: "1 day" })
   .signal("Cancel")

@@ -1,0 +1,32 @@
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { serverOfTests } from "../postgres.ts"
+import { quietly } from "./continued.ts"
+import { inFile, inServer } from "./copies.ts"
+import { service } from "./names/service.ts"
+import { Sale, sales, states } from "./reasons/runs.ts"
+
+const stored = { name: "format-7-reasons", written: "2027-01-01T16:47:18Z" }
+const server = serverOfTests()
+
+it.live.each([
+  ["SQLite", inFile(stored, "25 days")],
+  ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
+] as const)(
+  "saved runs that were killed after a decision keep it, and finish their refunds (database: %s)",
+  ([, copy]) =>
+    Effect.gen(function* () {
+      service.requests = []
+      const waiting = Effect.forEach(states, (id) => Durable.wait(Sale, id))
+      const outcomes = yield* Effect.provide(waiting, Layer.provide(sales, yield* copy))
+      expect(outcomes.map(({ payload }) => payload)).toEqual(["refused", "b", "cancelled", "b"])
+      expect(service.requests.map((request) => request.replace(/\/\S*| of .*/g, "")).sort()).toEqual([
+        "Cancelled refund",
+        "Caught refund",
+        "Late charge b",
+        "Late refund",
+        "Raced refund"
+      ])
+    }).pipe(Effect.scoped, quietly)
+)

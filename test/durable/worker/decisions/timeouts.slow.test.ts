@@ -1,0 +1,85 @@
+/** A timeout that has fired stays fired after a reload, but only for the attempt that it has ended. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { everySecond } from "../../../support/business.ts"
+import { activity, asyncActivity, done, outcomeOf, playShop, Shop, shopsOf, startShop } from "../limits/shop.ts"
+import * as family from "../stopping/family.ts"
+import { bootUntil, mishaps, untilRequest } from "./mishaps.ts"
+
+const { Cart, eachSale, line, untilSecond } = family
+
+describe.each(mishaps)("after %s", (mishap) => {
+  it.live.each([
+    ["a duration", 5000, 8000, "Done +a +b -a"],
+    ["a date", () => new Date(5000), 8000, "Done +a +b -a"],
+    ["a duration", 5000, 2000, "Done +a +b"],
+    ["a date", () => new Date(5000), 2000, "Done +a +b"]
+  ] as const)("a stored result counts only if it met its timeout (%s, case %#)", ([, limit, answerMillis, expected]) =>
+    playShop(function* (world) {
+      const { bank } = world
+      bank.slow.set("a", answerMillis).set("b", 20_000)
+      const charge = (yield* asyncActivity(bank)).undo(bank.refund)
+      const Pay = Workflow.perform(Shop, "Pay", { a: charge.with(() => "a"), b: activity(bank).with(() => "b") })
+        .policy({ a: (work) => work.timeout(limit) })
+        .join(Join.allSettled, done)
+      const restart = yield* bootUntil(mishap, world, shopsOf(Pay))
+      yield* Effect.all([startShop(), untilSecond(10), restart])
+      expect(yield* outcomeOf(bank)).toBe(expected)
+    })
+  )
+
+  it.live("an operator's earlier retry still reuses a charge that answered late", () =>
+    playShop(function* (world) {
+      const { bank } = world
+      bank.slow.set("a", 8000)
+      const charge = (yield* asyncActivity(bank)).policy((work) => work.timeout(5000)).undo(bank.refund)
+      const Pay = Workflow.perform(Shop, "Pay", { a: charge.with(() => "a") }).join(Join.all, ({ to }) =>
+        Effect.as(Effect.sleep(9000), to.Done())
+      )
+      const restart = yield* bootUntil(mishap, world, shopsOf(Pay))
+      yield* startShop()
+      expect(yield* outcomeOf(bank)).toBe("blocked +a")
+      yield* Effect.all([Durable.retry(Shop, "s"), Effect.sleep(3000), restart])
+      expect([yield* outcomeOf(bank), bank.calls.length]).toEqual(["Done +a", 1])
+    })
+  )
+
+  const [timed, again] = [eachSale().policy((sale) => sale.timeout(8000)), everySecond(1)]
+  const needsOne = ({
+    results,
+    to
+  }: Parameters<typeof family.done>[0] & { results: { successes: ReadonlyArray<unknown> } }) =>
+    results.successes.length > 0 ? Effect.succeed(family.done({ to })) : Effect.fail("none")
+
+  it.live.each(
+    Object.entries({
+      "a branch's timeout and retry": Cart.implement({
+        Buy: eachSale()
+          .policy((sale) => sale.timeout(8000).retry(again))
+          .join(Join.all, family.done)
+      }),
+      "a branch's timeout and the join's retry": Cart.implement({
+        Buy: timed.join(Join.all, family.done).retry(again)
+      }),
+      "a tolerated timeout": Cart.implement({ Buy: timed.join(Join.allSettled, needsOne).retry(again) }),
+      "the join's timeout": Cart.implement({ Buy: family.allSales.timeout(8000).retry(again) }),
+      within: Cart.implement({
+        Buy: eachSale()
+          .join(Join.allSettled({ within: 8000 }), needsOne)
+          .retry(again)
+      })
+    })
+  )("the second attempt is not ended by the limit of the first: %s", ([, cart]) =>
+    family.playFamily(function* (world) {
+      const { bank } = world
+      bank.slow.set("a", 7500)
+      const restart = yield* bootUntil(mishap, world, family.bothOf(bank, cart))
+      yield* Effect.andThen(Durable.start(Cart, [line("a", 2)], { id: "c" }), untilRequest(world, "refund"))
+      bank.slow.clear()
+      yield* Effect.all([untilRequest(world, "a", 2), Effect.sleep(500), restart])
+      expect([(yield* family.resultOf(bank))[0], ...bank.statement]).toEqual(["Done", "+a", "-a", "+a", "+parcel a"])
+    })
+  )
+})

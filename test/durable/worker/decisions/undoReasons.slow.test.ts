@@ -1,0 +1,162 @@
+/** A run that is reloaded during an undo still knows why it is undoing the work, and does not start that work again. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, Down, play } from "../../../support/business.ts"
+import { keepUp } from "../../../support/processes.ts"
+import { done, type Form, giveUp, items, outcomeOf, playShop, Shop, shopsOf, startShop, task } from "../limits/shop.ts"
+import * as family from "../stopping/family.ts"
+import { bootUntil, mishaps, untilRequest } from "./mishaps.ts"
+
+const failures: ReadonlyArray<readonly [string, Form, string]> = [
+  ["a task's catch", (bank) => task(bank).undo(bank.refund).catch(giveUp), "GaveUp +a -a"],
+  ["a catch for one tag", (bank) => task(bank).undo(bank.refund).catchTag("Down", giveUp), "GaveUp +a -a"],
+  ["a timeout's catch", (bank) => task(bank).timeout(500).undo(bank.refund).catch(giveUp), "GaveUp +a -a"],
+  [
+    "a join's catch",
+    (bank) => items(bank, "ba").undo(bank.refund).join(Join.all, done).catch(giveUp),
+    "GaveUp +a +b -a -b"
+  ],
+  [
+    "a join that tolerates it",
+    (bank) => items(bank, "ab").undo(bank.refund).join(Join.allSettled, done),
+    "Done +a +b -a"
+  ],
+  [
+    "an item's catch",
+    (bank) =>
+      items(bank, "ab")
+        .policy((item) => item.catch(() => "none"))
+        .undo(bank.refund)
+        .join(Join.all, done),
+    "Done +a +b -a"
+  ]
+]
+
+it.live.each(failures)("a kill at any write charges nobody again if a failure goes to %s", ([, form, expected]) =>
+  Effect.gen(function* () {
+    for (let [target, hasDied] = [0, true]; hasDied; target++)
+      yield* playShop(function* ({ bank, memory }) {
+        let boundaries = 0
+        bank.losing.add("a")
+        yield* keepUp(
+          memory,
+          shopsOf(form(bank)),
+          undefined,
+          ({ call }) => call === "commit" && boundaries++ === target
+        )
+        yield* startShop()
+        expect(yield* outcomeOf(bank), `boundary ${target}`).toBe(expected)
+        expect(boundaries).toBeGreaterThan(4)
+        hasDied = boundaries > target
+      })
+  })
+)
+
+describe.each(mishaps)("after %s during a refund", (mishap) => {
+  it.live("a race of children keeps its winner, and calls no loser again", () =>
+    family.playFamily(function* (world) {
+      const { bank } = world
+      const { Cart, line } = family
+      bank.slow.set("refund", 1000)
+      const cart = Cart.implement({ Buy: family.eachSale().join(Join.any, family.done) })
+      const restart = yield* bootUntil(mishap, world, family.bothOf(bank, cart))
+      yield* Durable.start(Cart, [line("a", 9), line("b", 9), line("c", 1)], { id: "c" })
+      yield* Effect.andThen(untilRequest(world, "refund"), restart)
+      expect(yield* family.resultOf(bank)).toEqual(["Done", "c", "parcel c"])
+      expect(yield* Durable.list(family.Sale)).toHaveLength(3)
+    })
+  )
+
+  it.live.each([false, true])("a request that has ended the state gets its reply (pause pending: %s)", (pauses) =>
+    playShop(function* (world) {
+      const { bank } = world
+      bank.down.add("refund")
+      const Pay = task(bank)
+        .undo(bank.refund, { retry: { delay: 20_000 } })
+        .on({ Halt: ({ to }) => to.GaveUp().reply("ok") })
+      const restart = yield* bootUntil(mishap, world, shopsOf(Pay))
+      yield* Effect.andThen(startShop(), untilRequest(world, "a"))
+      const halt = yield* Effect.forkChild(Durable.signal(Shop, "s", { signal: "Halt" }))
+      yield* untilRequest(world, "refund")
+      if (pauses) yield* Durable.pause(Shop, "s")
+      yield* Effect.andThen(restart, Effect.sleep("1 minute"))
+      bank.down.clear()
+      expect([yield* Fiber.join(halt), bank.statement]).toEqual(["ok", ["+a", "-a"]])
+    })
+  )
+})
+
+it.live("an operator's retry starts a loser again if the join function has blocked the run", () =>
+  playShop(function* ({ bank }) {
+    bank.losing.add("a")
+    const Pay = items(bank, "ab")
+      .undo(bank.refund)
+      .join(Join.allSettled, ({ results, to }) =>
+        results.failures.length > 0 ? Effect.fail(new Down()) : Effect.succeed(to.Done())
+      )
+    yield* Effect.andThen(boot(shopsOf(Pay)), startShop())
+    expect(yield* outcomeOf(bank)).toBe("blocked +a +b -a")
+    bank.losing.clear()
+    yield* Durable.retry(Shop, "s")
+    expect(yield* outcomeOf(bank)).toBe("Done +a +a +b -a")
+  })
+)
+
+class Tally extends Workflow.durable("Tally", { timeout: "1 day" })
+  .store({ count: Schema.Finite }, { count: 0 })
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done", Schema.Finite)
+  .start("Pay") {}
+
+const talliesOf = (bank: Bank) => {
+  const Pay = Tally.forEach(
+    "Pay",
+    () => ["a", "b"],
+    ({ item, run, store }) =>
+      Effect.andThen(
+        store.update("count", (count) => count + 1),
+        bank.pay(item, run)
+      )
+  )
+    .policy((item) => item.catch(() => "none"))
+    .undo(bank.refund)
+    .journal(Schema.String)
+    .join(Join.all, ({ store, to }) => Effect.map(store.get("count"), (count) => to.Done(count)))
+  return Durable.layer(Tally.implement({ Pay }), abruptly)
+}
+
+it.live.each(["a", "b"])(
+  "a write that an outage delays overwrites no later store change (failing item: %s)",
+  (failing) =>
+    play(function* (world) {
+      const { bank } = world
+      bank.losing.add(failing)
+      bank.slow.set("b", 500).set("refund", 20_000)
+      const written: Array<string> = []
+      let rejections = 0
+      const flaky = Effect.map(
+        Durable.Journal,
+        (journal): Durable.Journal => ({
+          ...journal,
+          commit: (change) =>
+            Effect.suspend(() => {
+              const count = change.cells?.count
+              if (count === "1" && rejections++ < 6)
+                return Effect.fail(new Durable.JournalUnavailable({ reason: "down" }))
+              if (typeof count === "string") written.push(count)
+              return journal.commit(change)
+            })
+        })
+      )
+      const kill = yield* bootUntil(
+        "a kill",
+        world,
+        Layer.provide(talliesOf(bank), Layer.effect(Durable.Journal, flaky))
+      )
+      const running = yield* Effect.forkChild(Effect.provide(Tally.run(undefined), Durable.client(Tally)))
+      yield* Effect.all([untilRequest(world, "refund"), Effect.sleep(15_000), kill])
+      expect([(yield* Fiber.join(running)).payload, written]).toEqual([2, ["1", "2"]])
+    })
+)
