@@ -13,6 +13,7 @@ import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
+import { hasOrphan } from "./oracle/orphans.ts"
 import { Pauses } from "./oracle/Pauses.ts"
 import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
@@ -177,6 +178,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
         world.log(
           `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
         )
+      if (hasOrphan(business, order)) continue
       const isSettled =
         report.run.status === "done" || (endedStatuses.has(report.run.status) && report.toUndo.length === 0)
       if (life.durable && isSettled) customers.judge(order)
@@ -217,9 +219,14 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     if (life.forward === "retry")
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
         judgeRetried(world, runs, report)
-    yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
+    const cancelled = yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
+    const wasEnded = new Set(cancelled.flatMap(({ run }) => (endedStatuses.has(run.status) ? run.id : [])))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
-    for (const [index, report] of (yield* repeatAction("undoAgain", owes)).entries()) {
+    yield* repeatAction("undoAgain", owes)
+    // A crash during that undo can block the order as a poison run.
+    const isPoisoned = ({ run }: Report) => life.poison === true && run.status === "blocked" && wasEnded.has(run.id)
+    for (const [index, report] of (yield* repeatAction("retry", isPoisoned)).entries()) {
+      if (hasOrphan(business, orders[index]!)) continue
       if (life.forward) judgeCancelled(world, report)
       money.judgeSettled(orders[index]!, report)
     }

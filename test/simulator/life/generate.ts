@@ -7,6 +7,7 @@ import { withEarlyRetries } from "./earlyRetries.ts"
 import { withFirstDeadline } from "./firstDeadlines.ts"
 import { goingForward } from "./forward.ts"
 import { withJoinConditions } from "./joinConditions.ts"
+import { withKillsInUndos } from "./killsInUndos.ts"
 import type { Job, Life } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
@@ -88,10 +89,20 @@ export const firstSeedWithEarlyRetries = 2_900_000_000
 /** Only seeds from here on use `Durable.group`. */
 export const firstSeedWithGroups = 3_500_000_000
 
+/** Only seeds from here on aim kills at undos, and only with `durable`. */
+export const firstSeedWithKillsInUndos = 4_100_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
-  const life = generateWithEarlyRetries(seed, choices)
+  const life = generateWithKillsInUndos(seed, choices)
   if (seed < firstSeedWithGroups || life.noJournal) return life
   return { ...life, ...new Dice(seed ^ 0x69696969, choices.without ?? []).features<Life>({ group: [0.75] }) }
+}
+
+const generateWithKillsInUndos = (seed: number, choices: Choices): Life => {
+  const life = generateWithEarlyRetries(seed, choices)
+  return seed < firstSeedWithKillsInUndos
+    ? life
+    : withKillsInUndos(life, new Dice(seed ^ 0x78787878, choices.without ?? []))
 }
 
 const generateWithEarlyRetries = (seed: number, choices: Choices): Life => {

@@ -85,7 +85,12 @@ export const disturbance = (dice: Dice, trigger: Trigger): ReadonlyArray<Event> 
 }
 
 /** Replaces the program and the troubles of a scenario, and keeps its infrastructure. */
-export const asShop = (life: Life, dice: Dice, { faults, step }: Shop, events: ReadonlyArray<Event>): Life => ({
+export const asShop = (
+  life: Life,
+  dice: Dice,
+  { faults, step }: Omit<Shop, "triggers">,
+  events: ReadonlyArray<Event>
+): Life => ({
   ...Struct.pick(life, ["durable", "forward", "database", "lag", "twoWorkers", "grace", "runTimeout", "undoTimeout"]),
   ...(life.work && { work: step.slowJoin ? 10_000 : life.work }),
   steps: [step, { id: "S1" }],

@@ -1,8 +1,8 @@
-/** Plays scenarios with slow journals, full workers and guards that a search has found, or that an oracle once misjudged. */
+/** Scenarios about time limits that meet a slow journal, downtime, a full worker or a guard. */
 import { expect, it } from "vitest"
-import type { Event, Life, Step } from "./life/Life.ts"
-import { play } from "./play.ts"
-import { withStorages } from "./world/storages.ts"
+import type { Event, Life, Step } from "../life/Life.ts"
+import { play } from "../play.ts"
+import { withStorages } from "../world/storages.ts"
 
 const undoable = { undo: true, byKey: true } as const
 const split: Step = { id: "S0", kind: "split", ...undoable }
@@ -85,30 +85,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "children race again after a restart",
-    {
-      steps: [{ id: "S0", kind: "split", child, join: "any", mixed: true }],
-      events: [{ act: "kill", step: "S0a", on: "refund" }]
-    }
-  ],
-  [
-    "a crash lost the failure that was being undone",
-    {
-      steps: [{ ...split, catch: "next" }],
-      faults: [{ step: "S0" }],
-      events: [{ act: "kill", step: "S0", on: "refund" }]
-    }
-  ],
-  [
-    "a shutdown cut off a signal that was undoing the work",
-    {
-      work: 10_000,
-      steps: [{ id: "S0", child }],
-      faults: [{ step: "S0a", how: "slow" }],
-      events: [{ act: "halt", step: "S0a" }]
-    }
-  ],
-  [
     "the journal was slow to confirm the first result",
     { steps: [{ ...split, join: "any" }], events: [{ act: "slowAnswer", step: "S0", on: "answer" }] }
   ],
@@ -162,7 +138,7 @@ it("a late parent with a failed function does not silently refund its punctual c
 
 it("a parent warns if a child ships while the state's timeout waits for a sibling's refund", async () => {
   const steps = [
-    { id: "S0a", ...undoable },
+    { id: "S0a", ...undoable, undoRetry: "long" },
     { id: "S0z", date: true }
   ] as const
   const { trace } = await played({
@@ -171,16 +147,18 @@ it("a parent warns if a child ships while the state's timeout waits for a siblin
         id: "S0",
         kind: "split",
         child: { steps },
+        join: "allSettled",
         each: "short",
         eachTimeout: "attempt",
         timeout: "long",
         catch: "next"
       }
     ],
-    faults: [{ step: "S0a" }, { step: "S0a", times: 3 }],
-    events: [
-      { act: "kill", step: "S0a", after: 51 },
-      { act: "kill", step: "S0a", on: "pay", after: 6050 }
+    faults: [
+      { step: "S0", part: 0, refund: true, how: "slow", times: 2 },
+      { step: "S0", part: 1, refund: true, how: "slow" },
+      { step: "S0", part: 1, refund: true, times: 2 },
+      { step: "S0", part: 1, refund: true, how: "slow" }
     ]
   })
   expect(trace.join("\n")).toMatch(/Run 'o-1' .* has stopped its branches \d+s late, and undoes its child/)

@@ -1,225 +1,7 @@
-/** The shrunk scenarios that the long searches have found. */
+/** Scenarios that meet a limit which the manual states. */
 import { expect, it } from "vitest"
-import type { Life } from "./life/Life.ts"
-import { play } from "./play.ts"
-import { withStorages } from "./world/storages.ts"
-import { limitPrefix } from "./world/World.ts"
-
-const limitsOf = async (life: Life) => {
-  const { trace, violation } = await withStorages((storages) => play(life, storages, { settles: true }))
-  expect(violation).toBeUndefined()
-  return trace.flatMap((line) => line.split(limitPrefix)[1] ?? [])
-}
-
-it.each<[string, Life]>([
-  [
-    "a child keeps paying after an operator has taken its waiting parent back a step",
-    {
-      work: 10_000,
-      steps: [
-        {
-          id: "S2",
-          child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "split", concurrency: 1 }] } }] }
-        }
-      ],
-      faults: [{ step: "S2a", how: "slow", times: 99 }],
-      acts: [{ act: "retryVisit" }]
-    }
-  ],
-  [
-    "a child that entered its final state before a Halt signal may ship",
-    {
-      forward: "retry",
-      durable: true,
-      work: 2000,
-      steps: [{ id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0z", final: true }] } }],
-      events: [
-        { step: "S0a", act: "stop", down: 20000 },
-        { step: "S0a", act: "halt", after: 1000 }
-      ]
-    }
-  ],
-  [
-    "a restarted in-memory child with another input blocks before it pays",
-    {
-      steps: [
-        {
-          id: "S1",
-          child: {
-            steps: [
-              {
-                id: "S1b",
-                kind: "forEach",
-                child: {
-                  steps: [{ id: "S1ba", kind: "poll", undo: true, guard: "delay", byKey: true }],
-                  inMemory: true
-                },
-                source: "table",
-                name: true
-              }
-            ]
-          }
-        }
-      ],
-      work: 10000,
-      extra: "changing",
-      events: [{ act: "cutOff", step: "S1b", after: 500 }]
-    }
-  ],
-  [
-    "it blocks before it repeats a reminder, too",
-    {
-      steps: [
-        {
-          id: "S0",
-          kind: "forEach",
-          child: {
-            steps: [{ id: "S0a", undo: true, unfinished: true, remind: true, sharedRate: true }],
-            inMemory: true
-          },
-          source: "stream",
-          name: true
-        }
-      ],
-      extra: "changing",
-      events: [{ act: "cutOff", step: "S0a" }]
-    }
-  ],
-  [
-    "a hedged item keeps its undo record across a crash",
-    {
-      steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
-      lag: 5,
-      faults: [{ step: "S0", how: "after", times: 99 }],
-      events: [
-        { act: "suspend", step: "S0" },
-        { act: "kill", step: "S0", on: "written", nth: 2, after: 500 }
-      ]
-    }
-  ],
-  [
-    "a defect is not repeated after its work was undone",
-    {
-      steps: [{ id: "S0", kind: "forEach", undo: true, refused: true }],
-      events: [{ act: "stop", step: "S0", on: "refund" }],
-      grace: 100
-    }
-  ],
-  [
-    "a guard's replayed failure counts as an attempt",
-    {
-      steps: [{ id: "S0", undo: true, undoFirst: true, retry: "long", byKey: true, sharedRate: true }],
-      grace: 100,
-      faults: [{ step: "S0" }],
-      events: [{ act: "stop", step: "S0" }],
-      slowReads: 3,
-      backsOff: true
-    }
-  ],
-  [
-    "code without `.journal` waits for the rate although a value is stored",
-    {
-      steps: [{ id: "S0", kind: "forEach", sharedRate: true }],
-      twoWorkers: true,
-      work: 2000,
-      events: [{ act: "kill", step: "start" }],
-      acts: [{ act: "deploy", change: "undo", of: "S0", down: 10000 }]
-    }
-  ],
-  [
-    "`toUndo` of a terminated run has an added compensation",
-    {
-      steps: [{ id: "S1", kind: "forEach", each: "long", name: true }, { id: "S2" }],
-      faults: [{ step: "S1" }],
-      events: [
-        { act: "suspend", step: "S2" },
-        { act: "deploy", change: "undo", of: "S1", hard: true, step: "S2" }
-      ],
-      forward: "retry"
-    }
-  ],
-  [
-    "`toUndo` of a terminated run has a commit of `Durable.once`",
-    {
-      steps: [{ id: "S1", kind: "once", undo: true }],
-      events: [
-        { act: "kill", step: "S1", on: "pay" },
-        { act: "suspend", step: "S1", on: "pay" }
-      ],
-      forward: "retry"
-    }
-  ],
-  [
-    "a migration from a split into a forEach blocks with its real reason",
-    {
-      steps: [
-        { id: "S1", kind: "split", child: { steps: [{ id: "S1a", kind: "poll" }] }, concurrency: 1 },
-        { id: "S2", kind: "forEach", name: true }
-      ],
-      events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }],
-      forward: "retry"
-    }
-  ],
-  [
-    "a child that is retried alone need not stop",
-    {
-      steps: [
-        { id: "S0", undo: true, final: true },
-        { id: "S2", child: { steps: [{ id: "S2a", child: { steps: [{ id: "S2ab" }, { id: "S2az" }] } }] } }
-      ],
-      faults: [{ step: "S2ab" }],
-      events: [
-        { act: "stop", step: "S2az", down: 10000 },
-        { act: "cancel", step: "S2az", after: 3000 }
-      ],
-      acts: [{ act: "retryChild" }]
-    }
-  ],
-  [
-    "a process that was cut off commits nothing after the rollback",
-    {
-      steps: [
-        {
-          id: "S1",
-          kind: "split",
-          child: { steps: [{ id: "S1a", kind: "once", undo: true, byKey: true }], inMemory: true }
-        }
-      ],
-      events: [
-        { act: "cutOff", step: "S1", on: "pay" },
-        { act: "cancel", step: "S1a", after: 50 }
-      ]
-    }
-  ],
-  [
-    "an in-memory child's steps are final when the delay before a final state begins",
-    {
-      steps: [
-        { id: "S2", child: { steps: [{ id: "S2b", undo: true }, { id: "S2z" }], inMemory: true } },
-        { id: "S3", final: true, date: true }
-      ],
-      events: [
-        { act: "move", step: "S3" },
-        { act: "cancel", step: "S2z", after: 3000 }
-      ]
-    }
-  ],
-  [
-    "a retry after a terminated rollback returns to a step without events",
-    {
-      steps: [
-        { id: "S0", undo: true },
-        { id: "S1", kind: "wait" }
-      ],
-      events: [
-        { act: "suspend", step: "S0", on: "refund" },
-        { act: "cancel", step: "S1" }
-      ],
-      stream: true,
-      slowReads: 3
-    }
-  ]
-])("%s", async (_, life) => expect(await limitsOf(life)).toEqual([]))
+import type { Life } from "../life/Life.ts"
+import { limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
@@ -470,6 +252,20 @@ it.each<[string, Life]>([
       orders: 3,
       slots: 1,
       events: [{ act: "tip", step: "S1" }]
+    }
+  ],
+  [
+    "a former owner created a child after the rollback, with a warning",
+    {
+      steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }, { id: "S0z" }] } }],
+      runTimeout: 3000,
+      faults: [{ step: "S0b" }],
+      events: [
+        { act: "cutOff", step: "S0", on: "written" },
+        { act: "slowWrite", down: 45000, step: "S0", on: "write", nth: 4 }
+      ],
+      forward: "retry",
+      durable: "later"
     }
   ]
 ])("recognises a stated limit: %s", async (limit, life) => expect(await limitsOf(life)).toEqual([limit]))

@@ -1,0 +1,92 @@
+/** Scenarios about an operator's commands. */
+import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
+
+itHolds({
+  "a forEach item whose failure was caught is not paid again when a retry changes the payload": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "forEach", undo: true, fallback: true },
+      { id: "S2" }
+    ],
+    faults: [{ step: "S1", how: "after" }, { step: "S2" }],
+    acts: [{ act: "retry" }]
+  },
+  "a step that did work before it was blocked does not silently repeat that work after another retry": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "poll", undo: true, remind: true },
+      { id: "S2", child: { steps: [{ id: "S2a", undo: true }], inMemory: true } }
+    ],
+    acts: [{ act: "retry" }, { act: "cancel" }, { act: "retry" }]
+  },
+  "a retry with another payload does not pay a failed branch of `allSettled` again": {
+    steps: [
+      { id: "S0", undo: true, receipt: true },
+      { id: "S1", kind: "split", undo: true, join: "allSettled" },
+      { id: "S2" }
+    ],
+    faults: [{ step: "S1", how: "after" }, { step: "S2" }],
+    acts: [{ act: "retry" }]
+  },
+  "a retry from an earlier step counts as the operator's choice even if its response is lost": {
+    steps: [{ id: "S1", kind: "split", join: "allSettled", journal: true }],
+    faults: [{ step: "S1" }],
+    events: [{ act: "deploy", of: "S0", step: "S1", on: "written", nth: 4 }],
+    acts: [{ act: "retryVisit", local: true }]
+  },
+  "a fork counts as the operator's choice even if its response is lost and the forked run ends quickly": {
+    steps: [{ id: "S0", undo: true, unfinished: true }, { id: "S1" }],
+    orders: 3,
+    limit: 1,
+    events: [
+      { act: "deploy", of: "S1", step: "S1", on: "written", nth: 4 },
+      { act: "cancel", step: "start" }
+    ],
+    acts: [{ act: "fork", local: true }]
+  },
+  "a plain retry keeps the idempotency key that a task received from an earlier retry with `visit`": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", retry: "long" }, { id: "S2" }],
+    faults: [{ step: "S1" }, { step: "S2" }],
+    events: [{ act: "retryVisit", step: "S1", after: 2000 }],
+    acts: [{ act: "retry" }]
+  },
+  "a plain retry keeps the idempotency key that a branch received from an earlier retry with `from`": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "split", each: "long" }, { id: "S2" }],
+    faults: [{ step: "S1", part: 1, times: 4 }, { step: "S2" }],
+    rollback: "unlessTyped",
+    events: [{ act: "cancel", step: "S2" }],
+    acts: [{ act: "retryFrom", stillDown: true }, { act: "retry" }]
+  }
+})
+
+itHoldsWithPayments({
+  "cancelling without compensation reports an async step that may still finish after its `unfinished` compensation": {
+    steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, unfinished: true, async: true }] } }],
+    faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
+    events: [{ act: "suspend", step: "S1", on: "refund" }]
+  },
+  "cancelling without compensation reports a running async step that the engine does not wait for": {
+    steps: [{ id: "S1", kind: "split", child: { steps: [{ id: "S1a", undo: true, async: true }] } }],
+    faults: [{ step: "S1", part: 1, how: "late" }, { step: "S1" }],
+    events: [{ act: "suspend", step: "S1", on: "refund" }]
+  },
+  "a retry warns about a caught forEach item that only the whole state's compensation covered": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", undo: true, joinPays: true, fallback: true }] } },
+      { id: "S1" }
+    ],
+    faults: [{ step: "S0a", how: "after" }, { step: "S1" }],
+    acts: [{ act: "retry" }]
+  }
+})
+
+itHoldsOnceSettled({
+  "`toUndo` of a terminated run has a commit of `Durable.once`": {
+    steps: [{ id: "S1", kind: "once", undo: true }],
+    events: [
+      { act: "kill", step: "S1", on: "pay" },
+      { act: "suspend", step: "S1", on: "pay" }
+    ],
+    forward: "retry"
+  }
+})

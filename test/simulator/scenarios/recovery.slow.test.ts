@@ -1,0 +1,90 @@
+/** Scenarios about work that is repeated or undone, mostly after a crash or a shutdown. */
+import { expect, it } from "vitest"
+import type { Life } from "../life/Life.ts"
+import { play } from "../play.ts"
+import { withStorages } from "../world/storages.ts"
+import { itHolds, itHoldsOnceSettled } from "./holds.ts"
+
+itHolds({
+  "a shutdown does not lose track of an unfinished branch whose result has not been written yet": {
+    steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
+    lag: 40,
+    grace: 0,
+    events: [
+      { act: "deploy", change: "unfinished", of: "S3", step: "S0" },
+      { act: "stop", step: "S3" }
+    ],
+    appends: "append"
+  },
+  "a branch whose failure was caught does not run again after a crash": {
+    steps: [{ id: "S0", kind: "split", journal: true, fallback: true, joinPays: true, concurrency: 1 }],
+    faults: [{ step: "S0", part: 0, times: 1 }],
+    events: [{ act: "kill", step: "S0", on: "pay", nth: 3 }]
+  },
+  "a step that succeeds too late for a shutdown is compensated as completed before its unfinished work is undone": {
+    steps: [{ id: "S0", undo: true, unfinished: true, async: true }],
+    work: 2000,
+    faults: [{ step: "S0", how: "slow" }, { step: "S0" }]
+  },
+  "forEach items in an in-memory run keep their idempotency keys even if the handler mutates them": {
+    steps: [{ id: "S1", kind: "forEach", retry: "long", mutates: true }],
+    noJournal: true,
+    faults: [{ step: "S1", how: "after" }]
+  },
+  "a `Durable.once` payment is undone exactly once if the run is cancelled while the step is restarting": {
+    steps: [{ id: "S0", kind: "once", undo: true }, { id: "S1" }],
+    lag: 40,
+    events: [
+      { act: "deploy", change: "unfinished", of: "S0", hard: true, step: "S0", on: "pay" },
+      { act: "cancel", step: "start", after: 1400 }
+    ]
+  },
+  "a failed refund of a step that succeeded late can be retried after the `unfinished` compensation has run": {
+    steps: [{ id: "S1", undo: true, unfinished: true, async: true, timeout: "all" }],
+    faults: [
+      { step: "S1", how: "slow" },
+      { step: "S1", refund: true }
+    ],
+    acts: [{ act: "retry" }]
+  },
+  "a branch that completed before a crash is not compensated as unfinished work": {
+    steps: [{ id: "S1", kind: "split", undo: true, unfinished: true, async: true, join: "any" }],
+    faults: [{ step: "S1", how: "late" }],
+    events: [{ act: "deploy", of: "S1", hard: true, step: "S1", after: 3000 }]
+  }
+})
+
+itHoldsOnceSettled({
+  "a defect is not repeated after its work was undone": {
+    steps: [{ id: "S0", kind: "forEach", undo: true, refused: true }],
+    events: [{ act: "stop", step: "S0", on: "refund" }],
+    grace: 100
+  },
+  "a process that was cut off commits nothing after the rollback": {
+    steps: [
+      {
+        id: "S1",
+        kind: "split",
+        child: { steps: [{ id: "S1a", kind: "once", undo: true, byKey: true }], inMemory: true }
+      }
+    ],
+    events: [
+      { act: "cutOff", step: "S1", on: "pay" },
+      { act: "cancel", step: "S1a", after: 50 }
+    ]
+  }
+})
+
+it("a process drops a pending journal write once it no longer owns the run", async () => {
+  const life: Life = {
+    steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
+    stream: true,
+    faults: [{ step: "S0", how: "late", times: 99 }],
+    events: [
+      { act: "cancel", step: "S0", on: "pay", nth: 3 },
+      { act: "tip", local: true, step: "S0", nth: 2 },
+      { act: "cutOff", step: "S0", on: "pay", nth: 2 }
+    ]
+  }
+  expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
+})

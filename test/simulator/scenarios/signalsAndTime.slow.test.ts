@@ -1,0 +1,106 @@
+/** Scenarios about signals, queues and timers. */
+import { itHolds, itHoldsWithPayments } from "./holds.ts"
+
+itHolds({
+  "a run starts if it gets its turn while another worker is publishing the rate limit": {
+    steps: [{ id: "S3", undo: true }],
+    twoWorkers: true,
+    orders: 2,
+    limit: "rate",
+    slots: 1,
+    events: [{ act: "cancel", step: "start" }],
+    slowReads: 7
+  },
+  "the simulator does not report a run as stuck while its slow requests keep timing out for minutes": {
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        each: "long",
+        retry: "long",
+        child: { steps: [{ id: "S0a", retry: "long", timeout: "attempt" }] }
+      }
+    ],
+    faults: [{ step: "S0a", how: "late", times: 99 }],
+    noJournal: true
+  },
+  "a scheduled job need not run the ticks from before it was first stored in the journal": {
+    steps: [{ id: "S2", child: { steps: [{ id: "S2a" }] } }],
+    job: {},
+    events: [{ act: "deploy", of: "S2", down: 10000, step: "start" }],
+    slowReads: 3
+  },
+  "a resent signal is handled only once, even after `keep.visits` has deleted the step that handled it": {
+    steps: [
+      { id: "S0", back: "S0" },
+      { id: "S1", date: true }
+    ],
+    keepVisits: true,
+    events: [{ act: "tip", again: 40000, step: "S0" }]
+  },
+  "a request handled just before a crash, and then rejected by the paused run, is not handled again": {
+    steps: [
+      { id: "S0", kind: "forEach", undo: true },
+      { id: "S1", retry: "long" }
+    ],
+    tipReply: true,
+    faults: [{ step: "S1", times: 99 }],
+    events: [
+      { act: "pause", step: "S0" },
+      { act: "tip", again: 40000, step: "S0", on: "pay" },
+      { act: "kill", step: "S0", on: "write", nth: 4 }
+    ]
+  },
+  "a request handled by a disconnected process keeps its idempotency key when the run times out and is retried": {
+    steps: [{ id: "S0", kind: "wait", request: "keep" }],
+    runTimeout: 3000,
+    approve: "early",
+    events: [{ act: "cutOff", step: "S0" }],
+    acts: [{ act: "retry" }]
+  },
+  "a signal whose handler failed keeps its idempotency key when the run is retried": {
+    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "wait", catch: "next" }, { id: "S3" }],
+    faults: [{ step: "S1", how: "after" }, { step: "S3" }],
+    acts: [{ act: "retry" }]
+  },
+  "a run that timed out before a delayed transition still waits for that date after a retry": {
+    steps: [{ id: "S0" }, { id: "S1", date: true }],
+    runTimeout: 30_000,
+    acts: [{ act: "retry" }]
+  },
+  "a failed signal handler's payment is undone if its request is dropped and the wait times out": {
+    steps: [{ id: "S0", kind: "wait", undo: true, unfinished: true, retry: "long", deadline: true, request: "drop" }],
+    faults: [{ step: "S0", how: "after" }]
+  },
+  "a signal sent to a run that is returning to its queue does not make the worker poll endlessly": {
+    steps: [{ id: "S0", kind: "once", back: "S0" }],
+    lag: 5,
+    orders: 3,
+    limit: "rate",
+    events: [{ act: "tip", order: 2, step: "S0", on: "written", nth: 2 }]
+  }
+})
+
+itHoldsWithPayments({
+  "the simulator does not report a run as stuck while a `Durable.once` step fails through nested retries": {
+    steps: [
+      { id: "S0" },
+      {
+        id: "S1",
+        child: {
+          steps: [
+            {
+              id: "S1a",
+              child: { steps: [{ id: "S1aa", kind: "once", retry: "long" }], inMemory: true },
+              retry: "long",
+              guard: "again"
+            }
+          ],
+          inMemory: true
+        },
+        retry: "short"
+      }
+    ],
+    faults: [{ step: "S1a", times: 99 }]
+  }
+})
