@@ -1,0 +1,42 @@
+/** Deletes ended runs and old history. */
+import { Effect } from "effect"
+import type { Journal } from "../../journal/Journal.ts"
+import { trimmableStatuses } from "../../journal/runStatus.ts"
+import { resumablePurge } from "../resumablePurge.ts"
+import { runQuery } from "./connection.ts"
+import type { OpenJournal } from "./OpenJournal.ts"
+
+export const makeRetentionMethods = ({
+  client,
+  refreshFormat,
+  statements
+}: OpenJournal): Required<Pick<Journal, "firstEnd" | "purge" | "trim" | "remove">> => {
+  /**
+   * Checks the table format before executing a statement, because another process may have upgraded the tables since
+   * we opened them.
+   */
+  const runInCurrentFormat = <Row>(
+    name: "purge" | "purgeWithChildren" | "remove",
+    ...parameters: ReadonlyArray<unknown>
+  ) => Effect.flatMap(refreshFormat(false), () => runQuery<Row>(client, statements()[name], ...parameters))
+
+  return {
+    firstEnd: (workflow, status, from) =>
+      Effect.map(
+        runQuery<{ since: number }>(client, statements().firstEnd, workflow, status, from),
+        ([row]) => row?.since
+      ),
+
+    purge: resumablePurge((workflow, status, endedBefore, limit, withParent, from) =>
+      runInCurrentFormat(withParent ? "purge" : "purgeWithChildren", workflow, status, endedBefore, limit, from)
+    ),
+
+    trim: (run, before, limit, idsSince = Number.MAX_SAFE_INTEGER) =>
+      Effect.map(
+        runQuery<{ count: number }>(client, statements().trim, run, before, limit, trimmableStatuses, idsSince),
+        ([row]) => row!.count
+      ),
+
+    remove: (runs) => Effect.map(runInCurrentFormat("remove", runs), ({ length }) => length)
+  }
+}
