@@ -11,7 +11,7 @@ export interface SupervisorOptions<A, E> extends CrashTriggers {
   /** Called when a process has died, before the next one starts. */
   readonly died: () => void
   /** Called if a process could not build its Layer. No other process starts after that. */
-  readonly failed?: (cause: Cause.Cause<E>) => void
+  readonly failed?: ((cause: Cause.Cause<E>) => void) | undefined
 }
 
 /**
