@@ -30,7 +30,8 @@ export const scanRuns = (
     for (const place of places) {
       const enough = matches.length + limit
       const paging = { before, isDone: () => matches.length >= enough }
-      yield* forEachRun(journal, { ...filter, place }, (run) => isMatch(run) && matches.push(toHeader(run)), paging)
+      const candidates = place === filter.place ? filter : { ...filter, place, versionBelow: graph.version }
+      yield* forEachRun(journal, candidates, (run) => isMatch(run) && matches.push(toHeader(run)), paging)
     }
     const newest = matches.sort((a, b) => b.key - a.key).slice(0, limit)
     for (const page of Array.chunksOf(newest, runsPerPage)) {
