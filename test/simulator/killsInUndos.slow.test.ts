@@ -95,6 +95,19 @@ it.each<[string, Life]>([
       durable: true,
       poison: true
     }
+  ],
+  [
+    "a shutdown while a signal undoes a poll that was waiting inside a guard",
+    {
+      steps: [{ guardedBy: "breaker", id: "S2", kind: "poll", undo: true, byKey: true }],
+      events: [
+        { act: "stop", step: "S2", on: "refund" },
+        { act: "halt", step: "S2", after: 3000 }
+      ],
+      forward: "retry",
+      durable: true,
+      grace: 0
+    }
   ]
 ])("no invariant is violated after %s", async (_, life) => void (await played(life)))
 

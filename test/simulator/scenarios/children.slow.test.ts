@@ -250,6 +250,21 @@ itHolds({
 })
 
 itHoldsWithPayments({
+  "a run may stay blocked if every child polls for longer than its branch's timeout": {
+    steps: [
+      {
+        eachTimeout: "date",
+        id: "S1",
+        kind: "forEach",
+        child: { steps: [{ id: "S1a", kind: "poll", undo: true, byKey: true }] },
+        retry: "short",
+        concurrency: 1,
+        name: true
+      }
+    ],
+    forward: "retry",
+    durable: true
+  },
   "a run warns about each refunded item that its in-memory child no longer lists as unpaid": {
     steps: [
       {
