@@ -88,6 +88,24 @@ describe.each(mishaps)("after %s during a refund", (mishap) => {
   )
 })
 
+it.live("a shutdown during a refund does not send the run back into a guarded delay that a signal has ended", () =>
+  playShop(function* (world) {
+    const { bank } = world
+    bank.losing.add("a")
+    bank.slow.set("refund", 5000)
+    const Pay = task(bank)
+      .retry({ times: 1, delay: "1 hour", maxDelay: "1 hour" })
+      .guard((work) => work)
+      .undo(bank.refund)
+      .on({ Halt: ({ to }) => to.GaveUp().reply("ok") })
+    const restart = yield* bootUntil("a shutdown", world, shopsOf(Pay))
+    yield* Effect.andThen(startShop(), Effect.sleep(3000))
+    yield* Effect.forkChild(Durable.signal(Shop, "s", { signal: "Halt" }))
+    yield* Effect.andThen(untilRequest(world, "refund"), restart)
+    expect(yield* outcomeOf(bank)).toBe("GaveUp +a -a")
+  })
+)
+
 it.live("an operator's retry starts a loser again if the join function has blocked the run", () =>
   playShop(function* ({ bank }) {
     bank.losing.add("a")
