@@ -231,7 +231,7 @@ class Recorder {
   private recordTransition(run: RecordedRun, event: EventOf<"TransitionTaken">): void {
     const visit = getOrAddVisit(run, event)
     endWait(visit, event.time)
-    const attempt = visit.attempts.at(-1)
+    const attempt = visit.attempts.findLast(({ number }) => number === event.attempt) ?? visit.attempts.at(-1)
     if (attempt !== undefined && attempt.ending === undefined) endPeriod(attempt, event.time, "succeeded")
     endPeriod(visit, event.time, "succeeded")
     if (run.entry === undefined) visit.start = Math.min(visit.start, startTimeOf(event))
