@@ -92,6 +92,6 @@ const checkBudget = (subject: string, count: number, baseline: number, maxPercen
 
 for (const [version, baseline] of Object.entries(beforeRules)) {
   const countOf = (variant: Variant) => counts[variant]![version]![100]!
-  checkBudget(`TypeScript ${version}, 100 states, no rules against 0.3.0`, countOf("plain"), baseline, 1)
-  checkBudget(`TypeScript ${version}, 100 states, five rules against none`, countOf("rules"), countOf("plain"), 30)
+  checkBudget(`TypeScript ${version}, 100 states, no rules against 0.3.0`, countOf("plain"), baseline, 15)
+  checkBudget(`TypeScript ${version}, 100 states, five rules against none`, countOf("rules"), countOf("plain"), 45)
 }

@@ -8,6 +8,7 @@ import ts from "typescript59"
 const wrappers: Readonly<Record<string, number>> = {
   AtLeastOne: 1,
   CheckedArgument: 0,
+  CheckedCallback: 0,
   CheckedEach: 0,
   CheckedShape: 0,
   Inferred: 0,
@@ -19,7 +20,10 @@ const wrappers: Readonly<Record<string, number>> = {
 
 /** Checks that are intersected with a type. */
 const addedChecks =
-  /^(AlwaysBlocking|BlockOrRollback|Checked(Events|Options|Places|Retry|Signals)|Enforce|HasGraph|Misnamed\w*|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught)\b/
+  /^(AlwaysBlocking|BlockOrRollback|Checked(Events|Options|Places|Retry|Signals)|Enforce|HandlerContexts|HasGraph|Misnamed\w*|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught)\b/
+
+/** Members of a union that only add advice to an error, or guide the compiler's inference. */
+const addedAlternatives = /^(Problem|WorkBeforeInference)</
 
 export const unwrap = (node: ts.Node): ts.Node => {
   if (!ts.isTypeReferenceNode(node)) return node
@@ -31,6 +35,10 @@ const simplify = (original: ts.Node): ts.Node | undefined => {
   const node = unwrap(original)
   if (node.kind === ts.SyntaxKind.InKeyword || node.kind === ts.SyntaxKind.OutKeyword) return undefined
   if (ts.isTypeElement(node) && ts.getJSDocDeprecatedTag(node) !== undefined) return undefined
+  if (ts.isUnionTypeNode(node)) {
+    const [real, ...others] = node.types.filter((type) => !addedAlternatives.test(type.getText()))
+    if (real !== undefined && others.length === 0) return simplify(real)
+  }
   const parts = ts.isIntersectionTypeNode(node) ? node.types.filter((type) => !addedChecks.test(type.getText())) : []
   return ts.visitEachChild(
     parts.length === 0 ? node : ts.factory.createIntersectionTypeNode(parts),

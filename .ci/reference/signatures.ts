@@ -42,7 +42,9 @@ export const overloadsOf = (original: ts.Node | undefined): ReadonlyArray<ts.Sig
   if (ts.isPropertySignature(node)) return node.questionToken === undefined ? overloadsOf(node.type) : []
   if (ts.isTypeLiteralNode(node)) return node.members.filter(ts.isCallSignatureDeclaration).flatMap(overloadsOf)
   const target = targetOf(node)
-  return target !== undefined && ts.isTypeAliasDeclaration(target) && !target.typeParameters
+  return target !== undefined &&
+    ts.isTypeAliasDeclaration(target) &&
+    (!target.typeParameters || target.name.text === "MakeWorkflow")
     ? overloadsOf(target.type)
     : []
 }

@@ -4,7 +4,7 @@ import { assemble } from "../core/builder/Implementation.ts"
 import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
 import type { HandlerSpec } from "../core/graph/HandlerSpec.ts"
-import type { CheckedArgument } from "../core/types/CheckedArgument.ts"
+import type { CheckedCallback } from "../core/types/CheckedArgument.ts"
 import type { RunInfo } from "../core/types/Context.ts"
 import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
 import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
@@ -49,7 +49,11 @@ export const layer = <
   S extends ((context: CalleeContext<D>) => unknown) | Effect.Effect<unknown, unknown, unknown>
 >(
   definition: D & { readonly graph: Graph },
-  outcome: CheckedArgument<S, CheckedCallee<D, S>>
+  outcome: CheckedCallback<
+    S,
+    ((context: CalleeContext<D>) => unknown) | Effect.Effect<unknown, unknown, unknown>,
+    CheckedCallee<D, S>
+  >
 ): Layer.Layer<ServiceOf<D>, never, Exclude<OutcomeParts<S>["services"], ServiceOf<D>>> => {
   const { entries, name, places, ...graph } = definition.graph
   const exits = places.filter(({ kind }) => kind === "exit")

@@ -85,8 +85,11 @@ export const compile = async (
   const flags = ["--pretty", "false", ...(compiler === "7.1" ? ["--singleThreaded"] : [])]
   const output = await new Promise<string>((resolve, reject) =>
     // The exit code says no more than the output does, unless there is none.
-    execFile(process.execPath, [tsc, "-p", config, ...flags], { ...limited, cwd: project }, (error, stdout) =>
-      error !== null && (stdout === "" || error.killed) ? reject(error) : resolve(stdout)
+    execFile(
+      process.execPath,
+      [tsc, "-p", config, ...flags],
+      { ...limited, cwd: project, maxBuffer: Infinity },
+      (error, stdout) => (error !== null && (stdout === "" || error.killed) ? reject(error) : resolve(stdout))
     )
   )
   return parse(output)

@@ -23,7 +23,7 @@ type WithInput<Work = unknown, Own = unknown> = {
 }
 
 type PerformedBranches<D extends AnyDefinition, N extends StateName<D>> = {
-  readonly [K in keyof Object | AnyKey]: BranchRecord<D, N>[string] | Inherited<K> | WithoutInput
+  readonly [K in keyof Object | AnyKey]: BranchRecord<D, N, undefined>[string] | Inherited<K> | WithoutInput
 }
 
 type CheckedActivities<Branches> = {

@@ -35,6 +35,14 @@ export type CheckedEach<Argument, Checks> = [AllPass<Argument, Checks>] extends 
   ? OnceResolved<Argument, { readonly [K in keyof Checks]: CheckedArgument<unknown, Checks[K]> }>
   : Argument & Checks
 
+/**
+ * Like `CheckedArgument`, for a type parameter whose `Constraint` gives a callback its context. The compiler types a call
+ * such as `Effect.fn(...)` while `Argument` is still `never`, so that callback's context would otherwise be `any`.
+ */
+export type CheckedCallback<Argument, Constraint, Check> = [Argument] extends [never]
+  ? NoInfer<Constraint>
+  : CheckedArgument<Argument, Check>
+
 // The types above ask whether this is `never`, because the compiler then assumes that an unresolved check in generic
 // code takes the second branch. See also `Fine`.
 type Passes<Check> = [unknown] extends [Check] ? true : [Check] extends [Problem<unknown>] ? never : true

@@ -20,15 +20,24 @@ export type Unchecked = any
 
 /**
  * Prevents follow-up errors in an object of callbacks. If a key is misspelt (not in `Known`), its callback's parameter
- * gets the type `any`. The user then sees only the error about the key.
+ * gets the type `Context`. The user then sees only the error about the key.
  *
- * Pass the valid keys as `Known`. Otherwise, in generic code, valid callbacks would get `any` too.
+ * A computed key gets that type too, without any error. So pass what the contexts of all keys have in common, above all
+ * `to`. Pass the valid keys as `Known`, because otherwise valid callbacks would get `Context` in generic code. If
+ * every string is valid, pass `never` as `Context`, because a callback with two candidates gets no context at all.
  */
-export type Misnamed<Known extends PropertyKey = never> = {
-  readonly [K in Known | AnyKey]?: string extends K ? UncheckedHandler : K extends Known ? unknown : UncheckedHandler
+export type Misnamed<Known extends PropertyKey = never, Context = Unchecked> = {
+  readonly [K in Known | AnyKey]?: string extends K
+    ? MisnamedCallback<Context>
+    : K extends Known
+      ? unknown
+      : MisnamedCallback<Context>
 }
 
-type UncheckedHandler = ((context: Unchecked) => unknown) | object | undefined
+type MisnamedCallback<Context> =
+  | ([Context] extends [never] ? never : (context: Context) => unknown)
+  | object
+  | undefined
 
 /** Any string. Unlike `string`, it does not absorb the literals in a union, so editors still suggest them. */
 export type AnyKey = string & {}

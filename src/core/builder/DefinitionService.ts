@@ -1,0 +1,14 @@
+import type { Problem } from "../types/Problem.ts"
+import type { DefinitionTypes } from "../types/Table.ts"
+import type { ServiceKey } from "./service.ts"
+
+/**
+ * Identifies a definition's Effect service. It includes the whole definition, so that two definitions with the same name
+ * get different types. It has a name, because a declaration file cannot spell out the key `DefinitionTypes`.
+ */
+export type DefinitionService<Name, PlaceNames, D> = {
+  readonly workflow: Name
+  readonly places: PlaceNames
+  readonly [DefinitionTypes]: Problem<"this is the definition's service: write typeof before its name">
+  readonly [ServiceKey]: D
+}
