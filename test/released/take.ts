@@ -46,8 +46,9 @@ const put = (path: string, text: string) => writeFileSync(join(directory, path),
 
 cpSync(join(root, "examples"), join(directory, "examples"), {
   recursive: true,
-  // The demonstration for Cloudflare starts workerd by a module of the tests.
-  filter: (path) => !/\.(md|png)$|cloudflare-orders\/main\.ts$/.test(path)
+  // The demonstration for Cloudflare starts workerd by a module of the tests. The library's service and type tests need
+  // the library to be built and installed.
+  filter: (path) => !/\.(md|png)$|cloudflare-orders\/main\.ts$|workflow-library\/(service|flows\/test-d)/.test(path)
 })
 for (const folder of ["program", "right"]) {
   cpSync(join(root, "test/types", folder), join(directory, folder), { recursive: true })

@@ -1,0 +1,2 @@
+export { type ApprovalOptions, makeApproval } from "./approval.ts"
+export { makeQuorum, type QuorumOptions } from "./quorum.ts"
