@@ -1,14 +1,16 @@
-/** The SQL journals survive exceptions from user code: a function that fetches passwords, and a wrapper. */
+/** The SQL journals survive exceptions from user code: a function that fetches passwords, a wrapper and a constraint. */
 import { PgClient } from "@effect/sql-pg"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Redacted, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
+import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import { Fault, recordProblems } from "../../support/faults.ts"
 import { isLong } from "../../support/long.ts"
+import { newRun } from "../journal/journal.ts"
 import { sqliteJournal } from "../kinds.ts"
-import { connect, newSchema, postgresJournal, serverOfTests, until } from "../postgres.ts"
+import { connect, newSchema, openIn, openWith, postgresJournal, serverOfTests, until } from "../postgres.ts"
 
 const server = serverOfTests()
 
@@ -89,4 +91,26 @@ it.live("SQLite and PostgreSQL get back a run if a wrapper throws after they hav
     }),
     { concurrency: 2 }
   )
+)
+
+it.live("a transaction's message wakes its run after a constraint of the application has rejected that", () =>
+  Effect.gen(function* () {
+    const [schema, log] = [newSchema(), recordProblems()]
+    const owner = yield* Effect.provide(openIn(server().url, { schema }), log.layer)
+    yield* owner.own(() => {})
+    const sql = yield* connect(server().url)
+    const web = yield* openWith(sql, { schema })
+    yield* web.create(newRun("parked", { wakeAt: 9000 }))
+    const runs = `${quoteIdentifier(schema)}.sluice_run`
+    yield* sql.unsafe(`alter table ${runs} add constraint planted check (wake_at = 9000)`)
+    yield* sql.withTransaction(
+      web.send({ workflow: "Order", id: "parked" }, { kind: "cancel", name: "", payload: "null", at: 3000 })
+    )
+    yield* until(Effect.void, () => log.lines.length > 0)
+    expect(log.lines[0]).toMatch(
+      /could not wake the runs that transactions have signalled, and will try again.*planted/
+    )
+    yield* sql.unsafe(`alter table ${runs} drop constraint planted`)
+    yield* until(web.find("Order", "parked"), (run) => run?.wakeAt !== 9000)
+  })
 )
