@@ -51,6 +51,13 @@ it.each([
   expect(stderr.includes("--limit")).toBe(isCut)
 })
 
+it("`list` fails with a negative limit, rather than finding no runs", async () => {
+  expect(await runs("list --limit=-1")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("cannot be negative")
+  })
+})
+
 const bulkCommands = [
   "cancel",
   "terminate",
