@@ -7,13 +7,19 @@
 import { Record } from "effect"
 import { workLayer } from "../../../core/engine/model/waiting.ts"
 import { branchOfTimeoutRecord, losingBranchRecord } from "../../../core/engine/storedNames.ts"
-import { type CheckpointData, parseFailures } from "../../journal/checkpointData.ts"
+import { type CheckpointData, type Position, parseFailures } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 
-/** Call this when the branch's timeout with the record `name` starts over. */
-export const eraseBranchTimeout = (owned: OwnedRun, name: string): void => {
+/**
+ * Call this when the branch's timeout with the record `name` starts over. The timeouts that are no longer `current` go
+ * too. Otherwise a forEach would write its whole checkpoint once for every item that retries.
+ */
+export const eraseBranchTimeout = (owned: OwnedRun, name: string, current: ReadonlyMap<string, Position>): void => {
   const { positions } = owned.visit.loaded
-  if (positions?.[name] !== undefined) update(owned, { positions: Record.remove(positions, name) })
+  if (positions?.[name] === undefined) return
+  const isOutdated = (_: Position, record: string): boolean =>
+    record === name || (!current.has(record) && branchOfTimeoutRecord(record) !== undefined)
+  update(owned, { positions: without(positions, isOutdated) })
 }
 
 /** Call this when a retry starts the state's work again. A loser's record goes too, because it may hold a timeout. */

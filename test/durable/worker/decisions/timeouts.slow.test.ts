@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { everySecond } from "../../../support/business.ts"
+import { boot, everySecond } from "../../../support/business.ts"
 import { activity, asyncActivity, done, outcomeOf, playShop, Shop, shopsOf, startShop } from "../limits/shop.ts"
 import * as family from "../stopping/family.ts"
 import { bootUntil, mishaps, untilRequest } from "./mishaps.ts"
@@ -83,3 +83,25 @@ describe.each(mishaps)("after %s", (mishap) => {
     })
   )
 })
+
+it.live("items that retry after their stored timeouts do not each write the checkpoint", () =>
+  family.playFamily(function* (world) {
+    const lines = Array.from({ length: 30 }, (_, n) => line(`a${n}`, 60))
+    const Buy = eachSale(lines.length)
+      .policy((sale) => sale.timeout(8000).retry(everySecond(1)))
+      .join(Join.allSettled, family.done)
+    const journal = yield* Durable.Journal
+    const { commit } = journal
+    let checkpoints = 0
+    const counting: typeof commit = (change) => {
+      if (change.standing?.notes?.includes("timeout")) checkpoints++
+      return commit(change)
+    }
+    Object.assign(journal, { commit: counting })
+    yield* boot(family.bothOf(world.bank, Cart.implement({ Buy })))
+    yield* Effect.andThen(Durable.start(Cart, lines, { id: "c" }), untilSecond(15))
+    expect(world.bank.timesOf("a29")).toHaveLength(2)
+    expect(checkpoints).toBeGreaterThan(0)
+    expect(checkpoints).toBeLessThan(5)
+  })
+)
