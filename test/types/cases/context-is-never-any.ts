@@ -1,12 +1,12 @@
 // Rejects a wrong use of a context that the compiler finds only late, or only through a computed key.
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
-import { Pay, Sale, Ship } from "../right/library.ts"
+import { Pay, Sale, Wrap } from "../right/library.ts"
 
 declare const signal: string
 
-Sale.handlers({ Ship, Pay: ({ to }) => to.Sent() }) // expect: "'Sent' does not exist"
-Sale.merge([{ Ship }, { Pay: ({ to }) => to.Sent() }]) // expect: "'Sent' does not exist"
+Sale.handlers({ Wrap, Pay: ({ to }) => to.Sent() }) // expect: "'Sent' does not exist"
+Sale.merge([{ Wrap }, { Pay: ({ to }) => to.Sent() }]) // expect: "'Sent' does not exist"
 Pay.on({ [signal]: ({ to }) => to.Sent() }) // expect: "'Sent' does not exist"
 
 Workflow.activity(
