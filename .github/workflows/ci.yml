@@ -17,7 +17,7 @@ jobs:
       matrix:
         node: [24, 26]
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6

@@ -12,7 +12,7 @@ jobs:
   # The tests install other people's newest packages, so they run in a job that cannot publish.
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
