@@ -77,13 +77,16 @@ type WrongTarget<N extends string, Given, Wanted, Taken> = Wanted extends { read
   ? {
       [Target in keyof To & string]: string extends Target
         ? never
-        : Given extends NeededFor<Target, To[Target], Taken>
+        : Given extends ContextForTarget<Target, To[Target], Taken>
           ? never
           : `the function for state '${N}' expects another to.${Target}: correct the type of its parameter`
     }[keyof To & string]
   : never
 
-type NeededFor<Target extends string, Make, Taken> = [Make] extends [(...args: infer Args) => { readonly _tag: Taken }]
+// The context that a function needs if it types `to[Target]` as `Make`. Any context will do if it never goes there.
+type ContextForTarget<Target extends string, Make, Taken> = [Make] extends [
+  (...args: infer Args) => { readonly _tag: Taken }
+]
   ? { readonly to: Record<Target, (payload: Args[0]) => unknown> }
   : [Make] extends [{ readonly after: (...args: infer Args) => { readonly _tag: Taken } }]
     ? { readonly to: Record<Target, (payload: Args[1]) => unknown> }
