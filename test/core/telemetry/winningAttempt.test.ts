@@ -5,7 +5,8 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import type { Handler, RunEvent } from "sluice/types"
-import { collecting } from "../../support/events.ts"
+import { readHistory } from "../../../src/observe/history/readHistory.ts"
+import { collecting, eventsOf } from "../../support/events.ts"
 import { passing } from "../../support/processes.ts"
 
 class Ask extends Workflow.define("Ask")
@@ -68,3 +69,11 @@ describe.each(["in memory", "with a journal"])("%s", (mode) => {
     })
   )
 })
+
+it.effect("a run's history shows the first attempt as successful if it wins a hedge", () =>
+  Effect.gen(function* () {
+    const workflow = Ask.implement({ Ask: taking(100, 100).guard(hedge), Save: ({ to }) => to.Done() })
+    const [run] = readHistory(yield* eventsOf(workflow.run())).runs
+    expect(run!.steps[0]).toMatchObject({ attempts: [{ ending: "succeeded" }, { ending: "interrupted" }] })
+  })
+)

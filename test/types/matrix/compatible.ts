@@ -1,4 +1,4 @@
-/** Programs that compile with 0.7.0, and that a stricter check could reject. All must keep compiling. */
+/** Correct programs that a stricter check could reject. All must keep compiling. */
 import { Data, Effect, Option, Record, Schema } from "effect"
 import {
   type AllBranchesFailed,
@@ -420,6 +420,11 @@ const trueTypes = {
       "Pay",
       atomic(({ payload, to }) => Effect.succeed(to.Done(payload.cents)))
     )
+  },
+  "a branch that only one of two records has keeps its error"() {
+    const either = Order.split("Pay", flag ? { z: () => 1, a: () => down } : { z: () => 1 })
+    const workflow = Order.implement({ Ship, Pay: either.join(Join.all, () => done) })
+    same<Workflow.Error<typeof workflow>, Down>(true)
   },
   "computed keys"() {
     const make = (signal: "Go" | "Stop", state: "Pay" | "Ship", tag: string) => {
