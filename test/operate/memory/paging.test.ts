@@ -2,6 +2,7 @@
 import { expect, it } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"
 import { Journal } from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { forEachPage, forEachRun } from "../../../src/durable/journal/forEachPage.ts"
 import { newFile } from "../../durable/files.ts"
@@ -38,5 +39,19 @@ it.live("a run that leaves the state while an earlier page is handled is not sel
     )
     expect(keys).toHaveLength(319)
     expect(keys).not.toContain(280)
+  })
+)
+
+it.live("a wrapped journal gets large pages only if its payloads are in memory anyway", () =>
+  Effect.gen(function* () {
+    const memory = Context.get(yield* Layer.build(MemoryJournal.layer), Journal)
+    const decoding: Journal = { ...memory, find: (...query) => memory.find(...query) }
+    const sizes: Array<number> = []
+    const list: Journal["list"] = (_filter, _before, limit) => {
+      sizes.push(limit)
+      return Effect.succeed([])
+    }
+    for (const inner of [memory, decoding, yield* filled]) yield* forEachRun({ ...inner, list }, {}, () => {})
+    expect(sizes).toEqual([200, 51, 51])
   })
 )
