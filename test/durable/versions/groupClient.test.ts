@@ -27,13 +27,12 @@ const options = {
   ]
 } as const
 
-const group = Durable.group().add(
-  Box.implement({
-    Idle: Box.wait("Idle", { Go: ({ payload, to }) => (payload === "" ? to.Serving() : to.Idle(payload.slice(1))) }),
-    Serving: Box.wait("Serving", { Go: ({ to }) => to.Done() })
-  }),
-  options
-)
+const box = Box.implement({
+  Idle: Box.wait("Idle", { Go: ({ payload, to }) => (payload === "" ? to.Serving() : to.Idle(payload.slice(1))) }),
+  Serving: Box.wait("Serving", { Go: ({ to }) => to.Done() })
+})
+
+const group = Durable.group().add(box, options)
 
 const leaveOldRuns = Effect.gen(function* () {
   for (const id of ["idle", "gone"]) yield* Durable.start(Box1, 7, { id })
@@ -59,6 +58,20 @@ it.live("a group's client reads old runs as a worker does, and changes nothing",
     expect(seen).toMatchObject({ idle: { state: "Serving", store: { size: 3 } }, outcome: "Done", listed: ["idle"] })
     expect(yield* Effect.provide(Durable.counts(Box, { state: "Idle" }), group.client)).toEqual({ waiting: 1 })
     expect(yield* Effect.provide(reads, group.layer())).toEqual(seen)
+  })
+)
+
+it.live.each(["client", "worker"])("a %s waits past an old step that the migration cannot convert", (reader) =>
+  play(function* () {
+    yield* leaveOldRuns
+    const migration = Durable.migrate(Box1, Box, {
+      input: ({ input }) => `${input}`,
+      states: { Idle: ({ to }) => to.Idle(JSON.parse("not JSON")) }
+    })
+    const strict = Durable.group().add(box, { migrations: [migration] })
+    const waiting = Durable.wait(Box, "gone", { until: "Serving" })
+    const outcome = yield* Effect.provide(waiting, reader === "client" ? strict.client : strict.layer())
+    expect(outcome._tag).toBe("Done")
   })
 )
 
