@@ -4,9 +4,15 @@
  * undo has succeeded, an ordinary new child would do the aborted work after all.
  *
  * So the parent's next child starts at that exit, and calls no handler. It is a real run, which lets the parent resume,
- * undo or repeat this call like any other.
+ * undo or repeat this call like any other. A child with `final` steps gets no successor, so its own exit is replayed.
  */
-import { Effect } from "effect"
+import { Array, Effect } from "effect"
+import {
+  formatChildId,
+  parseCallingGeneration,
+  parseCallingVisit,
+  possibleParentIds
+} from "../../core/engine/idempotency/idempotencyKeys.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { wasRollbackRepaired } from "../journal/repairedRollbacks.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
@@ -14,24 +20,48 @@ import { readExit } from "../versions/CompatibilityCheck.ts"
 import type { Client } from "./Client.ts"
 import { wasStartedWith } from "./duplicateStart.ts"
 
-/** Returns the exit at which the new child `id` must start, if any. `earlierIds` has the newest child first. */
+type Outcome = ReturnType<typeof readExit>
+
+/** Returns the exit that `child` had chosen, if its parent received the failure of its rollback instead. */
+export const readUndeliveredExit = ({ codecs, graph, views }: Client, child: LoadedRun): Outcome => {
+  if (!wasRollbackRepaired(child)) return undefined
+  const { visit } = views.tryMigrate(child)
+  const isAtExit = graph.places.some(({ name, rollback }) => rollback && name === visit.place)
+  return isAtExit ? readExit(graph, codecs, visit) : undefined
+}
+
+/** Returns the exit at which the new child `id` must start, if any. `repeatedIds` has the newest child first. */
 export const findUndeliveredExit = (
   client: Client,
   { id, input }: { readonly id: string; readonly input: string },
-  earlierIds: Iterable<string>
-): JournalEffect<ReturnType<typeof readExit>> =>
+  repeatedIds: Iterable<string>
+): JournalEffect<Outcome> =>
   Effect.gen(function* () {
-    const { codecs, graph, views } = client
-    const exits = graph.places.flatMap(({ name, rollback }) => (rollback ? name : []))
-    const previous = exits.length === 0 ? undefined : yield* findFirst(client, earlierIds)
-    if (previous === undefined || !wasRollbackRepaired(previous)) return undefined
+    if (!client.graph.places.some(({ rollback }) => rollback)) return undefined
     // Within one step, it is the same call even if the input has changed, for example because it contains the time.
-    const isSameCall = stepOf(previous.id) === stepOf(id) || (yield* wasStartedWith(client, previous, { input }))
-    const { visit } = views.tryMigrate(previous)
-    return isSameCall && exits.includes(visit.place) ? readExit(graph, codecs, visit) : undefined
+    const inSameStep = yield* findFirst(client, earlierIdsInStep(id))
+    if (inSameStep !== undefined) return readUndeliveredExit(client, inSameStep)
+    const repeated = yield* findFirst(client, repeatedIds)
+    if (repeated === undefined) return undefined
+    const exit = readUndeliveredExit(client, repeated)
+    return exit !== undefined && (yield* wasStartedWith(client, repeated, { input })) ? exit : undefined
   })
 
-const stepOf = (childId: string): string => childId.slice(0, childId.lastIndexOf("/"))
+/**
+ * Yields the ids that earlier children of the same state or branch may have had, newest first. This includes calls that
+ * the parent's own `.undo` has undone, because their children's decisions still hold.
+ */
+function* earlierIdsInStep(id: string): Generator<string> {
+  const { branch, ...latest } = parseCallingGeneration(id)
+  const [origin = ""] = possibleParentIds(id)
+  const seq = parseCallingVisit(id)
+  for (let number = latest.number; number > 0; number--) {
+    // A branch's id also contains the state's counter, which advances independently.
+    const states = branch === undefined ? [number] : Array.range(1, latest.state).reverse()
+    const ids = states.map((state) => formatChildId(origin, seq, { state, branch, number }))
+    yield* ids.filter((earlier) => earlier !== id)
+  }
+}
 
 const findFirst = ({ graph, journal }: Client, ids: Iterable<string>): JournalEffect<LoadedRun | undefined> =>
   Effect.gen(function* () {

@@ -20,7 +20,8 @@ import type { Run, Visit } from "../model.ts"
  * that was cancelled or has irreversible steps.
  *
  * Retry policies already stop at irreversible steps, but a `.guard` policy or a restart can still repeat the call.
- * After a restart, if the earlier child failed, we fail with that child's error.
+ * After a restart, if the earlier child failed, we fail with that child's error. If only its rollback at an exit had
+ * failed, and has since been repaired, the call succeeds with that exit.
  */
 export const checkChildCall = (
   run: Run,
@@ -33,7 +34,7 @@ export const checkChildCall = (
     // Record the cancellation again, for the current execution of the state. An operator's retry only clears the
     // cancellations of the execution that failed.
     const pendingWrite = run.keys.recordCancellation(generation?.branch, id, state) ?? Effect.void
-    const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.failAgain(id)) : pendingWrite
+    const beforeFailing = state === "below" ? Effect.andThen(pendingWrite, child.replayEnd(id)) : pendingWrite
     return Effect.andThen(beforeFailing, Effect.fail(new RunCancelled({ workflow: child.name, runId: id })))
   }
   const { irreversibleCalls } = run.keys
@@ -41,7 +42,9 @@ export const checkChildCall = (
   if (repeatedChildId === undefined) return undefined
   const refusal = Effect.die(makeRefusalError(run, repeatedChildId))
   return irreversibleCalls!.recovered.delete(repeatedChildId)
-    ? Effect.andThen(child.failAgain(repeatedChildId), refusal)
+    ? Effect.flatMap(child.replayEnd(repeatedChildId), (outcome) =>
+        outcome === undefined ? refusal : Effect.succeed(outcome)
+      )
     : refusal
 }
 

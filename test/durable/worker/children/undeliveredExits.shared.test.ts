@@ -5,14 +5,16 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, everySecond, play } from "../../../support/business.ts"
 import { everywhere, keepUp } from "../../../support/processes.ts"
-import { local, shareOf } from "../../../support/shares.ts"
+import { local, shareOneIn } from "../../../support/shares.ts"
 
 class Seat extends Workflow.durable("Seat", { timeout: "30 seconds" })
-  .state("Pay", Schema.Number, ["Decide"])
+  .state("Begin", Schema.Number, ["Notify", "Pay"])
+  .state("Notify", Schema.Void, ["Pay"], { final: true })
+  .state("Pay", Schema.Void, ["Decide"])
   .state("Decide", Schema.Void, ["Booked", "Aborted"])
   .exit("Booked", Schema.String)
   .exit("Aborted", Schema.String, { rollback: true })
-  .start("Pay") {}
+  .start("Begin") {}
 
 class Trip extends Workflow.durable("Trip", { timeout: "1 day" })
   .state("Book", Schema.Void, ["Done"])
@@ -20,9 +22,11 @@ class Trip extends Workflow.durable("Trip", { timeout: "1 day" })
   .start("Book") {}
 
 /** `plans` says how the first children end. Later ones are booked. The bank refuses refunds from the last plan on. */
-const seatOf = (bank: Bank, ...plans: ReadonlyArray<"abort" | "timeout">) => {
+const seatOf = (bank: Bank, ...plans: ReadonlyArray<"abort" | "notify, then abort" | "timeout">) => {
   const ids: Array<string> = []
   return Seat.implement({
+    Begin: ({ to }) => (plans.includes("notify, then abort") ? to.Notify() : to.Pay()),
+    Notify: ({ run, to }) => Effect.as(bank.pay("letter", run), to.Pay()),
     Pay: Seat.task("Pay", ({ run, to }) => Effect.as(bank.pay("seat", run), to.Decide())).undo(bank.refund, {
       retry: everySecond(1),
       grace: 0
@@ -48,6 +52,8 @@ const items = Trip.forEach(
   () => ["a"],
   Workflow.call(Seat, () => 0)
 )
+const undoneItems = items.undo(() => Effect.void, { grace: 0 }).journal(Schema.Any)
+const findResult = (results: unknown) => /no need|12A/.exec(JSON.stringify(results))?.[0] ?? "none"
 const workerOf = (Book: unknown) =>
   // The cast is sound because every caller passes a handler of `Book` that needs only `Seat`.
   Durable.layer(Trip.implement({ Book: Book as ReturnType<typeof task> }), abruptly)
@@ -59,19 +65,27 @@ const forms = {
   "a task with an undo": task().undo(() => Effect.void, { grace: 0 }),
   "a retried task": task().timeout("1 hour").retry(everySecond(3)),
   "an item": items.join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
-  "an item with an undo": items
+  "an item with an undo": undoneItems.join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
+  "a tolerated item with an undo": undoneItems.join(Join.allSettled, ({ results, to }) => to.Done(findResult(results))),
+  "a racing item with an undo": undoneItems.join(Join.any, ({ results, to }) => to.Done(findResult(results))),
+  "a retried item with an undo": undoneItems
+    .policy((item) => item.retry(everySecond(3)))
+    .join(Join.all, ({ results, to }) => to.Done(findResult(results))),
+  "a caught join with an undo": undoneItems
+    .join(Join.all, ({ results, to }) => to.Done(findResult(results)))
+    .catch(({ to }) => to.Done("caught")),
+  "a join with a compensation": items
+    .join(Join.all, ({ results, to }) => to.Done(findResult(results)))
+    .compensate({ Done: () => Effect.void }, { unfinished: () => Effect.void })
+    .catch(({ to }) => to.Done("caught")),
+  "a caught task with an undo": task()
     .undo(() => Effect.void, { grace: 0 })
-    .journal(Schema.Any)
-    .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
+    .catch(({ to }) => to.Done("caught")),
   "a retried item": items
     .policy((item) => item.retry(everySecond(3)))
     .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
-  "an item of a tolerant join": items.join(Join.allSettled, ({ results, to }) =>
-    to.Done(/no need|12A/.exec(JSON.stringify(results))?.[0] ?? "none")
-  ),
-  "an item of a race": items.join(Join.any, ({ results, to }) =>
-    to.Done(/no need|12A/.exec(JSON.stringify(results))?.[0] ?? "none")
-  ),
+  "an item of a tolerant join": items.join(Join.allSettled, ({ results, to }) => to.Done(findResult(results))),
+  "an item of a race": items.join(Join.any, ({ results, to }) => to.Done(findResult(results))),
   "a task with a catch": task().catch(({ to }) => to.Done("caught")),
   "a branch": Trip.split("Book", { seat: Workflow.call(Seat, () => 0) }).join(Join.all, ({ results, to }) =>
     to.Done(results.seat.payload)
@@ -98,23 +112,51 @@ const repairTrip = (bank: Bank, repair: (typeof repairs)[number] = "retry") =>
 const liveOf = (Book: unknown, seat: ReturnType<typeof seatOf>) =>
   Layer.provide(workerOf(Book), Durable.layer(seat, abruptly))
 
-// "Rare cases" describes how a crash can replace the child of an item that has an undo of its own.
-const crashesOf = (form: string) => (form === "an item with an undo" ? [false] : [false, true])
-
 const cases = Object.entries(forms).flatMap(([form, Book]) =>
-  repairs.flatMap((repair) => crashesOf(form).map((crashes) => ({ form, Book, repair, crashes })))
+  repairs.flatMap((repair) => [false, true].map((crashes) => ({ form, Book, repair, crashes })))
 )
 
-it.live.each(shareOf(cases))("$form gets the exit after $repair (crashes: $crashes)", ({ Book, crashes, repair }) =>
+it.live.each(shareOneIn(13)(cases))(
+  "$form gets the exit after $repair (crashes: $crashes)",
+  ({ Book, crashes, repair }) =>
+    play(function* ({ bank, memory }) {
+      yield* keepUp(
+        memory,
+        liveOf(Book, seatOf(bank, "abort")),
+        undefined,
+        crashes ? everywhere([true, false, false]) : undefined
+      )
+      expect(yield* repairTrip(bank, repair)).toBe("no need")
+      expect(bank.statement).toEqual(repair === "resolve" ? ["+seat"] : ["+seat", "-seat"])
+    })
+)
+
+it.live.each(shareOneIn(13)(cases.filter(({ repair }) => repair === "retry" || repair === "resolve")))(
+  "$form gets the exit of a child with final steps after $repair (crashes: $crashes)",
+  ({ Book, crashes, repair }) =>
+    play(function* ({ bank, memory }) {
+      const live = liveOf(Book, seatOf(bank, "notify, then abort"))
+      yield* keepUp(memory, live, undefined, crashes ? everywhere([true, false, false]) : undefined)
+      expect(yield* repairTrip(bank, repair)).toBe("no need")
+      expect(bank.statement).toEqual(["+letter", "+seat", ...(repair === "resolve" ? [] : ["-seat"])])
+    })
+)
+
+local.it.live("a child with final steps that timed out is still not called again", () =>
+  play(function* ({ bank }) {
+    bank.down.add("refund")
+    yield* boot(liveOf(task(), seatOf(bank, "timeout", "notify, then abort")))
+    expect(yield* repairTrip(bank, "resolve")).toContain("does not repeat its call")
+    expect(bank.statement).toEqual(["+letter", "+seat"])
+  })
+)
+
+local.it.live("a crash during the undo of a failed call does not replace the child that has succeeded since", () =>
   play(function* ({ bank, memory }) {
-    yield* keepUp(
-      memory,
-      liveOf(Book, seatOf(bank, "abort")),
-      undefined,
-      crashes ? everywhere([true, false, false]) : undefined
-    )
-    expect(yield* repairTrip(bank, repair)).toBe("no need")
-    expect(bank.statement).toEqual(repair === "resolve" ? ["+seat"] : ["+seat", "-seat"])
+    const live = liveOf(forms["an item with an undo"], seatOf(bank, "timeout"))
+    yield* keepUp(memory, live, undefined, everywhere([true, false, false]))
+    expect(yield* repairTrip(bank)).toBe("12A")
+    expect(bank.statement).toEqual(["+seat", "-seat", "+seat"])
   })
 )
 
