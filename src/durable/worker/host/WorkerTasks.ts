@@ -25,6 +25,10 @@ export class WorkerTasks {
     this.stopped.openUnsafe()
   }
 
+  untilStopped(work: Effect.Effect<unknown>): Effect.Effect<unknown> {
+    return Effect.raceFirst(work, this.stopped.await)
+  }
+
   /** Logs the defect, if any, of a short-lived fiber whose work cannot simply be repeated. */
   reportExit(exit: Exit.Exit<unknown>): Effect.Effect<void> | undefined {
     return Exit.isFailure(exit) && Cause.hasDies(exit.cause) && !this.stopped.isOpen()

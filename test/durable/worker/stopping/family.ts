@@ -2,7 +2,7 @@
 import { Clock, Effect, Layer, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
+import { abruptly, type Bank, type Batch, boot, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 
 /** After its charge, a sale waits for `waitSeconds`. It then ships in the state `via`. */
@@ -82,7 +82,7 @@ export const bothOf = (bank: Bank, cart: CartWorkflow) => Layer.provideMerge(car
 type World = Parameters<Parameters<typeof play>[0]>[0]
 
 export const playFamily = (
-  scenario: (world: World) => Effect.fn.Return<void, unknown, Cart | Sale | Durable.Journal | Scope.Scope>
+  scenario: (world: World) => Effect.fn.Return<void, unknown, Batch | Cart | Sale | Durable.Journal | Scope.Scope>
 ) =>
   play(function* (world) {
     const playing = Effect.gen(() => scenario(world))
