@@ -19,7 +19,6 @@ import { endsRun, isExecuting } from "../../journal/runStatus.ts"
 import { sentByParent } from "../../journal/storedNames.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
 import { workflowOf } from "../../records/parts.ts"
-import type { OwnershipTransfers } from "../claiming/OwnershipTransfers.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
 import type { TimedOutCall } from "./Ancestors.ts"
 import { describeHold } from "./stopRule.ts"
@@ -37,7 +36,7 @@ interface Host extends WorkerHost {
     markEarlyRollback(key: number): void
     whenRemoved(key: number): Effect.Effect<void>
   }
-  readonly transfers: OwnershipTransfers
+  readonly transfers: { execute<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E> }
 }
 
 type Child = TimedOutCall["child"]
