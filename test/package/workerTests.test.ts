@@ -1,0 +1,26 @@
+/** Checks the table in `test/README.md` that leads from each folder of the worker to its tests. */
+import { globSync, readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+
+const root = join(import.meta.dirname, "../..")
+
+const page = readFileSync(join(root, "test/README.md"), "utf8")
+const section = page.split("## Which tests cover the worker")[1]!.split("\n#")[0]!
+const rows = Array.from(section.matchAll(/^\| `(.+)` \| `(.+)` \|$/gm), ([, folder, filters]) => ({
+  folder: folder!,
+  filters: filters!.split(" ")
+}))
+
+it("the table has a row for each folder of the worker, and one for its top-level files", () => {
+  const entries = readdirSync(join(root, "src/durable/worker"), { withFileTypes: true })
+  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
+  expect(rows.map(({ folder }) => folder)).toEqual(["*.ts", ...folders.sort()])
+})
+
+// Vitest silently ignores a filter that matches nothing, as long as another one matches.
+it("each filter in the table selects exactly one test file", () => {
+  const files = globSync("test/**/*.test.ts", { cwd: root, exclude: ["**/node_modules"] })
+  const matchesOf = (filter: string) => files.filter((file) => file.toLowerCase().includes(filter.toLowerCase()))
+  expect(rows.flatMap(({ filters }) => filters).filter((filter) => matchesOf(filter).length !== 1)).toEqual([])
+})
