@@ -14,7 +14,8 @@ const storedBy040: Stored = { name: "format-7-0.4.0-situations", written: "2026-
 const storedBy050: Stored = { name: "format-7-0.5.0-situations", written: "2026-12-30T10:46:00Z" }
 const storedBy060: Stored = { name: "format-7-0.6.0-situations", written: "2026-12-31T12:45:42Z" }
 const storedBy070: Stored = { name: "format-7-0.7.0-situations", written: "2027-01-01T07:52:07Z" }
-const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060, storedBy070]
+const storedBy080: Stored = { name: "format-7-0.8.0-situations", written: "2027-01-01T21:36:55Z" }
+const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060, storedBy070, storedBy080]
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {
@@ -22,10 +23,10 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 // `npm test` runs only the newest fixture.
-describe.each(hasSystem ? fixtures : [storedBy070])(
+describe.each(hasSystem ? fixtures : [storedBy080])(
   "runs from an earlier Sluice release (fixture: $name)",
   (stored) => {
-    const share = stored === storedBy070 ? local : system
+    const share = stored === storedBy080 ? local : system
 
     share.it.live(
       "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
