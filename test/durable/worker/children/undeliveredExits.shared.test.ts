@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, everySecond, play } from "../../../support/business.ts"
 import { everywhere, keepUp } from "../../../support/processes.ts"
-import { local, shareOneIn } from "../../../support/shares.ts"
+import { local, shareOneIn, system } from "../../../support/shares.ts"
 
 class Seat extends Workflow.durable("Seat", { timeout: "30 seconds" })
   .state("Begin", Schema.Number, ["Notify", "Pay"])
@@ -187,6 +187,44 @@ local.it.live("a policy calls a new child once the parent has received the exit 
     yield* boot(liveOf(Book.retry(everySecond(1)), seatOf(bank, "abort")))
     expect([yield* repairTrip(bank), rejections]).toEqual(["12A", 1])
     expect(bank.statement).toEqual(["+seat", "-seat", "+seat"])
+  })
+)
+
+const impatient = {
+  "a task": task().timeout("10 seconds").retry(everySecond(9)),
+  "an item": items
+    .policy((item) => item.timeout("10 seconds").retry(everySecond(9)))
+    .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload))
+}
+
+system.it.live.each([
+  ["a task", "abort", "no need"],
+  ["an item", "abort", "no need"],
+  ["a task", "timeout", "12A"],
+  ["an item", "timeout", "12A"]
+] as const)("%s whose attempts time out in a backlog, after the child's %s, ends with '%s'", ([form, plan, result]) =>
+  play(function* ({ bank }) {
+    const seats = Durable.layer(seatOf(bank, plan), { ...abruptly, concurrency: 1 })
+    yield* boot(Layer.provide(workerOf(impatient[form]), seats))
+    yield* Effect.provide(
+      Effect.gen(function* () {
+        const id = yield* Durable.start(Trip, undefined)
+        expect((yield* Effect.delay(Durable.get(Trip, id), "3 minutes")).status).toBe("blocked")
+        bank.down.clear()
+        const [child] = yield* Durable.list(Seat)
+        yield* Durable.resolve(Seat, child!.id, "refunded by hand")
+
+        // Another customer takes the only slot for longer than two attempts.
+        bank.slow.set("seat", 25_000)
+        yield* Effect.andThen(Durable.start(Seat, 1), Effect.sleep("1 second"))
+        bank.slow.clear()
+        yield* Durable.retry(Trip, id)
+
+        expect((yield* Durable.wait(Trip, id)).payload).toBe(result)
+        expect(yield* Durable.list(Seat, { status: "cancelled" })).not.toEqual([])
+      }),
+      [Durable.client(Trip), Durable.client(Seat)]
+    )
   })
 )
 
