@@ -3,7 +3,7 @@ import { type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
-import { lineOf, wasBlockedOrEnded } from "../world/StoredRuns.ts"
+import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import type { Order } from "./Order.ts"
 
 /**
@@ -11,7 +11,9 @@ import type { Order } from "./Order.ts"
  * failure before such a retry was earned.
  */
 const isCalledFor = ({ runs, timeouts, world }: Business, earlier: Payment, later: Payment): boolean =>
-  lineOf(runs.find(later.runId!)).some((run) => wasBlockedOrEnded(run, earlier.at, later.at)) ||
+  lineOf(runs.find(later.runId!)).some(
+    (run) => wasBlockedOrEnded(run, earlier.at, later.at) || wasUnblocked(run, earlier.at, later.at)
+  ) ||
   timeouts.retries.some(({ at, id }) => id === later.id && earlier.at <= at && at <= later.at) ||
   repeatedCallers(world.life, earlier, later).some((step) => step.each || retryOf(world.life, step.id))
 

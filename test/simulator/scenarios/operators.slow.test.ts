@@ -81,6 +81,14 @@ itHoldsWithPayments({
 })
 
 itHoldsOnceSettled({
+  "a retry may repeat a payment that arrived and was refunded while its run was blocked": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, byKey: true }] } }],
+    undoTimeout: true,
+    faults: [{ step: "S0a", how: "late" }],
+    events: [{ act: "halt", step: "S0a" }],
+    forward: "retry",
+    durable: true
+  },
   "`toUndo` of a terminated run has a commit of `Durable.once`": {
     steps: [{ id: "S1", kind: "once", undo: true }],
     events: [

@@ -58,6 +58,10 @@ export const lineOf = (run: StoredRun | undefined): ReadonlyArray<StoredRun> =>
 export const wasBlockedOrEnded = ({ statuses }: StoredRun, from: number, to: number): boolean =>
   statuses.some(({ at, status }) => from <= at && at <= to && (status === "blocked" || endedStatuses.has(status)))
 
+/** Whether a block ended within a period. It may have begun earlier, while a slow request was still on its way. */
+export const wasUnblocked = ({ statuses }: StoredRun, from: number, to: number): boolean =>
+  statuses.some(({ at }, index) => from <= at && at <= to && statuses[index - 1]?.status === "blocked")
+
 export class StoredRuns {
   private readonly world: World
   private readonly runs = new Map<number, StoredRun>()
