@@ -22,13 +22,13 @@ import { wasStartedWith } from "./duplicateStart.ts"
 
 type Outcome = ReturnType<typeof readExit>
 
-/** A successor still needs a slot, so on a full worker, a time limit can cancel it before it delivers its exit. */
-const wasCancelledAtStart = (child: LoadedRun | undefined): boolean =>
-  child?.status === "cancelled" && child.visit.seq === 0
+/** A successor still needs a slot, so on a full worker, a time limit can stop it before it delivers its exit. */
+const wasStoppedAtStart = (child: LoadedRun | undefined): boolean =>
+  child?.visit.seq === 0 && (child.status === "cancelled" || (child.status === "undone" && child.reason !== undefined))
 
 /** Returns the exit that `child` had chosen or inherited, if its parent received a failure instead. */
 export const readUndeliveredExit = ({ codecs, graph, views }: Client, child: LoadedRun): Outcome => {
-  if (!wasRollbackRepaired(child) && !wasCancelledAtStart(child)) return undefined
+  if (!wasRollbackRepaired(child) && !wasStoppedAtStart(child)) return undefined
   const { visit } = views.tryMigrate(child)
   const isAtExit = graph.places.some(({ name, rollback }) => rollback && name === visit.place)
   return isAtExit ? readExit(graph, codecs, visit) : undefined
@@ -45,8 +45,8 @@ export const findUndeliveredExit = (
     if (!client.graph.places.some(({ rollback }) => rollback)) return undefined
     // Within one step, it is the same call even if the input has changed, for example because it contains the time.
     const inSameStep = yield* findFirst(client, earlierIdsInStep(id))
-    // A policy never retries a failed rollback, so its later attempts only take over from a cancelled successor.
-    if (isLaterAttempt && !wasCancelledAtStart(inSameStep)) return undefined
+    // A policy never retries a failed rollback, so its later attempts only take over from a stopped successor.
+    if (isLaterAttempt && !wasStoppedAtStart(inSameStep)) return undefined
     if (inSameStep !== undefined) return readUndeliveredExit(client, inSameStep)
     const repeated = yield* findFirst(client, repeatedIds)
     if (repeated === undefined) return undefined

@@ -190,42 +190,45 @@ local.it.live("a policy calls a new child once the parent has received the exit 
   })
 )
 
-const impatient = {
-  "a task": task().timeout("10 seconds").retry(everySecond(9)),
+const retriedWithin = (seconds: number) => ({
+  "a task": task()
+    .timeout(seconds * 1000)
+    .retry(everySecond(9)),
   "an item": items
-    .policy((item) => item.timeout("10 seconds").retry(everySecond(9)))
+    .policy((item) => item.timeout(seconds * 1000).retry(everySecond(9)))
     .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload))
-}
+})
 
-system.it.live.each([
-  ["a task", "abort", "no need"],
-  ["an item", "abort", "no need"],
-  ["a task", "timeout", "12A"],
-  ["an item", "timeout", "12A"]
-] as const)("%s whose attempts time out in a backlog, after the child's %s, ends with '%s'", ([form, plan, result]) =>
-  play(function* ({ bank }) {
-    const seats = Durable.layer(seatOf(bank, plan), { ...abruptly, concurrency: 1 })
-    yield* boot(Layer.provide(workerOf(impatient[form]), seats))
-    yield* Effect.provide(
-      Effect.gen(function* () {
+/** With the longer limit, the child's own timeout comes first. */
+const backlogCases = [10, 60].flatMap((limit) =>
+  Object.entries(retriedWithin(limit)).flatMap(([form, Book]) => [
+    { form, Book, limit, plan: "abort" as const, result: "no need" },
+    { form, Book, limit, plan: "timeout" as const, result: "12A" }
+  ])
+)
+
+system.it.live.each(backlogCases)(
+  "$form with a limit of $limit s gets $result after $plan, although attempts expire in a backlog",
+  ({ Book, limit, plan, result }) =>
+    play(function* ({ bank }) {
+      const seats = Durable.layer(seatOf(bank, plan), { ...abruptly, concurrency: 1 })
+      yield* boot(Layer.provide(workerOf(Book), seats))
+      yield* Effect.gen(function* () {
         const id = yield* Durable.start(Trip, undefined)
         expect((yield* Effect.delay(Durable.get(Trip, id), "3 minutes")).status).toBe("blocked")
         bank.down.clear()
         const [child] = yield* Durable.list(Seat)
         yield* Durable.resolve(Seat, child!.id, "refunded by hand")
 
-        // Another customer takes the only slot for longer than two attempts.
-        bank.slow.set("seat", 25_000)
+        // Another customer takes the only slot. If its payment times out, its refund keeps the slot.
+        bank.slow.set("seat", limit * 2500).set("refund", 5000)
         yield* Effect.andThen(Durable.start(Seat, 1), Effect.sleep("1 second"))
-        bank.slow.clear()
+        bank.slow.delete("seat")
         yield* Durable.retry(Trip, id)
 
         expect((yield* Durable.wait(Trip, id)).payload).toBe(result)
-        expect(yield* Durable.list(Seat, { status: "cancelled" })).not.toEqual([])
-      }),
-      [Durable.client(Trip), Durable.client(Seat)]
-    )
-  })
+      }).pipe(Effect.provide([Durable.client(Trip), Durable.client(Seat)]))
+    })
 )
 
 local.it.live("several items all get their exits", () =>
