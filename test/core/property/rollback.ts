@@ -53,6 +53,12 @@ export class Rollback {
     this.steps.push(step)
   }
 
+  /** Returns a function that counts how many of the present steps are left, because a catch may undo spared ones. */
+  mark(): () => number {
+    const earlier = new Set(this.steps)
+    return () => this.steps.filter((step) => earlier.has(step)).length
+  }
+
   /** Removes and returns the steps after the first `kept`, so that they are not undone with the earlier steps. */
   takeSince(kept: number): ReadonlyArray<Completed> {
     return this.steps.splice(kept)
