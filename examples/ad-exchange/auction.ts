@@ -3,7 +3,7 @@ import { Array, Result } from "effect"
 import { match } from "ts-pattern"
 import type { AuctionResult, LostBid, PartnerBid, Profile, Sale, ScoredBid } from "./definition.ts"
 import * as losses from "./losses.ts"
-import { convert, isCurrency } from "./money.ts"
+import { convert, isCurrency, withoutNoise } from "./money.ts"
 import type { BidRequest, Impression } from "./openrtb.ts"
 import { type Terms, termsOf } from "./rules.ts"
 
@@ -13,7 +13,8 @@ const relevanceBonus = 1.3
 export const scoreOf = ({ bid, cur }: PartnerBid, { interests }: Profile): number => {
   const isRelevant = bid.cat?.some((category) => interests.includes(category))
   // A bid in a currency with no exchange rate scores 0. `rules.ts` rejects it later.
-  return (convert(bid.price, cur, "USD") || 0) * (isRelevant ? relevanceBonus : 1)
+  const usd = convert(bid.price, cur, "USD") || 0
+  return isRelevant ? withoutNoise(usd * relevanceBonus) : usd
 }
 
 /** A bid that has passed the seller's rules, with the floor price and auction type that apply to it. */
@@ -66,7 +67,7 @@ const rank = ({ imp: imps }: BidRequest, contenders: ReadonlyArray<Contender>) =
 const withWholeGroups = (request: BidRequest, offers: ReadonlyArray<ScoredBid>, admitted: ReadonlyArray<Contender>) => {
   const bidsOf = new Map<string, ReadonlyArray<ScoredBid>>()
   for (const offer of offers.filter(isGrouped)) bidsOf.set(offer.lot, [...(bidsOf.get(offer.lot) ?? []), offer])
-  const totalScore = (lot: string) => bidsOf.get(lot)!.reduce((sum, { score }) => sum + score, 0)
+  const totalScore = (lot: string) => bidsOf.get(lot)!.reduce((sum, { score }) => withoutNoise(sum + score), 0)
 
   const contendersOf = (lots: ReadonlySet<string>) =>
     Array.partition(admitted, (contender) =>
@@ -107,5 +108,5 @@ const sell = ([{ at, floor, offer, usdFloor }, next]: Array.NonEmptyReadonlyArra
 const priceToMatch = (other: ScoredBid, { bid, cur, score }: ScoredBid): number => {
   const usd = convert(bid.price, cur, "USD")
   const bonus = usd > 0 ? score / usd : 1
-  return convert(other.score / bonus, "USD", cur)
+  return convert(withoutNoise(other.score / bonus), "USD", cur)
 }

@@ -1,6 +1,7 @@
 /**
- * Schemas for the subset of OpenRTB 2.6 that the exchange uses, exactly as strict as the specification. Numbers such as
- * (3.2.1) refer to its sections. Unknown keys are preserved, so that they reach the partners and the seller.
+ * Schemas for the subset of OpenRTB 2.6 that the exchange uses, as strict as the specification except for currencies.
+ * Numbers such as (3.2.1) refer to its sections. Unknown keys are preserved, so that they reach the partners and the
+ * seller.
  */
 import { Option, Predicate, Schema, SchemaGetter } from "effect"
 
@@ -37,6 +38,14 @@ const YesNo = Schema.Literals([0, 1])
 const Flag = withDefault(YesNo, 0)
 const Anything = optional(object({}))
 
+/** A currency's code. Some senders write it in lower case, or send an empty string for the default. */
+const Currency = Schema.String.pipe(
+  Schema.decode({
+    decode: SchemaGetter.transform((code) => code.trim().toUpperCase() || "USD"),
+    encode: SchemaGetter.passthrough()
+  })
+)
+
 /** Price for a thousand impressions. */
 const Price = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
@@ -53,7 +62,7 @@ const AuctionType = (...types: ReadonlyArray<number>) =>
 export const Deal = object({
   id: Id,
   bidfloor: withDefault(Price, 0),
-  bidfloorcur: withDefault(Schema.String, "USD"),
+  bidfloorcur: withDefault(Currency, "USD"),
   at: optional(AuctionType(1, 2, 3)),
   wseat: Texts,
   wadomain: Texts
@@ -74,7 +83,7 @@ export const Impression = object({
   audio: Anything,
   native: Anything,
   bidfloor: withDefault(Price, 0),
-  bidfloorcur: withDefault(Schema.String, "USD"),
+  bidfloorcur: withDefault(Currency, "USD"),
   pmp: optional(PrivateMarketplace)
 }).check(
   Schema.makeFilter((imp) => formats.some((format) => imp[format]) || `Expected one of ${formats.join(", ")} at least`)
@@ -139,7 +148,7 @@ export const BidRequest = object({
   bcat: Texts,
   badv: Texts,
   bapp: Texts,
-  cur: withDefault(Schema.Array(Schema.String), ["USD"])
+  cur: withDefault(Schema.Array(Currency), ["USD"])
 }).check(
   Schema.makeFilter(
     (request) =>
@@ -177,7 +186,7 @@ export const Seat = object(seat)
 export const BidResponse = object({
   id: Text,
   bidid: Text,
-  cur: withDefault(Schema.String, "USD"),
+  cur: withDefault(Currency, "USD"),
   nbr: optional(Schema.Int),
   seatbid: withDefault(Schema.Array(object({ ...seat, bid: Schema.Array(Bid) })), [])
 })
