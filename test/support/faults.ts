@@ -48,3 +48,11 @@ export const recordProblems = (fault?: Fault) => {
   })
   return { lines, layer: Logger.layer([logger]) }
 }
+
+/** Makes a method that `Fault.wrap` has wrapped interrupt itself instead of dying. */
+export const interruptingInstead = (journal: Durable.Journal, method: keyof Durable.Journal): Durable.Journal => {
+  // The cast is sound because the wrapper passes its arguments and result on unchanged.
+  const inner = journal[method] as (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown>
+  const wrapper = (...args: ReadonlyArray<unknown>) => Effect.catchDefect(inner(...args), () => Effect.interrupt)
+  return { ...journal, [method]: Object.assign(wrapper, inner) }
+}

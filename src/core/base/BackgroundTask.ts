@@ -4,6 +4,7 @@
  */
 import { Cause, Effect, type Fiber, type Latch, type Scope } from "effect"
 import { toLoggableCause } from "./formatError.ts"
+import { dieOnSelfInterruption } from "./selfInterruption.ts"
 
 const minRestartDelayMillis = 100
 
@@ -37,7 +38,7 @@ export class BackgroundTask {
     return Effect.forkScoped(this.run(work), options)
   }
 
-  /** Runs `work`. After each defect, logs the cause, waits, and runs it again from its beginning. */
+  /** Runs `work`. After each defect or self-interruption, logs the cause, waits, and runs it again from its beginning. */
   run<A, R>(work: Effect.Effect<A, never, R>): Effect.Effect<A, never, R> {
     return Effect.catchCause(work, (cause) => this.restart(work, cause))
   }
@@ -48,8 +49,12 @@ export class BackgroundTask {
     cause: Cause.Cause<never>,
     delayMillis: number = minRestartDelayMillis
   ): Effect.Effect<A, never, R> {
-    if (Cause.hasInterruptsOnly(cause)) return Effect.failCause(cause)
     const { stopped } = this
+    if (Cause.hasInterruptsOnly(cause)) {
+      const ending = Effect.failCause(cause)
+      const restart = (defect: unknown) => this.restart(work, Cause.die(defect), delayMillis)
+      return stopped?.isOpen() ? ending : Effect.catchDefect(dieOnSelfInterruption(ending), restart)
+    }
     const delay = stopped === undefined ? Effect.sleep(delayMillis) : Effect.timeoutOption(stopped.await, delayMillis)
     const attempt = Effect.clockWith((clock) => {
       if (stopped?.isOpen()) return Effect.failCause(cause)

@@ -5,6 +5,7 @@
 import { Effect, Latch } from "effect"
 import { isError } from "../../../core/base/formatErrorLine.ts"
 import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { interruptAsClosed } from "../../../core/base/selfInterruption.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, encodedJournal } from "../../journal/encodedJournal.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
@@ -71,8 +72,10 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
     (operation) =>
       Effect.suspend(() =>
         deletedLatch.isOpen()
-          ? Effect.interrupt
-          : Effect.catchDefect(tryStorage(operation), (defect) => (isDeleted() ? Effect.interrupt : Effect.die(defect)))
+          ? interruptAsClosed
+          : Effect.catchDefect(tryStorage(operation), (defect) =>
+              isDeleted() ? interruptAsClosed : Effect.die(defect)
+            )
       )
   )
   const instanceId = crypto.randomUUID()

@@ -8,6 +8,7 @@ import { Clock, Deferred, Effect, Exit, Fiber, type Queue, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { dieOnSelfInterruption } from "../../../core/base/selfInterruption.ts"
 import { failOrDie, reconnectDelayMillis, shortQueryTimeoutMillis, withResponseTimeout } from "./connection.ts"
 import type { ServerProbe } from "./ServerProbe.ts"
 
@@ -117,7 +118,9 @@ export const keepConnected = (
       wasReady = false
       return Effect.andThen(Deferred.completeWith(ready, failOrDie(error)), Effect.sleep(delayMillis))
     })
-    const reconnecting = Effect.tapDefect(Effect.forever(sessions), (defect) => Deferred.die(ready, defect))
+    const reconnecting = Effect.tapDefect(Effect.forever(dieOnSelfInterruption(sessions)), (defect) =>
+      Deferred.die(ready, defect)
+    )
     yield* new BackgroundTask("stay connected to PostgreSQL").start(reconnecting)
     yield* Deferred.await(ready)
   }).pipe(Effect.provideService(Clock.Clock, Clock.Clock.defaultValue()))

@@ -7,6 +7,7 @@ import { Cause, Clock, Effect, type Redacted, Semaphore } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
 import { formatErrorLine } from "../../../core/base/formatErrorLine.ts"
+import { dieOnSelfInterruption } from "../../../core/base/selfInterruption.ts"
 import { connectionLost, reconnectDelayMillis } from "./connection.ts"
 
 /** The delay counts toward the driver's timeout for connecting, and toward the lease. */
@@ -46,7 +47,7 @@ export class RotatingPassword {
       this.lastFailure = undefined
       return password
     })
-    return Effect.catchDefect(fetching, (defect) => {
+    return Effect.catchDefect(dieOnSelfInterruption(fetching), (defect) => {
       if (this.fork === undefined) return Effect.die(defect)
       this.fork(this.task.report(Cause.die(defect)))
       const error = connectionLost(`The password could not be fetched: ${formatErrorLine(defect)}`)

@@ -4,6 +4,7 @@
  */
 import { Effect } from "effect"
 import { maxRestartDelayMillis } from "../../../core/base/BackgroundTask.ts"
+import { dieOnSelfInterruption } from "../../../core/base/selfInterruption.ts"
 import { ClaimedKeys } from "../../journal/claimReports.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
 
@@ -25,7 +26,7 @@ export const handBack = (worker: WorkerHost, keys: ReadonlyArray<number>): void 
 export const handBackOnDefect = <A, E>(worker: WorkerHost, claim: Effect.Effect<A, E>): Effect.Effect<A, E> =>
   Effect.suspend(() => {
     const keys: Array<number> = []
-    return Effect.tapDefect(Effect.provideService(claim, ClaimedKeys, keys), () =>
+    return Effect.tapDefect(Effect.provideService(dieOnSelfInterruption(claim), ClaimedKeys, keys), () =>
       Effect.sync(() => handBack(worker, keys))
     )
   })

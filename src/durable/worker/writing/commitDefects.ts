@@ -3,6 +3,7 @@
  * cases here it cannot, and the process would go on owning a run that it no longer executes.
  */
 import { Cause, Effect } from "effect"
+import { dieOnSelfInterruption } from "../../../core/base/selfInterruption.ts"
 import type { Change, Committed } from "../../journal/Journal.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
@@ -16,7 +17,7 @@ export const commitLast = (
   // During an outage, the same Effect must be retried, so that the journal recognizes a write whose answer was lost.
   let writing: JournalEffect<Committed> | undefined
   const attempt = Effect.suspend(() => (writing ??= worker.journal.commit(change)))
-  return Effect.catchDefect(attempt, (defect) => {
+  return Effect.catchDefect(dieOnSelfInterruption(attempt), (defect) => {
     const again = Effect.suspend(() =>
       stop.reason === "lost" ? Effect.succeed<Committed>("Lost") : worker.waitFor(worker.journal.commit(change))
     )

@@ -1,15 +1,17 @@
 /** A task that should last as long as its Layer survives a defect in user code: it logs, backs off and continues. */
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Effect, Exit, Fiber, Layer, Schedule, Schema, type Scope, Stream } from "effect"
+import { Clock, Effect, Exit, Fiber, Latch, Layer, Schedule, Schema, type Scope, Stream } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Observer from "sluice/observer"
 import * as Scheduler from "sluice/scheduler"
+import { BackgroundTask } from "../../../../src/core/base/BackgroundTask.ts"
+import { interruptAsClosed } from "../../../../src/core/base/selfInterruption.ts"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change } from "../../../../src/durable/journal/Journal.ts"
 import { abruptly, boot, play } from "../../../support/business.ts"
 import { sleepyClock } from "../../../support/clock.ts"
-import { Fault, type Moment, recordProblems } from "../../../support/faults.ts"
+import { Fault, interruptingInstead, type Moment, recordProblems } from "../../../support/faults.ts"
 import { local, shareOf } from "../../../support/shares.ts"
 
 class Job extends Workflow.durable("Job", { timeout: Infinity })
@@ -141,16 +143,19 @@ const spans = [
 
 const cases = Object.entries(tasks).flatMap(([name, makeTask]) =>
   (makeTask().moments ?? (["call", "before", "after"] as const)).flatMap((moment) =>
-    spans.map(([span, times]) => ({ name, makeTask, moment, span, times }))
+    (moment === "call" ? ["throws"] : ["throws", "interrupts itself"]).flatMap((fails) =>
+      spans.map(([span, times]) => ({ name, makeTask, moment, span, times, fails }))
+    )
   )
 )
 
 describe("a wrapper around the journal", () => {
-  it.live.each(shareOf(cases))("$name goes on if it throws $span ($moment)", ({ makeTask, moment, times }) =>
+  it.live.each(shareOf(cases))("$name goes on if it $fails $span ($moment)", ({ fails, makeTask, moment, times }) =>
     play(function* ({ memory }) {
       const { act = Effect.void, applies, atStartup, hasContinued, live = worker, method } = makeTask()
       const [fault, log] = [new Fault(), recordProblems()]
-      const journal = fault.wrap(make(memory), method, moment, applies)
+      const throwing = fault.wrap(make(memory), method, moment, applies)
+      const journal = fails === "throws" ? throwing : interruptingInstead(throwing, method)
       if (atStartup) fault.left = times
       yield* boot(Layer.provide(live, [Layer.succeed(Durable.Journal, journal), log.layer]))
       yield* Effect.sleep("1 second")
@@ -160,7 +165,7 @@ describe("a wrapper around the journal", () => {
       fault.left = 0
       yield* Effect.sleep("2 minutes")
       expect(yield* Effect.provide(hasContinued, Durable.client(Job))).toBe(true)
-      expect(log.lines.join()).toContain("planted")
+      expect(log.lines.join()).toContain(fails === "throws" ? "planted" : "interrupted itself")
       expect(log.lines.length).toBeLessThan(6)
       expect(fault.thrown).toBeLessThan(80)
     })
@@ -244,6 +249,28 @@ local.describe.each(spans)("a logger that throws %s", (_, times) => {
       yield* Effect.provide(start("later"), Durable.client(Job))
       yield* withBrokenLog(Layer.provide(worker, Layer.succeed(Durable.Journal, journal)))
       expect(yield* Effect.provide(doneCount, Durable.client(Job))).toBe(1)
+    })
+  )
+})
+
+local.describe("a real shutdown ends a task immediately, and logs nothing", () => {
+  const task = new BackgroundTask("work")
+  it.live.each([
+    ["its fiber is interrupted", task.run(Effect.never)],
+    [
+      "it is interrupted within an uninterruptible region",
+      Effect.uninterruptible(task.run(Effect.interruptible(Effect.never)))
+    ],
+    ["its owner has stopped", new BackgroundTask("work", Latch.makeUnsafe(true)).run(Effect.interrupt)],
+    ["its journal has closed", task.run(interruptAsClosed)]
+  ] as const)("if %s", ([, work]) =>
+    play(function* () {
+      const log = recordProblems()
+      const fiber = yield* Effect.forkDetach(Effect.provide(work, log.layer))
+      yield* Effect.sleep("1 second")
+      fiber.interruptUnsafe()
+      expect(Exit.hasInterrupts(yield* Effect.timeout(Fiber.await(fiber), 1))).toBe(true)
+      expect(log.lines).toEqual([])
     })
   )
 })
