@@ -11,7 +11,7 @@ export const interruptAsClosed: Effect.Effect<never> = Effect.withFiber(({ id })
   Effect.failCause(Cause.annotate(Cause.interrupt(id), Context.make(Closed, true)))
 )
 
-export const isInterruptedAsClosed = (cause: Cause.Cause<unknown>): boolean =>
+export const isInterruptedAsClosed = <E>(cause: Cause.Cause<E>): boolean =>
   Cause.hasInterruptsOnly(cause) && Context.getOrUndefined(Cause.annotations(cause), Closed) === true
 
 export const dieOnSelfInterruption = <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>

@@ -2,15 +2,14 @@
  * Changes many runs in one go, for the CLI and the dashboard. Time passes between selecting the runs and
  * confirming the action, so each run is checked again first, and skipped if it has changed.
  */
-import { Array, Effect, Hash } from "effect"
+import { Effect, Hash } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
-import { runsPerPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { concurrencyFor, dataLengthOf, maxHeldLength } from "../journal/runSize.ts"
+import { concurrencyFor, dataLengthOf, maxHeldLength, runsPerPage } from "../journal/runSize.ts"
 
 /** How many runs are changed together, in one transaction if the journal supports it. */
 export const batchSize = 100
@@ -72,7 +71,7 @@ interface Reloaded extends SelectedRun {
   readonly length: number
 }
 
-/** Loads the first page of `runs`, and further pages for as long as they take little memory. */
+/** Loads the first of `runs`, and then pages of the others for as long as they take little memory. */
 const reloadWhatFits = (
   journal: Journal,
   runs: ReadonlyArray<SelectedRun>
@@ -85,7 +84,10 @@ const reloadWhatFits = (
         length: run === undefined ? 0 : dataLengthOf(run)
       }))
     const batch: Array<Reloaded> = []
-    for (const page of Array.chunksOf(runs, runsPerPage)) {
+    while (batch.length < runs.length) {
+      const pageLength =
+        batch.length === 0 ? 1 : Math.min(runsPerPage, concurrencyFor(batch.map(({ length }) => length)))
+      const page = runs.slice(batch.length, batch.length + pageLength)
       batch.push(...(yield* Effect.forEach(page, reload, { concurrency: "unbounded" })))
       if (batch.reduce((sum, { length }) => sum + length, 0) > maxHeldLength) break
     }

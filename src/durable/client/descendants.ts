@@ -3,7 +3,7 @@
  * of a run that a handler starts with `{ id: run.idempotencyKey }`. The link therefore survives the parent's deletion.
  */
 import { Array, Effect, Struct } from "effect"
-import { forEachPage } from "../journal/forEachPage.ts"
+import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { shortcutsOf } from "../journal/shortcuts.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
@@ -43,9 +43,9 @@ export const findAllDescendants = (
 const findDescendants = (journal: Journal, root: RunHeader): JournalEffect<ReadonlyArray<RunHeader>> =>
   Effect.gen(function* () {
     const found: Array<RunHeader> = []
-    yield* forEachPage(journal, { idPrefix: `${root.origin ?? root.id}/` }, (runs) =>
-      Effect.sync(() => void found.push(...runs.map(toHeader)))
-    )
+    yield* forEachRun(journal, { idPrefix: `${root.origin ?? root.id}/` }, (run) => found.push(toHeader(run)), {
+      withData: false
+    })
     found.reverse()
     if (root.origin !== undefined) return found
     // A run in format 1 has no random origin, so an unrelated run such as `o-1/2` may have the same prefix.

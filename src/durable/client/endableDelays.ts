@@ -4,7 +4,7 @@ import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { branchOfRetryRecord, rollbackRecord } from "../../core/engine/storedNames.ts"
 import { type AttemptDelay, isUndoRecord, readDelays } from "../journal/attemptDelays.ts"
 import { parseCheckpoint } from "../journal/checkpointData.ts"
-import { forEachPage } from "../journal/forEachPage.ts"
+import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { stopsRun } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
@@ -62,13 +62,12 @@ export const explainMissingDelay = (journal: Journal, run: LoadedRun, now: numbe
     if (run.status === "paused") return `${needs}. Resume this run first`
     if (isEnded(run.status)) return needs
     const waiting: Array<string> = []
-    yield* forEachPage(journal, { idPrefix: `${run.origin ?? run.id}/`, statuses: statusesWithDelays }, (runs) =>
-      Effect.sync(() => {
-        for (const child of runs)
-          if (child.caller !== undefined && hasEndableDelay(child, now))
-            waiting.push(`run '${child.id}' of workflow '${child.workflow}'`)
-      })
-    )
+    const add = (child: LoadedRun): void => {
+      if (child.caller !== undefined && hasEndableDelay(child, now))
+        waiting.push(`run '${child.id}' of workflow '${child.workflow}'`)
+    }
+    const descendants = { idPrefix: `${run.origin ?? run.id}/`, statuses: statusesWithDelays }
+    yield* forEachRun(journal, descendants, add, { withData: false })
     if (waiting.length === 0) return needs
     const advice =
       waiting.length === 1

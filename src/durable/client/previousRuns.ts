@@ -5,10 +5,9 @@
  */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { forEachRun } from "../journal/forEachPage.ts"
 import type { Asked, Journal, LoadedRun } from "../journal/Journal.ts"
 import { formerId, hasGivenUpId } from "../journal/signalWithStart.ts"
-
-const pageSize = 20
 
 /**
  * Runs with the same id share one event stream, in which `run`'s own entries begin at number `end`. Returns the earlier
@@ -53,9 +52,13 @@ const findPreviousRun = (
   { id, workflow }: Pick<LoadedRun, "id" | "workflow">,
   key: number
 ): Effect.Effect<LoadedRun | undefined, JournalUnavailable> =>
-  Effect.flatMap(journal.list({ workflow, idPrefix: `${id}~` }, key, pageSize, true), (runs) => {
-    const previous = runs.find((run) => run.id === formerId(id, run.key) && hasGivenUpId(run))
-    // Read the run again, because `journal.list` may omit the position at which the run's event stream ends.
-    if (previous !== undefined) return journal.find(workflow, previous.id, true)
-    return runs.length < pageSize ? Effect.undefined : findPreviousRun(journal, { id, workflow }, runs.at(-1)!.key)
+  Effect.gen(function* () {
+    let previousId: string | undefined
+    const check = (run: LoadedRun): void => {
+      if (run.id === formerId(id, run.key) && hasGivenUpId(run)) previousId ??= run.id
+    }
+    const paging = { before: key, isDone: () => previousId !== undefined, withData: false }
+    yield* forEachRun(journal, { workflow, idPrefix: `${id}~` }, check, paging)
+    // Read the run again, because a list may omit the position at which the run's event stream ends.
+    return previousId === undefined ? undefined : yield* journal.find(workflow, previousId, true)
   })

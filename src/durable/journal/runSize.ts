@@ -7,11 +7,19 @@ import { runEntries } from "./runEntries.ts"
 /** How many characters of stored data one operation aims to work on at a time. */
 export const maxHeldLength = 8_000_000
 
+/** How many whole runs a page may have if their size is uncertain, as it is if a codec has compressed them. */
+export const runsPerPage = 26
+
 export const dataLengthOf = ({ cells, input, notes = "", parts, reason = "", visit }: LoadedRun): number =>
   Number.sumAll(
-    [input, visit.payload, notes, reason, ...Object.values(cells), ...parts.map(({ value }) => value)].map(
-      ({ length }) => length
-    )
+    [
+      input,
+      visit.payload,
+      notes,
+      reason,
+      ...Object.values(cells),
+      ...parts.flatMap(({ name, value }) => [name, value])
+    ].map(({ length }) => length)
   )
 
 /** How many tasks may run at once, if each loads as many characters as one of `lengths`. */

@@ -6,6 +6,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { isEncoded } from "../journal/encodedJournal.ts"
+import { findWithoutData } from "../journal/findWithoutData.ts"
 import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { withoutData } from "../journal/runSize.ts"
@@ -71,7 +72,10 @@ const readSlotHolders = (journal: Journal, run: LoadedRun): Runs =>
     if (concurrency > maxRunsPerQueue) return []
     const filter = { ...sameQueueFilter(limits, run), statuses: ["running", "waiting"] } as const
     const open: Array<LoadedRun> = []
-    yield* forEachRun(journal, filter, (run) => open.push(withoutData(run)), { limit: maxRunsPerQueue })
+    yield* forEachRun(journal, filter, (run) => open.push(withoutData(run)), {
+      limit: maxRunsPerQueue,
+      withData: false
+    })
     const holders = open.filter(({ isFirst, queue }) => isFirst && queue === run.queue)
     return holders.length < concurrency ? [] : holders
   })
@@ -79,10 +83,8 @@ const readSlotHolders = (journal: Journal, run: LoadedRun): Runs =>
 const readOpenChildren = (journal: Journal, { parts, status }: LoadedRun): Runs => {
   const isActive = status === "running" || status === "waiting"
   const calls = isActive ? parts.filter(({ kind, value }) => kind === "run" && !isEncoded(value)) : []
-  return Effect.map(
-    Effect.forEach(calls, (call) =>
-      Effect.map(journal.find(workflowOf(call), call.name, true), (child) => child && withoutData(child))
-    ),
-    (children) => children.flatMap((child) => (child === undefined || isEnded(child.status) ? [] : child))
+  const lookups = calls.map((call) => ({ workflow: workflowOf(call), id: call.name }))
+  return Effect.map(findWithoutData(journal, lookups, withoutData), (children) =>
+    children.filter(({ status }) => !isEnded(status))
   )
 }

@@ -5,6 +5,7 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { runEntries } from "../../../src/durable/journal/runEntries.ts"
+import { withoutData } from "../../../src/durable/journal/runSize.ts"
 import { shortcutsOf } from "../../../src/durable/journal/shortcuts.ts"
 import { currentUndoRecord, undoingParts } from "../../../src/durable/records/parts.ts"
 import { newFile } from "../files.ts"
@@ -47,6 +48,14 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
 
     const keys = yield* shortcuts.listKeys({ workflows: ["A", "B"] }, undefined, 10)
     expect(yield* shortcuts.loadRuns(keys, true)).toEqual(family)
+    expect(yield* shortcuts.loadWithoutData([99, ...keys])).toEqual({
+      runs: family.map((run) => ({ ...withoutData(run), notes: run.notes, reason: run.reason })),
+      remaining: []
+    })
+    expect(yield* shortcuts.findKeys(["a", "a/1", "\0"].map((id) => ({ workflow: "A", id })))).toEqual([1])
+    expect(yield* shortcuts.visitTimes(1, 0, 10)).toEqual(
+      (yield* journal.visits(1, 0, 10)).map(Struct.pick(["seq", "place", "at"]))
+    )
     expect(yield* shortcuts.countAcross(["A", "B"], 10)).toEqual({ running: 1, waiting: 2 })
     expect(yield* shortcuts.countAcross(["B", "C"], 2)).toEqual({ waiting: 2 })
     expect(yield* shortcuts.originsWithDescendants(["a/1", "a/1/1", "c"])).toEqual(["a/1"])

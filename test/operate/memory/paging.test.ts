@@ -5,6 +5,8 @@ import { Journal } from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { forEachPage, forEachRun } from "../../../src/durable/journal/forEachPage.ts"
+import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { withoutData } from "../../../src/durable/journal/runSize.ts"
 import { newFile } from "../../durable/files.ts"
 import { newRun } from "../../durable/journal/journal.ts"
 
@@ -42,16 +44,35 @@ it.live("a run that leaves the state while an earlier page is handled is not sel
   })
 )
 
-it.live("a wrapped journal gets large pages only if its payloads are in memory anyway", () =>
+it.live("a wrapped journal gets pages that shrink as its runs grow", () =>
   Effect.gen(function* () {
-    const memory = Context.get(yield* Layer.build(MemoryJournal.layer), Journal)
-    const decoding: Journal = { ...memory, find: (...query) => memory.find(...query) }
-    const sizes: Array<number> = []
-    const list: Journal["list"] = (_filter, _before, limit) => {
-      sizes.push(limit)
-      return Effect.succeed([])
+    for (const [length, expected] of [
+      [1, [10, 51]],
+      [3_000_000, [10, 3, 3]]
+    ] as const) {
+      const memory = Context.get(yield* Layer.build(Layer.fresh(MemoryJournal.layer)), Journal)
+      const payload = "1".repeat(length)
+      for (let n = 0; n < 15; n++) yield* memory.create({ ...newRun(`${n}`), payload })
+      const sizes: Array<number> = []
+      const list: Journal["list"] = (filter, before, limit) => {
+        sizes.push(limit)
+        return memory.list(filter, before, limit)
+      }
+      yield* forEachRun({ ...memory, list }, {}, () => {})
+      expect(sizes).toEqual(expected)
     }
-    for (const inner of [memory, decoding, yield* filled]) yield* forEachRun({ ...inner, list }, {}, () => {})
-    expect(sizes).toEqual([200, 51, 51])
+  })
+)
+
+it.live("runs keep their order if only some of them are loaded with their data", () =>
+  Effect.gen(function* () {
+    const journal = yield* filled
+    const all = yield* journal.list({}, undefined, 1000)
+    for (const every of [1, 2, 7, 1000]) {
+      const withData = ({ key }: LoadedRun) => key % every === 0
+      const runs: Array<LoadedRun> = []
+      yield* forEachRun(journal, {}, (run) => runs.push(run), { withData })
+      expect(runs).toEqual(all.map((run) => (withData(run) ? run : withoutData(run))))
+    }
   })
 )

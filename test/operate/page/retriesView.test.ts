@@ -6,7 +6,7 @@ import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import { makeParcels, patiently, tags } from "../outage.ts"
 
-it("a workflow's page reads the runs that wait to retry in pages of 200", async () => {
+it("a workflow's page reads the runs that wait to retry in small pages", async () => {
   const pageSizes: Array<number> = []
   const recorded = Effect.map(
     Journal,
@@ -22,5 +22,5 @@ it("a workflow's page reads the runs that wait to retry in pages of 200", async 
   pageSizes.length = 0
   const page = await parcels.handler({ page: "/runs" })(new Request("http://localhost/runs/Parcel"))
   expect(await page.text()).toContain("201 × CarrierDown in Task")
-  expect(Math.max(...pageSizes)).toBe(200)
+  expect(Math.max(...pageSizes)).toBe(51)
 })

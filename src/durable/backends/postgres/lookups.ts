@@ -1,11 +1,12 @@
 /** Reads single runs and their streams. Concurrent reads share a query, unless they are in the application's transaction. */
 import { Effect, type Scope } from "effect"
 import type { Journal, Message } from "../../journal/Journal.ts"
+import type { RunLookup } from "../../journal/shortcuts.ts"
 import { batchReads } from "./batchReads.ts"
 import { type Executor, runQuery } from "./connection.ts"
 import { runLargeQuery } from "./largeRows.ts"
 import type { OpenJournal } from "./OpenJournal.ts"
-import { findRuns, type RunLookup } from "./queries.ts"
+import { findRuns } from "./queries.ts"
 import { type BatchRow, toBatches } from "./rows.ts"
 import { findWithin, transactionReader } from "./transactions.ts"
 

@@ -7,6 +7,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { branchSpecs } from "../../../core/engine/split/branchSpecs.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
+import { forEachPage } from "../../journal/forEachPage.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { wokenStatus } from "../../journal/runStatus.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
@@ -14,10 +15,9 @@ import type { OwnedRun } from "../owned/OwnedRun.ts"
 
 /**
  * The process that parked a run may have ended since. So a full worker whose backlog is at least `minBacklogMillis` old
- * also searches the journal. A search reads whole runs, so it is limited to a few small pages, and the next one continues
- * from there.
+ * also searches the journal. A search reads at most `maxRuns` runs, and the next one continues from there.
  */
-const search = { intervalMillis: 60_000, minBacklogMillis: 60_000, pageSize: 50, maxPages: 10 }
+const search = { intervalMillis: 60_000, minBacklogMillis: 60_000, maxRuns: 500 }
 
 interface Host extends Pick<WorkerHost, "code" | "fork" | "journal" | "now"> {
   readonly unusedSlots: number
@@ -93,15 +93,16 @@ export class ParkedTurns {
       const { cursors, host } = this
       if ((yield* this.readFront()) > host.now() - search.minBacklogMillis) return
       const filter = { workflow: host.code.graph.name, statuses: ["waiting"], place } as const
-      for (let page = 0; page < search.maxPages; page++) {
-        const runs = yield* host.journal.list(filter, cursors.get(place), search.pageSize, true)
-        for (const run of runs.toReversed()) {
-          const until = parkedUntil(run)
-          if (until !== undefined) this.add(run, until)
-        }
-        cursors.set(place, runs[search.pageSize - 1]?.key)
-        if (runs.length < search.pageSize) return
-      }
+      const addPage = (runs: ReadonlyArray<LoadedRun>): Effect.Effect<void> =>
+        Effect.sync(() => {
+          for (const run of runs.toReversed()) {
+            const until = parkedUntil(run)
+            if (until !== undefined) this.add(run, until)
+          }
+          if (runs.length > 0) cursors.set(place, runs.at(-1)!.key)
+        })
+      const paging = { before: cursors.get(place), limit: search.maxRuns, withData: false }
+      if (!(yield* forEachPage(host.journal, filter, addPage, paging))) cursors.set(place, undefined)
     })
   }
 }

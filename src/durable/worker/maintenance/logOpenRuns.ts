@@ -4,10 +4,10 @@
  */
 import { Effect } from "effect"
 import { openStatuses } from "../../../core/base/status.ts"
+import { forEachRun } from "../../journal/forEachPage.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
 import type { JournalEffect } from "../../records/declareRecord.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
-
-const pageSize = 100
 
 /**
  * Returns the key of the newest open run that had started by `now`. More runs may be created before the database
@@ -16,13 +16,18 @@ const pageSize = 100
 export const findNewestOpenRun = ({ code, journal }: WorkerHost, now: number): JournalEffect<number | undefined> =>
   Effect.gen(function* () {
     const filter = { workflow: code.graph.name, statuses: openStatuses }
-    let runs = yield* journal.list(filter, undefined, 1, true)
-    while (runs.length > 0) {
-      const found = runs.find(({ startedAt }) => startedAt <= now)
-      if (found !== undefined) return found.key
-      runs = yield* journal.list(filter, runs.at(-1)!.key, pageSize, true)
+    const [newest] = yield* journal.list(filter, undefined, 1, true)
+    if (newest === undefined || newest.startedAt <= now) return newest?.key
+    let found: number | undefined
+    const check = ({ key, startedAt }: LoadedRun): void => {
+      if (startedAt <= now) found ??= key
     }
-    return undefined
+    yield* forEachRun(journal, filter, check, {
+      before: newest.key,
+      isDone: () => found !== undefined,
+      withData: false
+    })
+    return found
   })
 
 export const logOpenRuns = ({ code, journal }: WorkerHost, last: number): JournalEffect<void> =>

@@ -1,0 +1,71 @@
+/** Goes through the runs that `Durable.list` would return, but holds only a page of them at a time. */
+import { Array, Effect } from "effect"
+import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import type { AnyDefinition } from "../../core/types/Table.ts"
+import { forEachPage, forEachRun, type PagingOptions } from "../journal/forEachPage.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+import { loadInPages, type UsePage } from "../journal/loadInPages.ts"
+import { concurrencyFor, dataLengthOf, runsPerPage } from "../journal/runSize.ts"
+import { shortcutsOf } from "../journal/shortcuts.ts"
+import type { Client } from "./Client.ts"
+import type { RunFilter } from "./DurableRun.ts"
+import { type RunHeader, toHeader } from "./descendants.ts"
+
+/** Returns true if it stopped early, so that there may be older matches. */
+export const scanPages = (
+  client: Client,
+  given: RunFilter<AnyDefinition>,
+  use: UsePage<JournalUnavailable>,
+  options: PagingOptions
+): Effect.Effect<boolean, JournalUnavailable> =>
+  Effect.gen(function* () {
+    const { graph, journal, migrations, views } = client
+    const filter = { workflow: graph.name, ...client.toStoredFilter(given) }
+    const places = filter.place === undefined ? [] : migrations.placesBefore(filter.place)
+    if (places.length < 2) return yield* forEachPage(journal, filter, use, options)
+
+    // A run that is not migrated yet may be stored under another state. So we search each such state, sort the
+    // matches, and then load them again.
+    const { before, isDone, limit = Infinity } = options
+    const isMatch = (run: LoadedRun): boolean =>
+      (filter.statuses?.includes(run.status) ?? true) && views.stateOf(run) === filter.place
+    const mayMove = (run: LoadedRun): boolean => views.mayMove(run)
+    const matches: Array<RunHeader> = []
+    let maxLength = 0
+    const add = (run: LoadedRun): void => {
+      if (isMatch(run)) matches.push(toHeader(run))
+      maxLength = Math.max(maxLength, dataLengthOf(run))
+    }
+    for (const place of places) {
+      const enough = matches.length + limit
+      const paging = { before, isDone: () => matches.length >= enough, withData: mayMove }
+      const candidates = place === filter.place ? filter : { ...filter, place, versionBelow: graph.version }
+      yield* forEachRun(journal, candidates, add, paging)
+    }
+    const newest = matches.sort((a, b) => b.key - a.key).slice(0, limit)
+    const shortcuts = shortcutsOf(journal, "find")
+    const usePage = (runs: ReadonlyArray<LoadedRun>) => use(runs.filter(isMatch))
+    if (shortcuts !== undefined) {
+      const { withData = true } = options
+      const needsData = withData === true || ((run: LoadedRun) => mayMove(run) || (withData !== false && withData(run)))
+      const keys = newest.map(({ key }) => key)
+      if (yield* loadInPages(shortcuts, keys, usePage, { ...options, withData: needsData })) return true
+    } else
+      for (const page of Array.chunksOf(newest, Math.min(runsPerPage, concurrencyFor([maxLength])))) {
+        if (isDone?.()) return true
+        const runs = yield* Effect.forEach(page, ({ id }) => journal.find(graph.name, id, true), {
+          concurrency: "unbounded"
+        })
+        yield* usePage(runs.flatMap((run, index) => (run?.key === page[index]!.key ? run : [])))
+      }
+    return matches.length >= limit
+  })
+
+/** Like `scanPages`, but calls a plain function with each run. */
+export const scanRuns = (
+  client: Client,
+  filter: RunFilter<AnyDefinition>,
+  use: (run: LoadedRun) => void,
+  options: PagingOptions
+): Effect.Effect<boolean, JournalUnavailable> =>
+  scanPages(client, filter, (runs) => Effect.sync(() => runs.forEach(use)), options)
