@@ -46,6 +46,10 @@ export const parseTime = (input: string, now: number): Result.Result<Period, str
     : Result.succeed(period(now - age))
 }
 
+/** Reads a length of time such as `30d` or `1h30m`, in milliseconds. Unlike an age, it has no sign and no "ago". */
+export const parseLength = (input: string): number | undefined =>
+  /^\s*-|ago\s*$/i.test(input) || mayMeanMonths(input) ? undefined : parseAge(input.trim().toLowerCase())
+
 const period = (first: number, millis = 1): Period => ({ first, last: first + millis - 1 })
 
 const parseEpochTime = (digits: string, now: number): Result.Result<Period, string> => {
