@@ -12,6 +12,7 @@ import type { Job, Life } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
+import { withRefundOutage } from "./refundOutages.ts"
 import { withShop } from "./shops.ts"
 import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
 import { withTaughtForms } from "./taughtForms.ts"
@@ -92,10 +93,20 @@ export const firstSeedWithGroups = 3_500_000_000
 /** Only seeds from here on aim kills at undos, and only with `durable`. */
 export const firstSeedWithKillsInUndos = 4_100_000_000
 
+/** Only seeds from here on block races by an outage of refunds, and only with `durable`. Random seeds begin here. */
+export const firstSeedWithRefundOutages = 4_700_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
-  const life = generateWithKillsInUndos(seed, choices)
+  const life = generateWithRefundOutages(seed, choices)
   if (seed < firstSeedWithGroups || life.noJournal) return life
   return { ...life, ...new Dice(seed ^ 0x69696969, choices.without ?? []).features<Life>({ group: [0.75] }) }
+}
+
+const generateWithRefundOutages = (seed: number, choices: Choices): Life => {
+  const life = generateWithKillsInUndos(seed, choices)
+  return seed < firstSeedWithRefundOutages
+    ? life
+    : withRefundOutage(life, new Dice(seed ^ 0x1e1e1e1e, choices.without ?? []))
 }
 
 const generateWithKillsInUndos = (seed: number, choices: Choices): Life => {

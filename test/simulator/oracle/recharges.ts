@@ -1,9 +1,10 @@
 /** Checks that a payment is only refunded and made again if the program called for that. */
-import { type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
-import { framesOf, orderOf } from "../program/businessIds.ts"
+import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
+import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
+import { decisionTime } from "./decisionTime.ts"
 import type { Order } from "./Order.ts"
 
 /**
@@ -25,6 +26,28 @@ const repeatedCallers = (life: Life, earlier: Payment, later: Payment): Readonly
         .slice(0, -1)
         .map(({ step }) => stepIn(life, step)!)
 
+/**
+ * Whether the payment's child had lost a race to other children, and the parent has since blocked only on failed undos.
+ * An operator's `retry` must then only finish that undo. A limit or retry of the whole state can discard the winners too.
+ */
+const hasLostRace = ({ runs, world }: Business, earlier: Payment, later: Payment): boolean => {
+  const [loser, successor] = [runs.find(earlier.runId!), runs.find(later.runId!)]
+  if (loser?.parent === undefined || successor === loser || successor?.parent !== loser.parent) return false
+  const step = callerOf(world.life, loser.path)!
+  if (!isRace(step) || (step.join === "within" && !step.until)) return false
+  if (step.retry || step.each || step.fallback || step.timeout || step.giveUp) return false
+  const blocks = loser.parent.statuses.filter(
+    ({ at, status }) => status === "blocked" && earlier.at <= at && at <= later.at
+  )
+  const doneAt = (part: string): number =>
+    runs
+      .calledWith(loser)
+      .find((run) => run !== loser && run.createdAt < successor.createdAt && framesOf(run.path).at(-1)!.part === part)
+      ?.statuses.find(({ status }) => status === "done")?.at ?? Infinity
+  const decidedAt = decisionTime(step, doneAt)
+  return blocks.length > 0 && blocks.every(({ at, reason }) => decidedAt < at && reason?.includes("CompensationFailed"))
+}
+
 export const judgeRecharges = (business: Business, order: Order): void => {
   const { bank, world } = business
   const latest = new Map<string, Payment>()
@@ -33,6 +56,7 @@ export const judgeRecharges = (business: Business, order: Order): void => {
     latest.set(payment.id, payment)
     if (earlier?.refundedAt === undefined) continue
     world.cases.admit("Charges after a refund", undefined, payment.receipt)
+    if (hasLostRace(business, earlier, payment)) world.violate("a retry calls the loser of a race again", payment.id)
     if (!isCalledFor(business, earlier, payment)) world.violate("charged, refunded and charged again", payment.id)
   }
 }

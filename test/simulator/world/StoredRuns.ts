@@ -27,7 +27,7 @@ export interface StoredRun {
   readonly createdAt: number
   /** When the parent entered the state that called this run. */
   readonly calledSince: number
-  readonly statuses: Array<Write & { readonly status: string }>
+  readonly statuses: Array<Write & { readonly status: string; readonly reason?: string | undefined }>
   readonly messages: Array<StoredMessage>
   /** When a process last created or took the run. */
   loaded?: Write
@@ -140,7 +140,7 @@ export class StoredRuns {
       run.isAlone = endedStatuses.has(run.parent?.status ?? "")
     }
     run.status = standing.status
-    run.statuses.push({ status: run.status, at: now, by })
+    run.statuses.push({ status: run.status, reason: standing.reason, at: now, by })
   }
 
   private remove(key: number, numbers: ReadonlyArray<number>, by?: Process): void {

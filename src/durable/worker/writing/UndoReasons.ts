@@ -7,13 +7,26 @@
  * shutdown had saved it in the checkpoint.
  *
  * Release 0.7.0 ignores these rows, and so does not delete them. A row therefore counts only until later work is
- * recorded, or an operator retries the run.
+ * recorded, or an operator retries the run. Only the losers of a race stay losers then, because one that was called
+ * again could overtake a winner that has already shipped.
  */
+import { losingBranchRecord } from "../../../core/engine/storedNames.ts"
+import { isRace, traitsOfRule } from "../../../core/graph/joinTraits.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import type { Part, PartKey } from "../../journal/Journal.ts"
 import { isUndoReason, partNumbers, type UndoReason } from "../../records/parts.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import { lastWorkByBranch } from "./FailureRows.ts"
+
+/** Whether the run is in a join that wants only some of its branches. One that merely has `within` wants all. */
+export const choosesWinners = ({ host, visit }: OwnedRun): boolean => {
+  const work = host.code.graph.places.find(({ name }) => name === visit.transition.place)?.work
+  if (host.code.graph.durable === undefined || work?.strategy === undefined || !isRace(work)) return false
+  // The deprecated rules that wait for every branch have the traits of races.
+  return work.until ?? !(traitsOfRule(work.strategy).neverFails || work.strategy._tag === "tolerate")
+}
+
+const isLoser = (name: string): boolean => name.startsWith(losingBranchRecord(""))
 
 export class UndoReasons {
   private readonly owned: OwnedRun
@@ -32,12 +45,14 @@ export class UndoReasons {
     const { endedAt = -Infinity } = parseCheckpoint(owned.loaded.notes)
     const lastWork = lastWorkByBranch(parts)
     const lastOfAll = [...lastWork.values()].reduce((a, b) => Math.max(a, b), 0)
+    const keepsLosers = choosesWinners(owned)
     const outdated: Array<PartKey> = []
     for (const { n, seq, value } of stored) {
       const reason: UndoReason = JSON.parse(value)
       this.nextNumber = Math.max(this.nextNumber, n + 1)
       const last = reason.branch === undefined ? lastOfAll : (lastWork.get(reason.branch) ?? 0)
-      if (wasMoved || reason.at < endedAt || last >= reason.after) outdated.push({ seq, n })
+      const isReopened = reason.at < endedAt && !(keepsLosers && isLoser(reason.name))
+      if (wasMoved || isReopened || last >= reason.after) outdated.push({ seq, n })
       else {
         this.rowsOf(reason.branch).set(reason.name, { seq, n })
         this.loaded.push(reason)
@@ -62,6 +77,17 @@ export class UndoReasons {
     const branches = branch === undefined ? [...this.rows.keys()] : [branch]
     this.owned.pending.settleAll(branches.flatMap((name) => [...this.rowsOf(name).values()]))
     for (const name of branches) this.rows.delete(name)
+  }
+
+  /** Like `drop`, but keeps the losers of a race, unless the whole state is being undone, and its winners with it. */
+  dropExceptLosers(): void {
+    const keepsLosers = choosesWinners(this.owned) && this.rowsOf(undefined).size === 0
+    for (const rows of this.rows.values())
+      for (const [name, key] of rows) {
+        if (keepsLosers && isLoser(name)) continue
+        this.owned.pending.settle(key)
+        rows.delete(name)
+      }
   }
 
   private rowsOf(branch: string | undefined): Map<string, PartKey> {
