@@ -2,6 +2,17 @@
 import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a run warns of a second voucher if a signal handler blocks it just as its catch has paid the first": {
+    steps: [{ id: "S0", undo: true, catch: "refuse", voucher: true, byKey: true }],
+    faults: [
+      { step: "tip", by: "tip" },
+      { step: "S0", times: 99 }
+    ],
+    events: [{ act: "tip", step: "S0", after: 500 }],
+    acts: [{ act: "skipSignal", stillDown: true }],
+    forward: "retry",
+    durable: true
+  },
   "a forEach item whose failure was caught is not paid again when a retry changes the payload": {
     steps: [
       { id: "S0", undo: true, receipt: true },

@@ -49,9 +49,12 @@ export class CatchKeys {
     this.warn(branch === undefined ? this.notes.catchKey : this.calls.get(branch.name)?.key)
   }
 
-  /** An operator's `retry` reuses the values that catches have returned, and repeats the other work. */
+  /**
+   * An operator's `retry` reuses the values that the branches' catches have returned, and repeats the other work. That
+   * includes the state's own catch, whose transition is lost if a signal handler fails meanwhile.
+   */
   onStateFailed(): void {
-    this.warn([...this.calls.values()].find(({ hasSucceeded }) => !hasSucceeded)?.key)
+    this.warn([...this.calls].find(([branch, { hasSucceeded }]) => branch === undefined || !hasSucceeded)?.[1].key)
   }
 
   warn(key: Checkpoint["catchKey"]): void {
