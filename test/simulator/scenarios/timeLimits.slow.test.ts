@@ -163,3 +163,12 @@ it("a parent warns if a child ships while the state's timeout waits for a siblin
   })
   expect(trace.join("\n")).toMatch(/Run 'o-1' .* has stopped its branches \d+s late, and undoes its child/)
 })
+
+it("a quorum that a slow journal holds up counts, although a loser answers after the deadline", async () => {
+  const { trace } = await played({
+    steps: [{ id: "S0", kind: "split", giveUp: "refuse", undo: true, each: "short", join: "atLeast", async: true }],
+    faults: [{ step: "S0", how: "slow" }],
+    events: [{ act: "slowAnswer", down: 20_000, step: "S0" }]
+  })
+  expect(trace.join("\n")).toContain("o-1 is done")
+})

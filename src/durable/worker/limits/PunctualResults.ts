@@ -53,7 +53,7 @@ export class PunctualResults {
       const work = new TimedWork(this.clock, fiber.getRef(CurrentTimedWork))
       this.branches.add(work)
       const ending = Effect.flatMap(Effect.exit(effect), (exit) => {
-        if (Exit.isFailure(exit)) this.lastAnswerAt = this.now()
+        if (Exit.isFailure(exit)) this.recordAnswer()
         const held = branch === undefined ? undefined : this.holdBack(branch)
         return held === undefined ? exit : Effect.andThen(held, exit)
       })
@@ -64,7 +64,7 @@ export class PunctualResults {
   /** Must be called uninterruptibly, as soon as the branch has returned. */
   writeResult<A>(branch: string, writing: Effect.Effect<A>): Effect.Effect<A> {
     const write = { answeredAt: this.now(), ended: Latch.makeUnsafe() }
-    this.lastAnswerAt = write.answeredAt
+    this.recordAnswer()
     // Of a hedge's attempts, the first to answer decides whether the branch was in time.
     if (this.writes.has(branch)) return writing
     this.writes.set(branch, write)
@@ -118,6 +118,11 @@ export class PunctualResults {
       if (endingBranch === undefined || !punctualBranches.has(endingBranch))
         return Effect.flatMap(offTheClock(released.await), () => this.holdBack(endingBranch) ?? Effect.void)
     return undefined
+  }
+
+  /** An answer after the deadline does not count, so it must not use up the time that is left for the join's function. */
+  private recordAnswer(): void {
+    if (!this.isOverdue) this.lastAnswerAt = this.now()
   }
 
   private holdBranches(punctualBranches: ReadonlySet<string>, waiting: Effect.Effect<void>): Effect.Effect<void> {
