@@ -49,7 +49,7 @@ export class DurableService implements Service {
     const { needsReplica }: Disturbance = disturbances[scenario.disturbance]
     const replica = needsReplica && new Replica(memories.get(journal)!, world.time)
     this.journal = new SharedJournal(journal, world, replica)
-    this.catalog = catalogFor(journal)
+    this.catalog = catalogFor(journal, scenario.form)
     this.isInCalls = isInCalls(journal)
     this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
@@ -84,10 +84,10 @@ export class DurableService implements Service {
   }
 
   readonly ended: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
-    const { blocks, isRetried }: Disturbance = disturbances[this.scenario.disturbance]
-    if (blocks) yield* this.unblock
+    const { blocks, fails, isRetried }: Disturbance = disturbances[this.scenario.disturbance]
+    if (blocks || (fails && this.scenario.form)) yield* this.unblock
     const wait = this.operate(Effect.exit(Durable.wait(this.Order, this.id)))
-    if (Exit.isSuccess(yield* wait) || !isRetried) return
+    if (Exit.isSuccess(yield* wait) || !isRetried || this.scenario.form) return
     yield* Effect.delay(this.retry, "3 seconds")
     yield* wait
   })
@@ -149,8 +149,8 @@ export class DurableService implements Service {
   })
 
   /**
-   * Waits until the run ends or is blocked. If it is blocked, skips the failed signal, or retries the run if no signal
-   * failed.
+   * Waits until the run ends or is blocked. If it is blocked, retries it. A disturbance with `blocks` skips the signal
+   * whose handler has failed.
    */
   private readonly unblock = Effect.gen({ self: this }, function* () {
     const { Order, id, world } = this
@@ -159,7 +159,7 @@ export class DurableService implements Service {
     if (status !== "blocked") return
     const at = world.time.now
     world.facts.retried = { at, isRewound: false }
-    const skipSignal = reason.includes("at signal")
+    const skipSignal = "blocks" in disturbances[this.scenario.disturbance] && reason.includes("at signal")
     if (skipSignal) world.facts.skipped = { id: world.calls.at(-1)!.id, at }
     yield* this.operate(Durable.retry(Order, id, { skipSignal }))
   })

@@ -1,6 +1,6 @@
 /**
- * The test matrix. Each `Cell` is one test case: a combination of journal, place, circumstance, disturbance and ending.
- * This file lists the combinations, rules out impossible ones, and samples the rest.
+ * The test matrix. Each `Cell` is one test case: a combination of journal, place, circumstance, disturbance, ending and
+ * form. This file lists the combinations, rules out impossible ones, and samples the rest.
  */
 import { hash } from "node:crypto"
 import { Record } from "effect"
@@ -14,6 +14,8 @@ export interface Scenario {
   readonly circumstance: keyof typeof circumstances
   readonly disturbance: keyof typeof disturbances
   readonly ending: "exit" | "rollback"
+  /** If set, the workflows use `Workflow.durable` and `.undo`, instead of `Workflow.define` and `.compensate`. */
+  readonly form?: "durable"
 }
 
 export interface Cell extends Scenario {
@@ -26,7 +28,10 @@ export const cellsIn = (journal: Cell["journal"]): ReadonlyArray<Cell> =>
   [...placesOfKinds].flatMap((place) =>
     Record.keys(circumstances).flatMap((circumstance) =>
       Record.keys(disturbances).flatMap((disturbance) =>
-        (["exit", "rollback"] as const).map((ending) => ({ journal, place, circumstance, disturbance, ending }))
+        (["exit", "rollback"] as const).flatMap((ending): ReadonlyArray<Cell> => {
+          const cell = { journal, place, circumstance, disturbance, ending }
+          return [cell, { ...cell, form: "durable" }]
+        })
       )
     )
   )
@@ -48,7 +53,14 @@ export const whyImpossible = (cell: Cell): string | undefined => {
   if (isWait && cell.circumstance === "works") return "a wait has no work beside its functions"
   if (!isWait && cell.circumstance === "has a backlog for a wait and .on")
     return "only a wait has functions for signals beside those of `.on`"
-  return undefined
+  return cell.form && whyNotDurable(cell)
+}
+
+const whyNotDurable = ({ disturbance, journal, place }: Cell): string | undefined => {
+  const { isCertain }: Disturbance = disturbances[disturbance]
+  if (journal === "none") return "`Workflow.durable` needs a journal"
+  if (place.startsWith("callee in memory")) return "`Workflow.durable` has only durable children"
+  return isCertain && "`.undo` always covers unfinished work"
 }
 
 export const isPossible = (cell: Cell): boolean => whyImpossible(cell) === undefined
@@ -62,12 +74,13 @@ export const shuffled = <A>(items: ReadonlyArray<A>, seed: string): ReadonlyArra
 
 /**
  * Returns what a test case covers: its place, and each pair of its values. To keep samples small, all Promise-based
- * places count as one value in the pairs.
+ * places count as one value in the pairs. Each form needs all the pairs.
  */
-export const pairsOf = (cell: Cell): ReadonlyArray<string> => {
+export const pairsOf = ({ form, ...cell }: Cell): ReadonlyArray<string> => {
   const { abort }: Place = places[cell.place]
   const values = Object.entries(abort === undefined ? cell : { ...cell, place: "Promise" })
-  return [cell.place, ...values.flatMap((one, n) => values.slice(n + 1).map((other) => `${one} ${other}`))]
+  const pairs = values.flatMap((one, n) => values.slice(n + 1).map((other) => `${one} ${other}`))
+  return [cell.place, ...pairs].map((pair) => `${form} ${pair}`)
 }
 
 /** Returns a small subset of the test cases that still covers every pair of values. */

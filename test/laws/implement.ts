@@ -2,18 +2,16 @@
  * Builds the workflows for a test case: takes the handler of its place, and wraps it in the policies that the other
  * axes need.
  */
-import { Effect, Layer, Schedule } from "effect"
+import { Effect, Layer } from "effect"
 import { Workflow } from "sluice"
 import type { Scenario } from "./cells.ts"
 import { deadline } from "./circumstances.ts"
 import { type Callee, CardCheck, Mail, type Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
+import type { Step } from "./forms.ts"
 import { makeParts } from "./parts.ts"
-import { type Place, places, type Step } from "./places.ts"
+import { type Place, places } from "./places.ts"
 import type { World } from "./World.ts"
-
-/** The delay is long enough for a durable run to be parked between attempts. */
-const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 
 /** `death` is aborted when the process dies. */
 export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee, death: AbortSignal) => {
@@ -23,14 +21,10 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
   // Handling a backlog of signals takes until after the deadline, unless the state has work that must finish before
   // then.
   const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
-  const { charge, due, isSent } = parts
+  const { charge, due, guarded, isSent, undoable } = parts
   const { expire, others, own, refund, undo } = place.abort === undefined ? parts : parts.promised
   world.time.hasPromises = place.abort !== undefined
 
-  const guarded = (step: Step, timeout: number) => {
-    if (policy === undefined || policy === "catch") return step
-    return (policy === "timeout" ? step.timeout(timeout * 1000) : step).retry(retry)
-  }
   const listening = (step: Step) => {
     const byOn = isSent("Note") ? others : {}
     const functions = place.isWait || !isSent("Deposit") ? byOn : { ...own, ...byOn }
@@ -38,8 +32,10 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
   }
 
   // Every handler has the methods of `Step`.
-  let step = guarded(place.handler(parts) as Step, isWork ? 40 : 400)
-  if (!place.refundsItself) step = step.compensate({ Ship: refund }, undo)
+  let step = place.handler(parts) as Step
+  if (!(scenario.form && place.hasUndoableBranches)) step = guarded(step, isWork ? 40 : 400)
+  if (place.needsCompensate) step = step.compensate({ Ship: refund }, undo)
+  else if (!place.refundsItself) step = undoable(step, "Ship", refund, undo)
   step = listening(step)
   if (!place.isWait && place.endedBy !== "deadline") step = step.after(deadline * 1000, expire)
   const failure = place.abort === undefined ? "Down" : "Rejected"
@@ -62,15 +58,18 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
         Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
       // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
       Pay: step as never,
-      Ship: guarded(Ship as unknown as Step, 40) as unknown as typeof Ship
+      Ship: guarded(Ship as unknown as Step) as unknown as typeof Ship
     },
     blocks && { onFailure: "block" }
   )
   const callee = Callee.implement({
     Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
-    Charge: Callee.task("Charge", (context) =>
-      Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())
-    ).compensate({ Charged: parts.refund }, parts.undo)
+    Charge: undoable(
+      Callee.task("Charge", (context) => Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())),
+      "Charged",
+      parts.refund,
+      parts.undo
+    )
   })
   const mail = Mail.implement({
     Send: ({ payload, run, to }) =>

@@ -12,6 +12,9 @@ import { type Call, type Entry, isWork, type Sent } from "./World.ts"
 /** How many seconds a process may take to notice a change. */
 const slack = 3
 
+/** How many seconds a process works on after a failover, in SharedJournal.ts. */
+const noticeSeconds = 0.02
+
 const never = Number.POSITIVE_INFINITY
 
 /** Derives the facts that the laws need from the record of a test execution. */
@@ -107,13 +110,26 @@ const undo: Law = function* ({ end, ledger, place }) {
   if (left < due) yield `the partner has too little: ${left} charges after ${end.result}`
 }
 
-const order: Law = function* ({ calledAt, earliest, expiredAt, latest, owed, place, vote, world }) {
+/**
+ * The one exception to Order, which docs/reference/guarantees.md states. A handler under `.undo` keeps its grace period
+ * when a failover takes its run away, and the next owner does not wait for it.
+ */
+const outlivesFailover = ({ scenario, world }: Play, id: string, at: number): boolean => {
+  const lostAt = world.facts.forgotten?.to ?? never
+  const wasRunning = (call: Call) =>
+    call.id === id && call.began <= lostAt + noticeSeconds && (call.ended ?? never) >= at
+  return scenario.form === "durable" && at > lostAt && world.calls.some(wasRunning)
+}
+
+const order: Law = function* (play) {
+  const { calledAt, earliest, expiredAt, latest, owed, place, vote, world } = play
   const returns = new Map<string, number>()
   for (const { ended, hasReturned, id } of world.calls)
     if (hasReturned) returns.set(id, Math.min(ended!, returns.get(id) ?? never))
   const returnedBy = (id: string, time: number) => (returns.get(id) ?? never) <= time
   for (const { began, beside, id } of world.calls) {
-    if (beside.length > 0) yield `two functions run at once: '${id}' and '${beside[0]}'`
+    const concurrent = beside.find((other) => !outlivesFailover(play, other, began))
+    if (concurrent !== undefined) yield `two functions run at once: '${id}' and '${concurrent}'`
     const sent = world.sent.find((sent) => sent.id === id)
     const passed = owed.find((other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began))
     if (passed !== undefined)
@@ -196,7 +212,8 @@ const progress: Law = function* ({ disturbance, end: { reason, result }, scenari
   // Every state has a deadline and every version has handlers, so every run must end.
   if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
   // Retry policies do not cover `.on` and `.after` handlers, so an injected failure there may fail the run.
-  const mayFail = disturbance.fails && !disturbance.isRetried && !disturbance.blocks && /Down/.test(reason ?? "")
+  const blocks = disturbance.blocks || scenario.form === "durable"
+  const mayFail = disturbance.fails && !disturbance.isRetried && !blocks && /Down/.test(reason ?? "")
   if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
   if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"
   if (world.facts.struck === undefined && result !== (scenario.ending === "exit" ? "Shipped" : "SoldOut"))

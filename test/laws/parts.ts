@@ -6,6 +6,7 @@ import type { Scenario } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances } from "./circumstances.ts"
 import type { Callee, Order } from "./definitions.ts"
 import { disturbances } from "./disturbances.ts"
+import { formOf } from "./forms.ts"
 import type { Down, World } from "./World.ts"
 
 type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
@@ -77,6 +78,7 @@ export const makeParts = (
 
   return {
     ...{ Order, Callee, world, charge, work, pay, refund, isSent },
+    ...formOf(scenario),
     promised: { ...promised, undo: isCertain || isAwaited ? undoing : { ...undoing, unfinished: promised.refund } },
     /** The retry options for a branch. */
     again: isPatient ? patiently : { times: 0 },
