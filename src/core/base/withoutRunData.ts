@@ -15,7 +15,7 @@ const invalidResultTags: ReadonlyArray<unknown> = ["InvalidTransition", "Invalid
 
 const quotedResult = / (returned|yielded) (?:the text '|-?\d).*?(?=: use `yield\*` with an Effect$|$)/
 
-/** Leaves the fields of the application's own errors alone, even those named `payload`. */
+/** Leaves the fields of the application's own errors alone, even those named `item`. */
 export const withoutRunData = (json: Schema.Json, omitted: ReadonlyArray<string> = []): Schema.Json => {
   if (Array.isArray(json)) return json.map((element) => withoutRunData(element, omitted))
   if (!isJsonObject(json)) return json

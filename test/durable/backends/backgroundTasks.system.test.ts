@@ -23,23 +23,24 @@ class Job extends Workflow.durable("Job", { timeout: "1 day" })
 const worker = () => Durable.layer(Job.implement({ Wait: Job.wait("Wait", { Go: ({ to }) => to.Done() }) }))
 
 describe.each([true, false])("a password that rotates, with `sessions: %s`", (sessions) => {
-  const journalWith = (fault: Fault, schema: string) => {
+  const journalWith = (fault: Fault, schema: string, interrupts = false) => {
     const password = Effect.promise(async () => {
       fault.trip()
       return Redacted.make(new URL(server().url).password)
-    })
+    }).pipe(Effect.catchDefect((defect) => (interrupts ? Effect.interrupt : Effect.die(defect))))
     const client = PgClient.layer({ url: Redacted.make(server().url), password, applicationName: "rotating" })
     return Layer.provide(PostgresJournal.layer({ schema, sessions, lease: "2 seconds" }), client)
   }
 
   it.live.each([
     { span: "once", times: 1, seconds: 0 },
-    { span: "for a while", times: Infinity, seconds: isLong ? 60 : 2 }
-  ])("a worker and a waiting client go on after the token fails $span", ({ seconds, times }) =>
+    { span: "for a while", times: Infinity, seconds: isLong ? 60 : 2 },
+    { span: "by interrupting itself", times: Infinity, seconds: 1, interrupts: true }
+  ])("a worker and a waiting client go on after the token fails $span", ({ interrupts, seconds, times }) =>
     Effect.gen(function* () {
       const [schema, faults, log] = [newSchema(), [new Fault(), new Fault()] as const, recordProblems()]
       const open = (live: Layer.Layer<Job, never, Durable.Journal>, fault: Fault) =>
-        Layer.build(live.pipe(Layer.provide(journalWith(fault, schema)), Layer.provide(log.layer)))
+        Layer.build(live.pipe(Layer.provide(journalWith(fault, schema, interrupts)), Layer.provide(log.layer)))
       yield* open(worker(), faults[0])
       const inWeb = Effect.provide(yield* open(Durable.client(Job), faults[1]))
       const id = yield* inWeb(Durable.start(Job, undefined))
@@ -59,7 +60,11 @@ describe.each([true, false])("a password that rotates, with `sessions: %s`", (se
 
       yield* inWeb(Effect.retry(Job.signal(id, "Go", undefined, { id: "go" }), { times: 10 }))
       expect((yield* Effect.timeout(Fiber.join(waiting), "1 minute"))._tag).toBe("Done")
-      expect(log.lines.join()).toMatch(/could not fetch the password for PostgreSQL, and will try again: .*planted/)
+      expect(log.lines.join()).toMatch(
+        new RegExp(
+          `could not fetch the password for PostgreSQL, and will try again: .*${interrupts ? "interrupted itself" : "planted"}`
+        )
+      )
     })
   )
 

@@ -26,14 +26,24 @@ const server = serverOfTests()
 
 const document = "page ".repeat(40_000)
 
-const define = (version: number, limit: { readonly concurrency?: number } = {}) =>
-  Workflow.durable("Doc", { timeout: "7 days", version })
+const define = (limit: { readonly concurrency?: number } = {}) =>
+  Workflow.durable("Doc", { timeout: "7 days" })
     .tag("team", z.string(), limit)
     .store({ copy: z.string() })
     .state("Copy", z.string(), ["Parse"])
     .state("Parse", z.string(), ["Done"])
     .exit("Done", z.string())
     .start("Copy")
+
+class V2 extends Workflow.durable("Doc", { timeout: "7 days", version: 2 })
+  .tag("team", z.string(), { concurrency: 5 })
+  .store({ copy: z.string() })
+  .state("Copy", z.string(), ["Parse"])
+  .state("Parse", z.string(), ["Done"])
+  .exit("Done", z.string())
+  .start("Copy") {}
+
+const v2 = V2.implement({ Copy: ({ to }) => to.Parse(""), Parse: ({ to }) => to.Done("") })
 
 /** Each run has the document as its input, payload, store value and result. */
 const implement = (Doc: ReturnType<typeof define>) =>
@@ -98,7 +108,7 @@ const newDatabase = async (kind: string) => {
 const filled = async (kind: string) => {
   const db = await newDatabase(kind)
   const options = { journal: db.journal, logger: false, tags: () => ({ team: "a" }) } as const
-  await using docs = await open(implement(define(1)), options)
+  await using docs = await open(implement(define()), options)
   for (const status of ["done", "blocked", "waiting"])
     for (let n = 0; n < 6; n++) await docs.start(document, { id: `${status}-${n}` })
   await expect.poll(() => docs.counts(), patiently).toEqual({ done: 6, blocked: 6, waiting: 6 })
@@ -122,15 +132,16 @@ const visit = async (handler: (request: Request) => Promise<Response>, path: str
 describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
   it("no list, search or summary reads a single document, unless a migration may move its run", async () => {
     const { measure, options, url } = await filled(kind)
-    const [V1, V2] = [define(1, { concurrency: 5 }), define(2)]
-    const dashboard = (Doc: typeof V1, migrations: ReadonlyArray<typeof moving>) => {
-      const { client } = Durable.group().add(implement(Doc), { migrations, tags: options.tags })
-      const page = Page.layer({ workflows: [Doc] }).pipe(Layer.provide(client), Layer.provide(options.journal))
+    const V1 = define()
+    await using docs = await open.client(V1, options)
+    const dashboard = (migration: typeof moving) => {
+      const { client } = Durable.group().add(v2, { migrations: [migration], tags: options.tags })
+      const page = Page.layer({ workflows: [V2] }).pipe(Layer.provide(client), Layer.provide(options.journal))
       const { dispose, handler } = HttpRouter.toWebHandler(page, { disableLogger: true })
       onTestFinished(dispose)
       return handler
     }
-    for (const handler of [dashboard(V1, []), dashboard(V2, [Durable.migrate(V1, V2, {})])]) {
+    for (const handler of [docs.handler({ page: "/runs" }), dashboard(Durable.migrate(V1, V2, {}))]) {
       for (const [path, text] of Object.entries(pages))
         expect(await measure(async () => expect(await visit(handler, path)).toContain(text)), path).toBeLessThan(
           document.length
@@ -150,7 +161,7 @@ describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
     const moving = Durable.migrate(V1, V2, {
       states: { Parse: ({ payload, to }) => (payload === document ? to.Copy("") : to.Parse("")) }
     })
-    const handler = dashboard(V2, [moving])
+    const handler = dashboard(moving)
     expect(await visit(handler, "?state=Copy")).toContain("blocked-0")
     expect(await measure(() => visit(handler, "?status=done"))).toBeLessThan(document.length)
   })
@@ -160,7 +171,7 @@ describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
     const adding = Effect.gen(function* () {
       const opened = yield* Durable.Journal
       const bytes = yield* Effect.promise(() =>
-        measure(() => Effect.runPromise(publishLimits(opened, define(1, { concurrency: 5 }).graph)))
+        measure(() => Effect.runPromise(publishLimits(opened, define({ concurrency: 5 }).graph)))
       )
       expect(bytes).toBeLessThan(document.length)
       expect((yield* opened.find("Doc", "waiting-0"))?.queue).toBeDefined()
@@ -181,7 +192,7 @@ describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
         Durable.Journal,
         Effect.map(Durable.Journal, (inner) => fault.wrap(inner, method, "call", () => ++calls > 0))
       )
-      await using docs = await open.client(define(1), { ...options, journal: Layer.provide(wrapper, journal) })
+      await using docs = await open.client(define(), { ...options, journal: Layer.provide(wrapper, journal) })
       await visit(docs.handler({ page: "/runs" }), path)
       expect(calls, method).toBeGreaterThan(0)
     }
