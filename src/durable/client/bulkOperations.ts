@@ -8,6 +8,7 @@ import { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
+import { CodecNeeded } from "../journal/encodedText.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { concurrencyFor, dataLengthOf, maxHeldLength, runsPerPage } from "../journal/runSize.ts"
 
@@ -22,6 +23,7 @@ export interface SelectedRun extends Pick<LoadedRun, "workflow" | "id"> {
 /** A selected run that the bulk operation left unchanged, and why. */
 export interface SkippedRun extends Pick<LoadedRun, "workflow" | "id"> {
   readonly why: string
+  readonly needsCodec?: boolean
 }
 
 /**
@@ -52,7 +54,14 @@ export const applyToSelected = <E = never>(
       if (error instanceof RunNotReady) return Effect.succeed(skip(error.needs ?? `it is ${error.status}`))
       if (!(error instanceof RunNotFound)) return Effect.fail(error)
       return Effect.succeed(skip(isEnded(run.status) ? `it is already ${run.status}` : "it has just ended"))
-    })
+    }).pipe(
+      // Other runs may have been changed already, so this must not end the whole operation.
+      Effect.catchDefect((defect) =>
+        defect instanceof CodecNeeded
+          ? Effect.succeed([{ workflow, id, why: defect.message, needsCodec: true }])
+          : Effect.die(defect)
+      )
+    )
   })
   const applyToBatch = (batch: ReadonlyArray<Reloaded>) =>
     Effect.forEach(batch, applyToRun, { concurrency: concurrencyFor(batch.map(({ length }) => length)) })

@@ -21,6 +21,7 @@ import {
 import { formatCauseLine, formatErrorLine, isInstance } from "../../core/base/formatErrorLine.ts"
 import { withOptionalRefinements } from "../../core/graph/refinements/refinements.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { parseStored } from "../journal/encodedText.ts"
 import { withStoredErrors } from "./nestedErrors.ts"
 
 export interface CauseCodec {
@@ -97,7 +98,7 @@ const makeCodec = (declared: ErrorSchema | undefined, undeclared: ReadonlyArray<
       encodeKnown(Cause.die(formatCauseLine(cause, (error) => formatErrorLine(errorToJson(error)))))
     )
   }
-  return { encode, decode: (text: string): Cause.Cause<unknown> => decode(JSON.parse(text)) }
+  return { encode, decode: (text: string): Cause.Cause<unknown> => decode(parseStored(text)) }
 }
 
 /**

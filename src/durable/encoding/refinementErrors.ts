@@ -2,6 +2,7 @@
 
 import { Function, Predicate, Result, Schema, SchemaIssue } from "effect"
 import { identityOf } from "../../core/base/valueIdentity.ts"
+import { parseStored } from "../journal/encodedText.ts"
 
 /** Decodes JSON with all refinements enforced. Properties that the schema would drop are errors too. */
 export const decodeExactly = (schema: Schema.Top, json: unknown): Result.Result<unknown, Schema.SchemaError> =>
@@ -20,7 +21,7 @@ const decoderOf = Function.memoize((schema: Schema.Top) =>
  * the error stays the same if the data moves to another field.
  */
 export const refinementErrors = (schema: Schema.Top, text: string): ReadonlyArray<string> => {
-  const json: unknown = JSON.parse(text)
+  const json: unknown = parseStored(text)
   const read = Result.try(() => decodeExactly(schema, JSON.parse(text)))
   // A refinement that throws gives no path, so blame the whole value.
   if (Result.isFailure(read)) return [identityOf(json)]

@@ -5,7 +5,7 @@
 import { Record } from "effect"
 import { rollbackRecord } from "../../core/engine/storedNames.ts"
 import { type CheckpointData, type Position, startLayer } from "./checkpointData.ts"
-import { isEncoded } from "./encodedJournal.ts"
+import { isEncoded } from "./encodedText.ts"
 import type { LoadedRun } from "./Journal.ts"
 import { isExecuting } from "./runStatus.ts"
 

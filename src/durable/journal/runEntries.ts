@@ -4,6 +4,7 @@
  * and a retry that does not go back to an earlier step leave every entry as it is.
  */
 import { type NameTemplate, nameTemplate } from "../../core/engine/nameTemplate.ts"
+import { parseStored } from "./encodedText.ts"
 import type {
   DepartureKind,
   EarlierVisit,
@@ -55,7 +56,7 @@ const family = <Template extends string>(
 
 const json = <A>(name: string, lifetime: EntryLifetime): JsonEntry<A> => ({
   ...raw(name, lifetime),
-  read: (cells) => (cells[name] === undefined ? undefined : JSON.parse(cells[name])),
+  read: (cells) => (cells[name] === undefined ? undefined : parseStored(cells[name])),
   write: (value) => ({ [name]: JSON.stringify(value) })
 })
 

@@ -2,6 +2,8 @@
  * The JSON format in which a run's event stream is stored. The events emitted by one function call form a "group".
  * Later, the group is either kept (its events are final) or discarded. `worker/stream` writes the batches.
  */
+
+import { parseStored } from "../journal/encodedText.ts"
 import type { Batch, StreamEnd } from "../journal/Journal.ts"
 
 /**
@@ -41,7 +43,7 @@ export const writeBatch = (
   entries: `[${entries.map(([group, text]) => `[${group},${text}]`)}]`
 })
 
-export const readBatchEntries = ({ entries }: Batch): ReadonlyArray<StoredEntry> => JSON.parse(entries)
+export const readBatchEntries = ({ entries }: Batch): ReadonlyArray<StoredEntry> => parseStored(entries)
 
 export const readOpenGroups = (end: StreamEnd | undefined): OpenGroups =>
   end === undefined ? [] : JSON.parse(end.open)

@@ -5,7 +5,7 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { isEncoded } from "../journal/encodedJournal.ts"
+import { isEncoded } from "../journal/encodedText.ts"
 import { findWithoutData } from "../journal/findWithoutData.ts"
 import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"

@@ -1,6 +1,6 @@
 /** Interprets the records that say how a run left a state, what it is still waiting for, and where a rollback stops. */
 import { tryOr } from "../../core/base/tryOr.ts"
-import { isEncoded } from "../journal/encodedJournal.ts"
+import { isEncoded } from "../journal/encodedText.ts"
 import type { DepartureKind } from "../journal/entryValues.ts"
 import type { Change, LoadedRun } from "../journal/Journal.ts"
 import { type Entries, runEntries } from "../journal/runEntries.ts"

@@ -7,6 +7,7 @@ import { Command, Flag } from "effect/cli"
 import { count } from "../../core/base/displayText.ts"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import { formatFirstEntries } from "../../core/base/formatErrorLine.ts"
+import { codecAdvice } from "../../durable/journal/encodedText.ts"
 import {
   compareDecisions,
   type DecisionComparison,
@@ -14,7 +15,7 @@ import {
   groupDifferences,
   maxExamples
 } from "../deploy/compareDecisions.ts"
-import { describeDifference, formatSkippedStates } from "../deploy/report.ts"
+import { describeDifference, describeSkipped, formatEncodedRuns, formatSkippedStates } from "../deploy/report.ts"
 import { journalFlags } from "./journal.ts"
 import { moduleArguments } from "./loadModule.ts"
 import { loadExports } from "./moduleExports.ts"
@@ -64,10 +65,12 @@ export const compare = Command.make(
 const hasComparedAny = ({ replayed, differences, nondeterministic }: DecisionComparison): boolean =>
   differences.length > 0 || [...replayed.keys()].some((state) => !nondeterministic.has(state))
 
-const explainNothingCompared = ({ runs }: DecisionComparison): string =>
+const explainNothingCompared = ({ encodedRuns, runs }: DecisionComparison): string =>
   runs === 0
     ? "the journal has no ended runs of this workflow"
-    : "none could be compared. Separate decisions from side effects: put them in a join, or in a state that only chooses a transition"
+    : encodedRuns > 0
+      ? `their data is encoded. ${codecAdvice}`
+      : "none could be compared. Separate decisions from side effects: put them in a join, or in a state that only chooses a transition"
 
 export const formatComparison = (workflow: string, decisions: DecisionComparison, showsPayloads: boolean): string => {
   const { replayed, differences, notReplayable, skippedAsUnsafe, nondeterministic, runs } = decisions
@@ -76,7 +79,8 @@ export const formatComparison = (workflow: string, decisions: DecisionComparison
   const notComparable = [...notReplayable].map(([state, number]) =>
     replayed.has(state) ? `${state} (${number} of ${number + replayed.get(state)!} decisions)` : state
   )
-  const caveat = skippedAsUnsafe.size === 0 ? "" : `, but ${count(skippedAsUnsafe.size, "state")} not looked at`
+  const skipped = describeSkipped(decisions)
+  const caveat = skipped && `, but ${skipped} not looked at`
   const verdict = hasComparedAny(decisions)
     ? `${changedRunCount} would now take a different transition${caveat}`
     : "not looked at"
@@ -88,7 +92,9 @@ export const formatComparison = (workflow: string, decisions: DecisionComparison
       ...(showsPayloads ? group.slice(0, maxExamples).map(formatPayloads) : [])
     ]),
     `  ${count(total, "decision")} repeated`,
-    ...formatSkippedStates(skippedAsUnsafe).map((line) => `  ${line}`),
+    ...[...formatSkippedStates(skippedAsUnsafe), ...formatEncodedRuns(decisions.encodedRuns)].map(
+      (line) => `  ${line}`
+    ),
     ...(nondeterministic.size === 0
       ? []
       : [`  not comparable, since the result is random: ${[...nondeterministic].map(escapeControlChars).join(", ")}`]),

@@ -7,6 +7,7 @@
 import { Array, Effect, RegExp as EffectRegExp, Option, Predicate, Result } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { type Codecs, codecsOf } from "../../durable/encoding/codecs.ts"
+import { CodecNeeded, isEncoded } from "../../durable/journal/encodedText.ts"
 import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
 import { fingerprint } from "../../durable/versions/fingerprint.ts"
 import { readRunHistory } from "./compareDecisions.ts"
@@ -48,6 +49,13 @@ export const shrinkFailure = (
       signals: [],
       end: undefined
     }
+    const values = [
+      visit.payload,
+      run.input,
+      ...Object.values(recorded.cells),
+      ...recorded.parts.map(({ value }) => value)
+    ]
+    if (values.some(isEncoded)) return yield* Effect.die(new CodecNeeded())
     const replayWith = (payload: unknown, input: unknown, hasInput: boolean) =>
       replayer.replayFailure(
         { ...run, input: JSON.stringify(input) },

@@ -1,4 +1,6 @@
 /** Encodes and decodes a few items of a list on their own, using the codec of the whole list. */
+
+import { parseStored } from "../../journal/encodedText.ts"
 import type { ValueCodec } from "../codecs.ts"
 
 export type Items = ReadonlyArray<unknown>
@@ -16,7 +18,7 @@ export const writeItems = (codec: ValueCodec, items: Items, write: (list: Items)
 
 /** Decodes a JSON array of items. The codec must have `bounds`. */
 export const readItems = (codec: ValueCodec, text: string): Items => {
-  const items: Items = JSON.parse(text)
+  const items: Items = parseStored(text)
   // The cast is safe because only list schemas have bounds.
   return items.length === 0
     ? []
