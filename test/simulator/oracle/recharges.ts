@@ -6,6 +6,7 @@ import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
 import type { Order } from "./Order.ts"
+import { warnedLimit } from "./warnings.ts"
 
 /**
  * Whether a retry policy or an operator has repeated the work, or a call that leads to it. `Timeouts` checks that the
@@ -57,6 +58,12 @@ export const judgeRecharges = (business: Business, order: Order): void => {
     if (earlier?.refundedAt === undefined) continue
     world.cases.admit("Charges after a refund", undefined, payment.receipt)
     if (hasLostRace(business, earlier, payment)) world.violate("a retry calls the loser of a race again", payment.id)
-    if (!isCalledFor(business, earlier, payment)) world.violate("charged, refunded and charged again", payment.id)
+    if (!isCalledFor(business, earlier, payment))
+      world.violateUnlessLimit(
+        stepIn(world.life, framesOf(payment.id).at(-1)!.step)?.join === "within" &&
+          warnedLimit(world, payment.runId!, "repeatedLateBranch"),
+        "charged, refunded and charged again",
+        payment.id
+      )
   }
 }

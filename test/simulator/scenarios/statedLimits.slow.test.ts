@@ -5,6 +5,48 @@ import { limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
+    "a crash made a late join repeat its undone branches, with a warning",
+    {
+      forward: "retry",
+      durable: true,
+      grace: 100,
+      work: 10000,
+      steps: [{ id: "S0", kind: "split", undo: true, byKey: true, join: "within" }],
+      events: [
+        { step: "S0", act: "stop", down: 100000 },
+        { act: "kill", step: "S0", on: "refund" }
+      ]
+    }
+  ],
+  [
+    "a retry cannot repeat a child that was cut off, with a warning",
+    {
+      steps: [
+        {
+          id: "S1",
+          child: {
+            steps: [
+              {
+                id: "S1b",
+                child: {
+                  steps: [
+                    { id: "S1ba", kind: "poll" },
+                    { id: "S1bb", kind: "poll", undo: true, final: true, byKey: true }
+                  ]
+                }
+              }
+            ]
+          },
+          timeout: "attempt",
+          catch: "next"
+        }
+      ],
+      faults: [{ step: "S1b", refund: true }],
+      forward: "retry",
+      durable: "later"
+    }
+  ],
+  [
     "renamed items of an in-memory child",
     {
       steps: [
