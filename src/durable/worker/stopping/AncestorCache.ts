@@ -66,12 +66,12 @@ export class AncestorCache {
   }
 
   /**
-   * A parked run has handled what was due, so its agenda must not delay a child. The rest of the lookup still holds.
+   * A parked run has handled what was due, so its pending events must not delay a child. The rest of the lookup still holds.
    */
   onParked(key: number): void {
     const lookup = this.recent.get(key)
     if (lookup?.ancestor !== undefined)
-      this.recent.set(key, { ...lookup, ancestor: { ...lookup.ancestor, agenda: undefined } })
+      this.recent.set(key, { ...lookup, ancestor: { ...lookup.ancestor, pendingEvents: undefined } })
     for (const { changed } of this.chainReads.values()) changed.add(key)
     if (this.reads.has(key)) this.forget(key)
   }

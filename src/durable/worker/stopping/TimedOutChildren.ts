@@ -1,13 +1,13 @@
 /**
- * Deals with a child that has work due, but whose branch has timed out. While it is held, it keeps its locks and answers
- * no request, and its join may be waiting for a sibling that needs such a lock.
+ * Deals with a child that has work due, but whose branch has timed out. A stalled child keeps its locks and answers no
+ * request, and its join may be waiting for a sibling that needs such a lock.
  *
- * So a child that nobody can need again is cancelled. Its parent waits for that undo once the join has decided, as if it
- * had sent the cancellation then. Cancelling at the timeout itself would cut off a request that is taking the child to a
- * `final` exit.
+ * So we cancel the child now if its join cannot block the parent, because no `retry` will resume it. The parent waits
+ * for that undo once the join has decided, as if it had sent the cancellation then. Cancelling at the timeout itself
+ * would cut off a request that is taking the child to a `final` exit.
  *
- * Such an early rollback takes no slot, or a slow refund would make healthy siblings time out. Instead, a worker has as
- * many permits for them as it has slots, and further children stay held until they get one.
+ * A child that is undone early takes no slot, or a slow refund would make healthy siblings time out. Instead, a worker
+ * has as many permits for such children as it has slots, and further children stay stopped until they get one.
  */
 import { Effect, Schedule, Semaphore } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
@@ -24,7 +24,7 @@ import type { TimedOutCall } from "./Ancestors.ts"
 import { describeHold } from "./stopRule.ts"
 
 /** A join that decides this soon after a timeout causes no warning. */
-const quietHoldMillis = 10_000
+const quietStallMillis = 10_000
 
 /** Another process may execute a rollback, so only the journal knows when it has ended. */
 const endChecks = Schedule.min([Schedule.exponential("100 millis"), Schedule.spaced("10 seconds")])
@@ -33,10 +33,10 @@ const purpose = "undo a timed-out child"
 
 interface Host extends WorkerHost {
   readonly active: WorkerHost["active"] & {
-    markEarlyRollback(key: number): void
+    markUndoneEarly(key: number): void
     whenRemoved(key: number): Effect.Effect<void>
   }
-  readonly transfers: { execute<A, E>(transfer: Effect.Effect<A, E>): Effect.Effect<A, E> }
+  readonly transfers: { execute<A, E>(operation: Effect.Effect<A, E>): Effect.Effect<A, E> }
 }
 
 type Child = TimedOutCall["child"]
@@ -45,51 +45,54 @@ export class TimedOutChildren {
   private readonly host: Host
   private readonly permits: Semaphore.Semaphore
   /** The children that have a permit or wait for one, by id. */
-  private readonly pending = new Map<string, "cancelled" | "held">()
+  private readonly pending = new Map<string, "cancelled" | "stopped">()
 
   constructor(host: Host) {
     this.host = host
     this.permits = Semaphore.makeUnsafe(host.options.concurrency)
   }
 
-  /** The held run is the child of the call, or one of its descendants. */
-  cancelOrWarn({ caller, id, workflow }: Child, { child, fate, parent, timedOutAt }: TimedOutCall): void {
+  /** The stopped run is the child of the call, or one of its descendants. */
+  cancelOrWarn({ caller, id, workflow }: Child, { child, state, parent, timedOutAt }: TimedOutCall): void {
     const { host } = this
-    if (fate === "lost") this.enqueue({ caller, id, workflow }, child.workflow, child.id)
-    if (fate !== "held" || host.now() - timedOutAt < quietHoldMillis) return
+    if (state === "undoneEarly") this.enqueue({ caller, id, workflow }, child.workflow, child.id)
+    if (state !== "stalled" || host.now() - timedOutAt < quietStallMillis) return
     const message = `Run '${id}' of workflow '${workflow}' is stalled: ${describeHold(parent)}`
-    host.fork(warnOnce(host.journal, `held by ${parent.workflow}`, message) ?? Effect.void)
+    host.fork(warnOnce(host.journal, `stalled by ${parent.workflow}`, message) ?? Effect.void)
   }
 
-  /** Frees the slot of a run that rolls back early. It may be a descendant, or another process may have cancelled it. */
+  /** Frees the slot of a run that is undone early. It may be a descendant, or another process may have cancelled it. */
   onStarted(loaded: LoadedRun): void {
     const { host } = this
     if (loaded.caller === undefined || (loaded.status !== "undoing" && !loaded.inbox.some(endsRun))) return
     const isEarly =
       this.pending.get(loaded.id) === "cancelled" ? Effect.succeed(true) : host.ancestors.isUndoneEarly(loaded, host)
-    const freeSlot = Effect.sync(() => {
-      host.active.markEarlyRollback(loaded.key)
-      host.setQueued(loaded.key, true)
-    })
-    host.forkTask(purpose, Effect.when(freeSlot, isEarly))
+    const releasing = Effect.sync(() => this.releaseSlot(loaded.key))
+    host.forkTask(purpose, Effect.when(releasing, isEarly))
   }
 
-  private enqueue(held: Child, workflow: string, id: string): void {
+  private releaseSlot(key: number): void {
+    this.host.active.markUndoneEarly(key)
+    this.host.setQueued(key, true)
+  }
+
+  private enqueue(stopped: Child, workflow: string, id: string): void {
     const { host, pending, permits } = this
     if (pending.has(id)) return
-    pending.set(id, "held")
-    // As a transfer, the cancellation keeps a call of `Durable.work` from ending before the rollback has begun.
-    const undoing = Effect.when(this.awaitEnd(workflow, id), host.transfers.execute(this.cancel(held, workflow, id)))
+    pending.set(id, "stopped")
+    // Register the cancellation as pending, so that `Durable.work` waits for it.
+    const undoing = Effect.when(this.awaitEnd(workflow, id), host.transfers.execute(this.cancel(stopped, workflow, id)))
     const inTurn = permits.withPermit(host.tasks.get(purpose).run(host.waitFor(undoing)))
     host.fork(host.tasks.untilStopped(Effect.map(inTurn, () => pending.delete(id))))
   }
 
   /** Succeeds with false if the child is busy, or its parent has blocked or decided during the wait for a permit. */
-  private cancel(held: Child, workflow: string, id: string): Effect.Effect<boolean, JournalUnavailable> {
+  private cancel(stopped: Child, workflow: string, id: string): Effect.Effect<boolean, JournalUnavailable> {
     return Effect.gen({ self: this }, function* () {
       const { host } = this
       const { group, journal } = host
-      if (host.isShuttingDown || (yield* host.ancestors.readTimedOutCall(held, host))?.fate !== "lost") return false
+      if (host.isShuttingDown || (yield* host.ancestors.readTimedOutCall(stopped, host))?.state !== "undoneEarly")
+        return false
       if ((yield* readActivity(journal, workflow, id)) !== "still") return false
       this.pending.set(id, "cancelled")
       yield* journal.send({ workflow, id }, { kind: "cancel", name: sentByParent, payload: "null", at: host.now() })

@@ -3,7 +3,8 @@
  *
  * Suppose a customer sends `Cancel` to a parent while no process is running, and its child becomes due later. The next
  * process finds both runs due. If it started them together, the child would ship while the parent was cancelling it.
- * So the child waits. The wait is limited, because the parent may have no process, or its handler may need the child.
+ * So the child is deferred. Its wait is limited, because the parent may have no process, or its handler may need the
+ * child.
  */
 import { type Invocation, lastStepStart } from "../host/Invocation.ts"
 
@@ -17,7 +18,7 @@ const maxWaitForOthersMillis = 5000
 export const onTimeMillis = 1000
 
 /** What a run has yet to handle. Times are in epoch milliseconds. */
-export interface Agenda {
+export interface PendingEvents {
   readonly workflow: string
   readonly version: number
   /** When this process loaded the run. A run that is `elsewhere` belongs to another process, which may have died. */
@@ -51,26 +52,26 @@ export interface ChildWorker {
    * Whether this process has a worker that could load the run now. With `needsOurSlot`, the run shares the child's
    * worker, which is full. A child that waited would then keep its own parent from being loaded.
    */
-  workerFor(run: Pick<Agenda, "version" | "workflow">): "available" | "full" | "needsOurSlot" | "none"
+  workerFor(run: Pick<PendingEvents, "version" | "workflow">): "available" | "full" | "needsOurSlot" | "none"
 }
 
 /** Returns for how many more milliseconds, if any, the child waits in memory, or that it waits in the journal. */
 export const waitForParent = (
-  agenda: Agenda,
+  pendingEvents: PendingEvents,
   childId: string,
   request: StepRequest,
   worker: ChildWorker
 ): number | "inJournal" => {
-  const { loadedAt, signalTimes } = agenda
+  const { loadedAt, signalTimes } = pendingEvents
   const { askedAt, deadline = Infinity, finalStepDueAt = Infinity, signalledAt = -Infinity } = request
-  const times = [...signalTimes, ...agenda.otherTimes(childId)]
+  const times = [...signalTimes, ...pendingEvents.otherTimes(childId)]
   const overdue = times.filter((at) => at <= askedAt)
   // If an event after its point of no return stopped the child, it would keep the money and ship nothing.
   if (overdue.length === 0 || overdue.some((at) => at > finalStepDueAt)) return 0
   // The parent's handler may have sent that signal, and may be waiting for the reply.
   if (typeof loadedAt === "number" && signalledAt >= loadedAt) return 0
   if (worker.isShuttingDown) return "inJournal"
-  const [dueAt, parentWorker] = [Math.min(...overdue), worker.workerFor(agenda)]
+  const [dueAt, parentWorker] = [Math.min(...overdue), worker.workerFor(pendingEvents)]
   const isBehind =
     loadedAt === "unloaded"
       ? parentWorker !== "needsOurSlot"

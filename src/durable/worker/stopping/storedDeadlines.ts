@@ -1,7 +1,8 @@
 /** Finds the deadlines of a state and its branches in a checkpoint. Times are in epoch milliseconds. */
 import { parseCallingGeneration } from "../../../core/engine/idempotency/idempotencyKeys.ts"
 import { branchOfTimeoutRecord } from "../../../core/engine/storedNames.ts"
-import { type CheckpointData, type ChildFate, startLayer } from "../../journal/checkpointData.ts"
+import { type CheckpointData, startLayer } from "../../journal/checkpointData.ts"
+import { readTimedOutState, type TimedOutState } from "./timedOutState.ts"
 
 /** When the state's timeouts and its join's `within` expire. */
 export const limitTimes = (limits: Iterable<readonly [layer: string | number, end: number]> = []): Array<number> =>
@@ -21,14 +22,16 @@ export class BranchDeadlines {
   readonly byBranch: Map<string, number> = new Map()
   /** The earliest timeout that names a call, by the call's number and then its branch. */
   private readonly byCall = new Map<string, number>()
-  private readonly fates = new Map<string | undefined, ChildFate>()
+  private readonly states = new Map<string | undefined, TimedOutState>()
 
   constructor({ positions = {} }: CheckpointData) {
-    for (const [record, { call, fate, until }] of Object.entries(positions)) {
+    for (const [record, position] of Object.entries(positions)) {
       const branch = branchOfTimeoutRecord(record)
       if (branch === undefined) continue
+      const { call, until } = position
+      const state = readTimedOutState(position)
       keepEarliest(this.byBranch, branch, until)
-      if (fate !== undefined) this.fates.set(branch, fate)
+      if (state !== undefined) this.states.set(branch, state)
       if (call !== undefined) keepEarliest(this.byCall, `${call} ${branch}`, until)
     }
   }
@@ -44,8 +47,8 @@ export class BranchDeadlines {
     return (branch && this.byCall.get(`${callNumberOf(id)} ${branch.name}`)) ?? Infinity
   }
 
-  fateOf(id: string): ChildFate | undefined {
-    return this.fates.get(parseCallingGeneration(id).branch?.name)
+  stateAfterTimeoutOf(id: string): TimedOutState | undefined {
+    return this.states.get(parseCallingGeneration(id).branch?.name)
   }
 
   earliest(after: number = -Infinity): number {

@@ -8,7 +8,19 @@ import * as Durable from "sluice/durable"
 import { z } from "zod"
 import { untyped } from "../../../support/loose.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
-import { Approve, cancelled, define, ended, layerOf, Order, openShop, paid, Receipt, type Shop, start } from "./shop.ts"
+import {
+  Approve,
+  cancelled,
+  define,
+  ended,
+  layerOf,
+  Order,
+  openShop,
+  payOrder,
+  Receipt,
+  type Shop,
+  start
+} from "./shop.ts"
 
 class Child extends define("Child").start("Pay") {}
 
@@ -213,7 +225,7 @@ describe("compensation of streamed `forEach` items", () => {
         .journal(Schema.Void)
         .compensate((c) => shop.refund(c, () => read(c.item)))
         .join(Join.all, ({ to }) => to.Approve(onward))
-      yield* shop.process(layerOf(Pay), paid)
+      yield* shop.process(layerOf(Pay), payOrder)
       return [...(yield* shop.process(layerOf(Pay), cancelled)), ...shop.seen]
     })
 

@@ -8,7 +8,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
-import { Approve, cancelled, Down, define, ended, Order, openShop, paid, type Shop } from "./shop.ts"
+import { Approve, cancelled, Down, define, ended, Order, openShop, payOrder, type Shop } from "./shop.ts"
 
 class Batch extends define("Batch").start("Pay") {}
 
@@ -23,11 +23,11 @@ const orders = (shop: Shop) => {
   return Durable.layer(Order.implement({ Pay, Approve }), options)
 }
 
-const hours = Effect.repeat(TestClock.adjust("1 hour"), { times: 5 })
+const advanceFiveHours = Effect.repeat(TestClock.adjust("1 hour"), { times: 5 })
 
 const ids = Effect.map(Durable.list(Order), (runs) => runs.map(({ id }) => id))
 
-const refunded = (shop: Shop, id: string) =>
+const retryRefund = (shop: Shop, id: string) =>
   Effect.gen(function* () {
     shop.bank.isDown = false
     yield* Effect.andThen(Durable.undoAgain(Order, id), Effect.exit(Durable.wait(Order, id)))
@@ -42,11 +42,11 @@ describe.each([
       const shop = yield* openShop(journal)
       shop.bank.isDown = true
       const operating = Effect.gen(function* () {
-        assert.deepStrictEqual(yield* Effect.andThen(paid, cancelled), ["failed", 1])
+        assert.deepStrictEqual(yield* Effect.andThen(payOrder, cancelled), ["failed", 1])
         yield* Effect.andThen(Durable.start(Order, 0, { id: "unpaid" }), Effect.exit(Durable.wait(Order, "unpaid")))
-        assert.deepStrictEqual(yield* Effect.andThen(hours, ids), ["o"])
-        yield* refunded(shop, "o")
-        assert.deepStrictEqual(yield* Effect.andThen(hours, ids), [])
+        assert.deepStrictEqual(yield* Effect.andThen(advanceFiveHours, ids), ["o"])
+        yield* retryRefund(shop, "o")
+        assert.deepStrictEqual(yield* Effect.andThen(advanceFiveHours, ids), [])
       })
       yield* shop.process(orders(shop), operating)
       shop.bank.check()
@@ -70,9 +70,9 @@ describe.each([
           times: 5000
         })
         yield* Durable.wait(Order, child!, { until: "Approve" })
-        yield* Effect.all([Durable.cancel(Order, child!), Durable.wait(Batch, id), hours])
+        yield* Effect.all([Durable.cancel(Order, child!), Durable.wait(Batch, id), advanceFiveHours])
         assert.deepStrictEqual([yield* Durable.list(Batch), yield* ids], [[], [child]])
-        yield* refunded(shop, child!)
+        yield* retryRefund(shop, child!)
       })
       yield* shop.process(Layer.provideMerge(Durable.layer(batch, options), orders(shop)), operating)
       shop.bank.check()
@@ -92,10 +92,10 @@ it.effect("`Durable.fork` warns if the original run still has steps to undo", ()
         Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
       )
     const operating = Effect.gen(function* () {
-      yield* Effect.all([paid, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
+      yield* Effect.all([payOrder, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
       shop.bank.check("card", "card")
       assert.deepStrictEqual(yield* ended, ["failed", 1])
-      yield* refunded(shop, "o")
+      yield* retryRefund(shop, "o")
       shop.bank.check("card")
       yield* fork("later")
     })

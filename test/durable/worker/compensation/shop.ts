@@ -83,6 +83,6 @@ export const ended = Effect.gen(function* () {
 export const start = Durable.start(Order, 100, { id: "o" })
 
 /** Starts the order, and waits until it has paid. */
-export const paid = Effect.andThen(start, Durable.wait(Order, "o", { until: "Approve" }))
+export const payOrder = Effect.andThen(start, Durable.wait(Order, "o", { until: "Approve" }))
 
 export const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)

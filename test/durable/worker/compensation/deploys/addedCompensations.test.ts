@@ -9,7 +9,19 @@ import * as Durable from "sluice/durable"
 import { addedCompensationsNoteName } from "../../../../../src/durable/journal/storedNames.ts"
 import type { Context } from "../../../Bank.ts"
 import { memoryJournal, sqliteJournal } from "../../../kinds.ts"
-import { Approve, cancelled, Down, define, ended, layerOf, Order, openShop, paid, type Shop, start } from "../shop.ts"
+import {
+  Approve,
+  cancelled,
+  Down,
+  define,
+  ended,
+  layerOf,
+  Order,
+  openShop,
+  payOrder,
+  type Shop,
+  start
+} from "../shop.ts"
 
 class Child extends define("Child").start("Pay") {}
 
@@ -113,7 +125,7 @@ describe.each([
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         const [before, after] = deploy(shop)
-        yield* shop.process(before, paid)
+        yield* shop.process(before, payOrder)
         const operating = Effect.gen(function* () {
           assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, seen.length)
           assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
@@ -136,7 +148,7 @@ it.live(
     Effect.gen(function* () {
       const shop = yield* openShop()
       const [before, after] = undone["a task"]![0](shop)
-      yield* shop.process(before, paid)
+      yield* shop.process(before, payOrder)
       yield* shop.process(Durable.client(Order), Durable.cancel(Order, "o"))
       shop.bank.isDown = true
       assert.deepStrictEqual(yield* shop.process(after, ended), ["failed", 1])
@@ -155,8 +167,8 @@ it.live("a newly deployed compensation does not apply to a task that never compl
     const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
     const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
     const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
-    yield* shops[0].process(layerOf(failing().catch(join)), paid)
-    yield* shops[1].process(layerOf(hanging.after(1, join)), paid)
+    yield* shops[0].process(layerOf(failing().catch(join)), payOrder)
+    yield* shops[1].process(layerOf(hanging.after(1, join)), payOrder)
     yield* shops[2].process(layerOf(failing()), moved)
     for (const shop of shops) {
       const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
@@ -179,7 +191,7 @@ describe("adding compensations to already executed steps", () => {
   it.live("a `forEach` needs manual compensation if the old code did not save its items", () =>
     Effect.gen(function* () {
       const shop = yield* openShop()
-      yield* shop.process(layerOf(items(shop).join(Join.all, join)), paid)
+      yield* shop.process(layerOf(items(shop).join(Join.all, join)), payOrder)
       const Pay = items(shop)
         .journal(Schema.Void)
         .compensate((c) => shop.refund(c))
@@ -195,7 +207,7 @@ describe("adding compensations to already executed steps", () => {
       const Pay = Order.task("Pay", () => Effect.never).after(1, (c) =>
         Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
       )
-      yield* shop.process(layerOf(Pay), paid)
+      yield* shop.process(layerOf(Pay), payOrder)
       yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
     })
   )
@@ -208,7 +220,7 @@ describe("adding compensations to already executed steps", () => {
         const journal = yield* Durable.Journal
         assert.strictEqual(yield* journal.trim((yield* journal.find("Order", "o"))!.key, 1, 1), 1)
       })
-      yield* shop.process(before, Effect.andThen(paid, trim))
+      yield* shop.process(before, Effect.andThen(payOrder, trim))
       yield* shop.process(after, asking)
     })
   )
@@ -221,7 +233,7 @@ describe("adding compensations to already executed steps", () => {
       const unmarked = Effect.flatMap(Durable.Journal, (journal) =>
         journal.note(addedCompensationsNoteName("Order"), JSON.stringify({ all: [], markedSince: Date.now() }))
       )
-      yield* shop.process(before, Effect.andThen(paid, unmarked))
+      yield* shop.process(before, Effect.andThen(payOrder, unmarked))
       yield* shop.process(after, asking)
     })
   )
@@ -234,7 +246,7 @@ it.live(
       for (const name of ["a task", "stored items", "a child"]) {
         const shop = yield* openShop()
         const [without, withRefund] = undone[name]![0](shop)
-        yield* shop.process(withRefund, paid)
+        yield* shop.process(withRefund, payOrder)
         const [status] = yield* shop.process(without, cancelled)
         assert.strictEqual(status, "failed")
         yield* shop.process(withRefund, Effect.andThen(Durable.undoAgain(Order, "o"), ended))

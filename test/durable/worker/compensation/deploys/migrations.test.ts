@@ -4,7 +4,7 @@ import { Effect, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { untyped } from "../../../../support/loose.ts"
-import { Approve, Order, openShop, paid, Receipt } from "../shop.ts"
+import { Approve, Order, openShop, payOrder, Receipt } from "../shop.ts"
 
 class Order2 extends Workflow.define("Order", { version: 2 })
   .signal("Approval")
@@ -46,7 +46,7 @@ describe("rollbacks after a migration", () => {
         const shop = yield* openShop()
         const before = Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve({ cents: 5 })))
         const Pay = before.compensate({ Approve: (c) => shop.refund(c) })
-        yield* shop.process(Durable.layer(Order.implement({ Pay, Approve })), paid)
+        yield* shop.process(Durable.layer(Order.implement({ Pay, Approve })), payOrder)
         const refund = (c: Parameters<typeof shop.refund>[0] & { readonly payload: unknown }) =>
           shop.refund(c, () => c.payload)
         const cases = Object.fromEntries(targets.map((target) => [target, refund]))
@@ -67,7 +67,7 @@ describe("rollbacks after a migration", () => {
         .journal({ card: Schema.Void })
         .compensate({ card: (c) => shop.refund(c) })
         .join(Join.all, ({ to }) => to.Approve({ cents: 5 }))
-      yield* shop.process(Durable.layer(Order.implement({ Pay: before, Approve })), paid)
+      yield* shop.process(Durable.layer(Order.implement({ Pay: before, Approve })), payOrder)
       const Pay = Order2.split("Pay", { card: () => {} })
         .journal({ card: Schema.Void })
         .compensate({ card: (c) => shop.refund(c, () => c.payload) })

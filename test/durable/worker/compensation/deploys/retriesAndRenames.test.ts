@@ -8,7 +8,7 @@ import * as Durable from "sluice/durable"
 import { type LooseDefinition, untyped } from "../../../../support/loose.ts"
 import type { Context } from "../../../Bank.ts"
 import { memoryJournal, sqliteJournal } from "../../../kinds.ts"
-import { cancelled, Down, layerOf, Order, openShop, paid, Receipt, type Shop } from "../shop.ts"
+import { cancelled, Down, layerOf, Order, openShop, payOrder, Receipt, type Shop } from "../shop.ts"
 
 class Sale extends Workflow.define("Sale")
   .state("Reserve", Schema.Void, ["Pay"])
@@ -142,7 +142,7 @@ describe("adding a compensation to a `forEach`", () => {
       Effect.gen(function* () {
         const shop = yield* openShop()
         const deploys = deploysOf(shop)
-        yield* shop.process(deploys.unstored, paid)
+        yield* shop.process(deploys.unstored, payOrder)
         yield* shop.process(deploys[between], Durable.get(Order, "o"))
         const ending =
           last === "added" ? shop.process(deploys.added, cancelled) : shop.process(deploys.renamed, cancelledRenamed)

@@ -1,5 +1,5 @@
 /**
- * Keeps a child that may not start work in the journal. Its parent's next command wakes it. It also checks again from
+ * Keeps a deferred, stopped or stalled child in the journal. Its parent's next command wakes it. It also checks from
  * time to time, because the parent may end without undoing it, for example if the `rollback` option says so.
  */
 
@@ -20,8 +20,8 @@ import type { StepRequest } from "./parentFirst.ts"
 import { isPauseByParent } from "./stopRule.ts"
 import { timerTimes } from "./storedDeadlines.ts"
 
-/** Between these limits, a child is held for as long as it has been due, so the interval doubles with each check. */
-const [minHoldMillis, maxHoldMillis] = [1000, 60_000]
+/** Between these limits, a child sleeps for as long as it has been due, so the interval doubles with each check. */
+const [minSleepMillis, maxSleepMillis] = [1000, 60_000]
 
 /** A child that has waited this long for its parent checks whether it was cancelled or signalled meanwhile. */
 const maxInboxAgeMillis = 100
@@ -30,7 +30,7 @@ const maxInboxAgeMillis = 100
  * Calls `begin` for a claimed run, unless an ancestor forbids it to start work. Returns `undefined` if it has called
  * `begin` already.
  */
-export const beginUnlessHeld = (
+export const beginUnlessStopped = (
   host: WorkerHost,
   run: LoadedRun,
   begin: (run: LoadedRun) => void
@@ -44,20 +44,20 @@ export const beginUnlessHeld = (
     const verdict = typeof asking === "string" ? asking : yield* host.waitFor(asking)
     if (verdict === "start")
       return begin(host.now() - now < maxInboxAgeMillis ? run : yield* host.waitFor(withNewMessages(host.journal, run)))
-    const minMillis = verdict === "undecided" && host.isShuttingDown ? 0 : minHoldMillis
+    const minMillis = verdict === "defer" && host.isShuttingDown ? 0 : minSleepMillis
     const timedOut = verdict === "stop" ? yield* host.waitFor(host.ancestors.readTimedOutCall(run, host)) : undefined
-    const heldSince = Math.max(run.since, timedOut?.timedOutAt ?? run.since)
-    const holdMillis = Math.min(Math.max(verdict === "stop" ? now - heldSince : 0, minMillis), maxHoldMillis)
+    const stoppedSince = Math.max(run.since, timedOut?.timedOutAt ?? run.since)
+    const sleepMillis = Math.min(Math.max(verdict === "stop" ? now - stoppedSince : 0, minMillis), maxSleepMillis)
     // Unlike a write, `putOff` keeps the crash count, which tells the rollback to wait for a request in flight.
-    yield* host.waitFor(host.journal.putOff([run.key], Math.min(host.now() + holdMillis, run.deadline ?? Infinity)))
+    yield* host.waitFor(host.journal.putOff([run.key], Math.min(host.now() + sleepMillis, run.deadline ?? Infinity)))
     yield* host.waitFor(repeatMissedCommand(host.journal, run))
     if (timedOut !== undefined) host.timedOutChildren.cancelOrWarn(run, timedOut)
     host.wake()
   })
 }
 
-/** Makes the held descendants of a run due that it has called in the visit `seq`. */
-export const bringHeldForward = (
+/** Wakes the stopped children that step `seq` started, and their descendants. */
+export const wakeStoppedDescendants = (
   host: WorkerHost,
   key: number,
   seq: number
@@ -65,10 +65,10 @@ export const bringHeldForward = (
   const wake = Effect.fnUntraced(function* (call: Step): Effect.fn.Return<void, JournalUnavailable> {
     const child = yield* host.journal.find(workflowOf(call), call.name, true)
     if (child === undefined || isEnded(child.status)) return
-    // Until then, another process may not have seen the block, and would hold the child again.
+    // Until then, another process may not have seen the block, and would stop the child again.
     const at = host.now() + maxAgeMillis
     if (child.status === "running" && (child.wakeAt ?? at) > at) yield* host.journal.bringForward(child.key, at)
-    yield* bringHeldForward(host, child.key, child.visit.seq)
+    yield* wakeStoppedDescendants(host, child.key, child.visit.seq)
   })
   return Effect.flatMap(host.journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER, seq), (steps) =>
     Effect.forEach(steps.flatMap(durableChildCallOf), wake, { discard: true })

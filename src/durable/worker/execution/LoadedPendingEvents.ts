@@ -4,7 +4,7 @@ import { isDurableChildCall } from "../../encoding/childSteps.ts"
 import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
-import type { Agenda } from "../stopping/parentFirst.ts"
+import type { PendingEvents } from "../stopping/parentFirst.ts"
 import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 
 /** A restarted join has counted its finished branches once it is idle, or after this long if a branch keeps working. */
@@ -17,7 +17,7 @@ interface StoredTimes {
   readonly decidingEnd: number
 }
 
-export class LoadedAgenda implements Agenda {
+export class LoadedPendingEvents implements PendingEvents {
   private readonly owned: OwnedRun
   private readonly waits: DurableWaits
   readonly workflow: string
