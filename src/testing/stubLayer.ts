@@ -61,7 +61,7 @@ export const layer = <
   const states = places
     .filter((place) => entries.includes(place.name))
     .map((place): GraphPlace => ({ ...place, targets }))
-  const spec: HandlerSpec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
+  const spec: HandlerSpec = { work: { _tag: "task", run: asFunction(outcome, `workflow '${name}'`) }, policies: [] }
   const workflow = assemble({
     definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [], tags: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),

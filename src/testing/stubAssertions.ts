@@ -1,0 +1,46 @@
+/**
+ * To the engine, an `expect` that fails inside a stub is an ordinary failure. A catch, a retry or a join may absorb it,
+ * and the test would then pass in silence.
+ */
+import { Cause, Context, Effect, Exit, Fiber, Predicate } from "effect"
+import { formatErrorLine } from "../core/base/formatErrorLine.ts"
+import { logWith } from "../core/engine/warnOnce.ts"
+import type { AnyFunction } from "../core/types/Result.ts"
+import { intercept } from "./intercept.ts"
+import { CollectedWarnings, logWarnings } from "./warnings.ts"
+
+/** `subject` names what the stub replaces, as in `state 'Charge'`. */
+export const warnOfFailedAssertions = (stub: AnyFunction, subject: string): AnyFunction =>
+  intercept(stub, () => {
+    const services = Fiber.getCurrent()?.context ?? Context.empty()
+    const onThrow = (error: unknown): void => {
+      const assertion = findAssertion(error)
+      if (assertion === undefined) return
+      const warning = `An assertion failed inside the stub of ${subject}, which by itself does not fail the test. Record the value in the stub, and assert after the run. ${formatErrorLine(assertion)}`
+      const collected = Context.get(services, CollectedWarnings)
+      // `Testing.layer` also works outside `Testing.run`.
+      if (collected === undefined) logWith(services, logWarnings([warning]))
+      else collected.add(warning)
+    }
+    const onExit = (exit: Exit.Exit<unknown, unknown>): undefined => {
+      if (Exit.isFailure(exit)) onThrow(Cause.squash(exit.cause))
+    }
+    return {
+      onThrow,
+      onPromise: (promise) => void promise.catch(onThrow),
+      wrapEffect: (effect) => {
+        if (!Exit.isExit(effect)) return Effect.onExitPrimitive(effect, onExit)
+        onExit(effect)
+        return effect
+      }
+    }
+  })
+
+/** Causes may form a cycle. */
+const maxCauseDepth = 8
+
+/** Node, Chai and Vitest throw an `AssertionError`, and Jest an error with a `matcherResult`. */
+const findAssertion = (error: unknown, depth = 0): unknown => {
+  if (!Predicate.isObject(error) || depth > maxCauseDepth) return undefined
+  return error.name === "AssertionError" || "matcherResult" in error ? error : findAssertion(error.cause, depth + 1)
+}

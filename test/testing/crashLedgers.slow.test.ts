@@ -1,0 +1,139 @@
+/** What a crash test's `effects` may return, and what the test shares between its runs. */
+import { Context, Effect, HashMap, Layer, MutableHashMap, Option, Ref, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Guard from "sluice/guard"
+import * as Testing from "sluice/testing"
+import { describe, expect, it } from "vitest"
+import { verdictOf, withLog } from "./verdict.ts"
+
+class Pay extends Workflow.durable("Pay", { timeout: "1 day" })
+  .state("Charge", Schema.Void, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
+
+const paying = (charge: () => unknown) =>
+  Pay.implement({
+    Charge: ({ to }) => {
+      charge()
+      return to.Paid()
+    }
+  })
+
+class WithGetter {
+  readonly #entries: Array<number>
+  constructor(entries: Array<number>) {
+    this.#entries = entries
+  }
+  get entries() {
+    return this.#entries
+  }
+  get reading() {
+    return Effect.sync(() => this.#entries)
+  }
+  count() {
+    return this.#entries.length
+  }
+}
+
+class WithMethod {
+  readonly outages = []
+  readonly #entries: Array<number>
+  constructor(entries: Array<number>) {
+    this.#entries = entries
+  }
+  count() {
+    return this.#entries.length
+  }
+}
+
+type Holder = (entries: Array<number>) => unknown
+
+const visible: Record<string, Holder> = {
+  "an array": (entries) => entries,
+  "a Map": (entries) => new Map([["Ada", entries]]),
+  "a Ref": Ref.makeUnsafe,
+  "an Option": Option.some,
+  "a MutableHashMap": (entries) => MutableHashMap.make(["Ada", entries]),
+  "a fake with a public ledger": (entries) => ({ entries, count: () => entries.length }),
+  "a class with a getter": (entries) => new WithGetter(entries)
+}
+
+const hidden: Record<string, Holder> = {
+  "a private field": (entries) => new WithMethod(entries),
+  "a nested private field": (entries) => ({ banks: [new WithMethod(entries)] }),
+  "a closure": (entries) => ({ isDown: false, count: () => entries.length }),
+  "an Effect that has not run": (entries) => ({ count: Effect.sync(() => entries.length) }),
+  "a WeakMap": (entries) => new WeakMap([[Pay, entries]])
+}
+
+describe.each(["a function", "an Effect"])("`effects` is %s that always returns the same object", (form) => {
+  const judge = (hold: Holder, isWrong: boolean) => {
+    const entries: Array<number> = []
+    const ledger = hold(entries)
+    const pay = paying(() => (isWrong || entries.length === 0) && entries.push(40))
+    const effects = form === "an Effect" ? Effect.succeed(ledger) : () => ledger
+    return verdictOf(Testing.crashes(pay, undefined, { effects, reset: () => entries.splice(0) }))
+  }
+
+  it.each(Object.entries(visible))("only a double charge fails the test (%s)", async (_, hold) => {
+    expect(await judge(hold, true)).toMatch(/^fails/)
+    expect(await judge(hold, false)).toBe("passes")
+  })
+
+  it.each(Object.entries(hidden))("the test warns if it cannot see the charges (%s)", async (_, hold) => {
+    for (const isWrong of [true, false])
+      expect(await judge(hold, isWrong)).toMatch(/^warns: .*return the entries of the ledger/)
+  })
+})
+
+const pay = paying(() => {})
+
+it("an Effect may return immutable data, an iterator, or an instance whose methods the test calls", async () => {
+  for (const make of [() => HashMap.make(["Ada", 40]), () => [40].values(), () => Buffer.from("40")])
+    expect(await verdictOf(Testing.crashes(pay, undefined, { effects: Effect.sync<unknown>(make), reset() {} }))).toBe(
+      "passes"
+    )
+  const [report] = await withLog(Testing.crashes(pay, undefined, { effects: Effect.sync(() => new WithGetter([40])) }))
+  expect(report.effects.count()).toBe(1)
+})
+
+it("an Effect that returns nothing gets a warning, but a test without `effects` does not", async () => {
+  expect(await verdictOf(Testing.crashes(pay, undefined, { effects: Effect.void, reset() {} }))).toMatch(
+    /^warns: .*nothing/
+  )
+  expect(await verdictOf(Testing.crashes(pay, undefined))).toBe("passes")
+})
+
+it("a Layer that the test provides is built once, and `effects` is called once for each run", async () => {
+  class Table extends Context.Service<Table, object>()("Table") {}
+  let [builds, reads] = [0, 0]
+  const world = Layer.sync(Table, () => ({ build: builds++ }))
+  const test = Testing.crashes(pay, undefined, { world, effects: () => ++reads > 0 })
+  const [{ crashes }, lines] = await withLog(Effect.provide(test, world))
+  expect([builds, reads]).toEqual([1, crashes.length + 1])
+  expect(lines).toEqual([expect.stringContaining("the test itself provides 'Table' of `world`")])
+})
+
+it("`Guard.layer` keeps its counts between runs, unless it is suspended", async () => {
+  const limited = Pay.implement({
+    Charge: Pay.task("Charge", ({ to }) => to.Paid()).guard(
+      Guard.rateLimiter({ key: "bank", limit: 2, window: "1 minute" })
+    )
+  })
+  expect(await verdictOf(Testing.crashes(limited, undefined, { process: Guard.layer() }))).toMatch(/^fails/)
+  expect(await verdictOf(Testing.crashes(limited, undefined, { process: Layer.suspend(() => Guard.layer()) }))).toBe(
+    "passes"
+  )
+})
+
+it("a crash test says when its patience with a Promise runs out", async () => {
+  let calls = 0
+  const slow = Pay.implement({
+    Charge: Pay.task("Charge", async ({ to }) => {
+      if (calls++ === 0) await new Promise(() => {})
+      return to.Paid()
+    }).timeout("1 minute")
+  })
+  const [, lines] = await withLog(Testing.crashes(slow, undefined))
+  expect(lines).toContainEqual(expect.stringContaining("patience ran out in state 'Charge'"))
+})
