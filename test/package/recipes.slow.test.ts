@@ -5,9 +5,9 @@
 import { readFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Redacted, Schema } from "effect"
+import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Option, Redacted, Schema } from "effect"
 import * as TestClock from "effect/testing/TestClock"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { toPromise } from "sluice/promise"
@@ -593,4 +593,143 @@ test("the entity recipe queues commands while it is busy, reports their results,
     yield* pass(2, "1 second")
     expect(yield* durable.counts(Resize)).toEqual({ done: 14 })
   })
+})
+
+test("the entity recipe's `waitFor` returns a result that is still to come, in the history, or only in the store", function* () {
+  const resize = (_: string, size: number) => (size === 1 ? Effect.fail("down") : Effect.sleep("1 minute"))
+  const { live, Server, send, waitFor } = yield* recipe("An entity that takes commands", { resize })
+  const result = (size: number) => Option.some({ ticket: `t-${size}`, ok: size !== 1 })
+  const all = [...Array(40).keys()]
+  yield* inProcess(live, function* () {
+    yield* durable.start(Server, undefined, { id: "s" })
+    const waiting = yield* Effect.forEach([0, 1, 39], (size) => Effect.forkChild(waitFor("s", `t-${size}`)))
+    yield* Effect.forkChild(Effect.forEach(all, (size) => send("s", { ticket: `t-${size}`, size })))
+    yield* pass(110, "1 minute")
+    expect(yield* Fiber.joinAll(waiting)).toEqual([0, 1, 39].map(result))
+  })
+  yield* inProcess(live, function* () {
+    yield* pass(2, "1 second")
+    expect(JSON.stringify(yield* durable.history(Server, "s"))).not.toContain('"t-1"')
+    for (const size of [1, 39]) expect(yield* waitFor("s", `t-${size}`)).toEqual(result(size))
+    const unsent = yield* Effect.forkChild(waitFor("s", "unsent"))
+    yield* durable.cancel(Server, "s")
+    yield* pass(2, "1 second")
+    expect(yield* Fiber.join(unsent)).toEqual(Option.none())
+  })
+})
+
+/** Fails until `millis` of virtual time have passed. */
+const downUntil = (millis: number) =>
+  Effect.flatMap(Clock.currentTimeMillis, (now) => (now < millis ? Effect.fail("down") : Effect.void))
+
+/**
+ * Crash-tests a workflow below a parent that outlives the independent runs. The parent's exit holds the workflow's
+ * outcome.
+ */
+function* crashesWithSweeps(
+  Child: Untyped,
+  input: string,
+  live: unknown,
+  ledger: Map<string, string>
+): Generator<Untyped, Untyped, Untyped> {
+  const Parent: Untyped = Workflow.durable("Parent", { timeout: "1 day" })
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done", Schema.String)
+    .start("Call")
+  const Call = Parent.split("Call", { child: (Workflow.call as Untyped)(Child, () => input) }).join(
+    Join.all,
+    ({ results, to }: Untyped) => to.Done.after("5 minutes", results.child._tag)
+  )
+  const report = yield* testing.crashes(Parent.implement({ Call }), undefined, {
+    process: live,
+    reset: () => ledger.clear(),
+    effects: () => [...ledger.values()].sort()
+  })
+  testing.assertSurvives(report)
+  return [report.outcome?.payload, report.effects]
+}
+
+describe("the cleanup recipe", () => {
+  /** The domain says what goes wrong. */
+  const cleanup = (records: Map<string, string>, outageMillis: number) =>
+    recipe("Cleanup that always happens", {
+      publish: (domain: string, id: string) =>
+        Effect.suspend(() => {
+          records.set(id, domain)
+          return domain === "unanswered" ? Effect.fail("down") : Effect.void
+        }),
+      verify: (domain: string) =>
+        ({ good: Effect.void, refused: Effect.fail("refused"), buggy: Effect.die("bug") })[domain] ?? Effect.never,
+      remove: (id: string) => Effect.map(downUntil(outageMillis), () => records.delete(id))
+    })
+
+  test("every kind of ending removes its record after a three-hour outage, for which no run waits", function* () {
+    const records = new Map<string, string>()
+    const { live, Proof, Sweep } = yield* cleanup(records, 3 * 3_600_000)
+    yield* inProcess(live, function* () {
+      for (const id of ["good", "refused", "unanswered", "cancelled", "slow", "buggy"])
+        yield* durable.start(Proof, id, { id })
+      yield* pass(2, "1 second")
+      yield* durable.cancel(Proof, "cancelled")
+      yield* pass(7, "10 minutes")
+      expect([records.size, yield* durable.counts(Proof)]).toEqual([6, { undone: 3, cancelled: 1, failed: 2 }])
+    })
+    yield* inProcess(live, function* () {
+      yield* pass(14, "10 minutes")
+      expect([records.size, yield* durable.counts(Sweep)]).toEqual([0, { done: 6 }])
+    })
+  })
+
+  for (const [domain, exit] of Object.entries({ good: "Proved", refused: "Failed", unanswered: "Failed" }))
+    for (const outageMillis of [0, 60_000])
+      test(`no crash leaves a record behind (domain: ${domain}, outage: ${outageMillis} ms)`, function* () {
+        const records = new Map<string, string>()
+        const { live, Proof } = yield* cleanup(records, outageMillis)
+        expect(yield* crashesWithSweeps(Proof, domain, live, records)).toEqual([exit, []])
+      })
+})
+
+describe.each([
+  { down: "", exit: "Live", left: ["ams", "nyc", "sin"] },
+  { down: "nyc", exit: "Live", left: ["ams", "sin"] },
+  { down: "nyc sin", exit: "NoQuorum", left: [] }
+])("the recipe for a quorum with undos (down: $down)", ({ down, exit, left }) => {
+  /** A replica that is down installs the file, but its answer is lost. */
+  const quorum = (files: Map<string, string>, outageMillis: number) => {
+    const reach = (replica: string) =>
+      down.includes(replica) ? downUntil(outageMillis) : Effect.sleep(replica.charCodeAt(0))
+    return recipe("A quorum with undos", {
+      install: (replica: string, _: string, key: string) =>
+        Effect.andThen(
+          Effect.sync(() => files.set(key, replica)),
+          reach(replica)
+        ),
+      withdraw: (replica: string, key: string) => Effect.map(reach(replica), () => files.delete(key))
+    })
+  }
+
+  test("the run ends during a long outage, and only a quorum keeps the file afterwards", function* () {
+    const files = new Map<string, string>()
+    const { live, Rollout } = yield* quorum(files, 2 * 3_600_000)
+    yield* inProcess(live, function* () {
+      yield* durable.start(Rollout, "a.pem", { id: "r" })
+      yield* pass(2, "1 second")
+      expect(yield* durable.get(Rollout, "r")).toMatchObject({ status: "done", state: exit })
+      yield* pass(15, "10 minutes")
+      expect([...files.values()]).toEqual(left)
+    })
+  })
+
+  test("no crash changes which replicas keep the file", function* () {
+    const files = new Map<string, string>()
+    const { live, Rollout } = yield* quorum(files, 120_000)
+    expect(yield* crashesWithSweeps(Rollout, "a.pem", live, files)).toEqual([exit, left])
+  })
+})
+
+it("the table of problems links to every recipe", () => {
+  const [table, ...sections] = page.split(/\n###? /)
+  expect(sections.map((section) => section.split("\n")[0]).filter((title) => !table!.includes(`[${title}](#`))).toEqual(
+    []
+  )
 })
