@@ -12,12 +12,27 @@ import { warnedLimit } from "./warnings.ts"
  * Whether a retry policy or an operator has repeated the work, or a call that leads to it. `Timeouts` checks that the
  * failure before such a retry was earned.
  */
-const isCalledFor = ({ runs, timeouts, world }: Business, earlier: Payment, later: Payment): boolean =>
+const isCalledFor = ({ bank, runs, timeouts, world }: Business, earlier: Payment, later: Payment): boolean =>
   lineOf(runs.find(later.runId!)).some(
     (run) => wasBlockedOrEnded(run, earlier.at, later.at) || wasUnblocked(run, earlier.at, later.at)
   ) ||
   timeouts.retries.some(({ at, id }) => id === later.id && earlier.at <= at && at <= later.at) ||
+  isRetryAfterCrash({ bank, world }, earlier, later) ||
   repeatedCallers(world.life, earlier, later).some((step) => step.each || retryOf(world.life, step.id))
+
+/** `.undo(…).retry(…)` refunds a failed attempt and makes another, which is numbered 1 again if a crash came between. */
+const isRetryAfterCrash = (
+  { bank, world }: Pick<Business, "bank" | "world">,
+  earlier: Payment,
+  later: Payment
+): boolean => {
+  const step = stepIn(world.life, framesOf(later.id).at(-1)!.step)
+  const hasFailed = bank.services.some(
+    ({ fails, from, id, kind, to }) =>
+      fails && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
+  )
+  return Boolean(step?.undoFirst && retryOf(world.life, step.id)) && hasFailed && earlier.by !== later.by
+}
 
 /** Returns the steps that lead to a payment if one of them has called its child again. */
 const repeatedCallers = (life: Life, earlier: Payment, later: Payment): ReadonlyArray<Step> =>

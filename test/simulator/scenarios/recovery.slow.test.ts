@@ -6,6 +6,32 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled } from "./holds.ts"
 
 itHolds({
+  "a parent warns if the grace period after a crash makes its timer undo children that had ended": {
+    forward: "retry",
+    durable: true,
+    steps: [
+      {
+        id: "S0",
+        undo: true,
+        byKey: true,
+        kind: "split",
+        child: { steps: [{ id: "S0a", undo: true }, { id: "S0z" }] },
+        mixed: true,
+        join: "allSettled",
+        fallback: true,
+        giveUp: "next"
+      }
+    ],
+    faults: [{ step: "S0", part: 2 }],
+    events: [{ act: "kill", step: "S0", on: "refund" }]
+  },
+  "a retry that follows an undo may charge again after a crash in that undo": {
+    steps: [{ id: "S2", undo: true, undoFirst: true, retry: "short", byKey: true }],
+    faults: [{ step: "S2", how: "after" }],
+    events: [{ act: "kill", step: "S2", on: "refund" }],
+    forward: "retry",
+    durable: true
+  },
   "a shutdown does not lose track of an unfinished branch whose result has not been written yet": {
     steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
     lag: 40,
