@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Latch } from "effect"
 import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import type { LoadedRun, NewMessage } from "../../../src/durable/journal/Journal.ts"
-import { takingSenders } from "../../../src/durable/journal/takeOnSend.ts"
+import { takingSenders } from "../../../src/durable/journal/shortcuts.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, newSchema, openIn, openWith, serverOfTests } from "../postgres.ts"
 
