@@ -3,7 +3,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Approve, cancelled, define, Order, openShop, paid } from "../compensation/shop.ts"
+import { Approve, cancelled, define, Order, openShop, payOrder } from "../compensation/shop.ts"
 
 class Seller extends define("Seller").start("Pay") {}
 class Payout extends define("Payout").start("Pay") {}
@@ -43,7 +43,7 @@ it.live(
         Layer.provideMerge(Durable.layer(payout))
       )
       const operating = Effect.gen(function* () {
-        yield* paid
+        yield* payOrder
         assert.strictEqual((yield* Durable.toUndo(Order, "o")).length, 1)
         assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
         assert.deepStrictEqual(yield* Durable.counts(Seller), { done: 2, undone: 1 })
