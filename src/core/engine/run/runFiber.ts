@@ -9,6 +9,7 @@ import { Cause, Context, Effect, Exit, Scheduler, Scope } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { type AnyExit, type AnyFiber, getDispatcher, getScheduler, isExit } from "../effectInternals.ts"
 import type { Run } from "../model.ts"
+import { withoutPreviousError, withPreviousError } from "../previousError.ts"
 import { annotateLogs } from "../telemetry/logAnnotations.ts"
 
 /** Makes an Effect interruptible if the run's caller is interruptible. */
@@ -79,12 +80,14 @@ export class RunFiber {
   }
 
   private start(run: Run, caller: AnyFiber, restore: Restore): AnyEffect {
-    // The caller's context already provides the services that the work requires.
-    const effect = restore(this.effect!) as Effect.Effect<unknown, unknown>
     const context = Context.add(deriveRunContext(caller, run), Scope.Scope, run.scope!)
+    const lastingContext = withoutPreviousError(context)
+    const work = restore(this.effect!)
+    const effect = lastingContext === context ? work : withPreviousError(context, work)
     this.effect = undefined
     return this.runOnCallerStack(() => {
-      this.fiber = Effect.runForkWith(context)(effect, uninterruptible)
+      // The caller's context already provides the services that the work requires.
+      this.fiber = Effect.runForkWith(lastingContext)(effect as Effect.Effect<unknown, unknown>, uninterruptible)
     })
   }
 
