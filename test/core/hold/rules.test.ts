@@ -5,6 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Memory from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
+import type { Handler } from "sluice/types"
 import { passing } from "../../support/processes.ts"
 
 let log: Array<string> = []
@@ -29,6 +30,7 @@ const expectLog = Effect.fnUntraced(function* (
 })
 
 class Line extends Workflow.define("Line")
+  .failure(Schema.String)
   .signal("Go")
   .signal("Ping")
   .state("A", Schema.Void, ["B"])
@@ -61,7 +63,7 @@ const acquiring = (first: Effect.Effect<void, string>, closing?: Effect.Effect<v
     return to.B()
   })
 const [good, flaky, slow] = [acquiring(Effect.void), acquiring(Effect.fail("no")), acquiring(Effect.sleep(100))]
-const holding = <E>(A: Workflow.Handler<typeof Line, "A", "B", E, never>) => Line.implement({ ...rest, A }, untilC)
+const holding = <E>(A: Handler<typeof Line, "A", "B", E, never>) => Line.implement({ ...rest, A }, untilC)
 const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, 5))
 const undo = () => say("undo")
 const branch = (name: string, millis: number) => () => Effect.andThen(open(name), Effect.sleep(millis))
@@ -332,7 +334,11 @@ describe("where a workflow may hold", () => {
     })
   )
 
-  class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Over"]).exit("Over").start("Call") {}
+  class Parent extends Workflow.define("Parent")
+    .failure(Schema.String)
+    .state("Call", Schema.Void, ["Over"])
+    .exit("Over")
+    .start("Call") {}
   const parent = Parent.implement({ Call: Workflow.call(Line, () => undefined, { Done: ({ to }) => to.Over() }) })
   const child = Line.implement({ ...rest, A: good, B: ({ to }) => Effect.as(Effect.sleep(5000), to.C()) }, untilC)
   const worker = () => Layer.provide(Durable.layer(parent, { shutdownTimeout: 0 }), Workflow.layer(child))

@@ -7,6 +7,7 @@ import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import type { EffectfulWork } from "../handlerResult.ts"
 import type { GuardAttempt } from "../idempotency/idempotencyKeys.ts"
 import type { GuardAttemptLog, Visit } from "../model.ts"
+import type { GuardScopes } from "../run/HeldResources.ts"
 import { enclosingGuardAttempt, enclosingUnfinishedWork, type Frame } from "../undo/frame.ts"
 import { undoFailedWork } from "../undo/undoFailedWork.ts"
 import { hasSameNumber, withUnfinishedUndo } from "../undo/unfinishedWork.ts"
@@ -25,6 +26,7 @@ export const mustTrackAttempts = ({ node, runtime: run }: Visit): boolean =>
 export const withTrackedAttempts = (
   inner: EffectfulWork,
   visit: Visit,
+  scopes: GuardScopes,
   applyGuard: (work: AnyEffect, log: GuardAttemptLog | undefined) => AnyEffect
 ): AnyEffect => {
   const { node, runtime: run } = visit
@@ -75,7 +77,7 @@ export const withTrackedAttempts = (
         isUndone = true
       })
       const attemptEffect = Effect.map(resumed ?? work, (result) => new GuardAttemptResult(result, frame))
-      return Effect.onExitPrimitive(attemptEffect, (exit) => {
+      return Effect.onExitPrimitive(scopes.attempt(attemptEffect), (exit) => {
         inProgress.splice(inProgress.indexOf(attempt), 1)
         const isRacing = concurrency === "untilCalleeActs"
         if (Exit.isSuccess(exit) && !hasGuardEnded) succeeded.push(attempt)
@@ -115,7 +117,7 @@ export const withTrackedAttempts = (
     const pendingUndo = run.discard(losingFrame, Cause.interrupt(), winner)
     return (pendingUndo && attemptLog?.undoLosers(pendingUndo)) ?? pendingUndo
   })
-  return Effect.map(attemptLog?.runGuard(guardEffect) ?? guardEffect, (result) =>
+  return Effect.map(scopes.guard(attemptLog?.runGuard(guardEffect) ?? guardEffect), (result) =>
     result instanceof GuardAttemptResult ? result.result : result
   )
 }

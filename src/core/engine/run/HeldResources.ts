@@ -109,6 +109,12 @@ export interface BranchScopes<Task> {
   close(scope: Scope.Closeable, exit: AnyExit, task: Task): Effect.Effect<void> | undefined
 }
 
+/** Wrappers for one call of a guard. Both must see results in the same form, because they are compared by identity. */
+export interface GuardScopes {
+  attempt(work: AnyEffect): AnyEffect
+  guard(guarded: AnyEffect): AnyEffect
+}
+
 interface Listener {
   run(): AnyEffect
   readonly hasDiscardedWork: boolean
@@ -159,34 +165,42 @@ class Hold {
     }
   }
 
-  /** Lets a guard start `work` any number of times, and keeps the attempt whose result it returns. */
-  keepChosenAttempt(work: AnyEffect, guard: (work: AnyEffect) => AnyEffect): AnyEffect {
-    return Effect.withFiber((guardFiber) => {
-      // The attempts that are still open, oldest first. One that is still running counts as discarded.
-      const attempts = new Map<Scope.Closeable, AnyExit>()
-      let hasChosen = false
-      const attempt = Effect.withFiber((fiber) => {
-        const scope = forkScope(fiber)
-        if (hasChosen) Scope.closeUnsafe(scope, discarded)
-        attempts.set(scope, discarded)
-        return Effect.onExitPrimitive(Scope.provide(work, scope), (exit) => {
-          // An interruption of the guard's own fiber comes from outside, where the attempt may have to be undone first.
-          if (Exit.isSuccess(exit) || (fiber === guardFiber && Cause.hasInterruptsOnly(exit.cause)))
-            return void attempts.set(scope, exit)
-          attempts.delete(scope)
-          return this.close(scope, exit)
-        })
+  /** Keeps the attempt whose result a guard returns. A guard may start any number of attempts. */
+  keepChosen(): GuardScopes {
+    // The attempts that are still open, oldest first. One that is still running counts as discarded.
+    const attempts = new Map<Scope.Closeable, AnyExit>()
+    let guardFiber: AnyFiber | undefined
+    let hasChosen = false
+    const releaseLosers = (chosen: unknown) => {
+      hasChosen = true
+      const losers = [...attempts].filter(([, exit]) => Exit.isFailure(exit) || !Object.is(exit.value, chosen))
+      return Effect.forEach(losers.reverse(), ([scope]) => this.close(scope, discarded) ?? Effect.void, {
+        discard: true
       })
-      return Effect.onExitPrimitive(guard(attempt), (chosen) => {
-        // After a failure, the enclosing scope releases every attempt.
-        if (Exit.isFailure(chosen)) return undefined
-        hasChosen = true
-        const losers = [...attempts].filter(([, exit]) => Exit.isFailure(exit) || !Object.is(exit.value, chosen.value))
-        return Effect.forEach(losers.reverse(), ([scope]) => this.close(scope, discarded) ?? Effect.void, {
-          discard: true
+    }
+    return {
+      attempt: (work) =>
+        Effect.withFiber((fiber) => {
+          const scope = forkScope(fiber)
+          if (hasChosen) Scope.closeUnsafe(scope, discarded)
+          attempts.set(scope, discarded)
+          return Effect.onExitPrimitive(Scope.provide(work, scope), (exit) => {
+            // An interruption of the guard's own fiber comes from outside, where the attempt may have to be undone first.
+            if (Exit.isSuccess(exit) || (fiber === guardFiber && Cause.hasInterruptsOnly(exit.cause)))
+              return void attempts.set(scope, exit)
+            attempts.delete(scope)
+            return this.close(scope, exit)
+          })
+        }),
+      guard: (guarded) =>
+        Effect.withFiber((fiber) => {
+          guardFiber = fiber
+          // After a failure, the enclosing scope releases every attempt.
+          return Effect.onExitPrimitive(guarded, (exit) =>
+            Exit.isSuccess(exit) ? releaseLosers(exit.value) : undefined
+          )
         })
-      })
-    })
+    }
   }
 
   /** Releases a state's work if an `.on` or `.after` handler chose the transition, once the listener has undone it. */
