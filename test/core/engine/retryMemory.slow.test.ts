@@ -3,8 +3,8 @@
  * through the objects in an error's stack trace.
  */
 import { setImmediate } from "node:timers/promises"
-import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schedule, Schema, Stream } from "effect"
+import { expect, it } from "@effect/vitest"
+import { Effect, Latch, Layer, Logger, Schedule, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Memory from "sluice/durable/memory"
@@ -53,6 +53,10 @@ const handlers = {
   "an async poll": Link.poll("Dial", reject, { schedule: Schedule.recurs(1), failures: 5 }),
   "a race": Link.split("Dial", { a: fail, b: failLater, c: reject }).join(Join.any, up),
   "a race that fails as its fiber starts": Link.split("Dial", { a: () => Effect.suspend(fail) }).join(Join.any, up),
+  "a split that waits for a signal": Link.split("Dial", { a: Workflow.signal("Go"), b: failLater }).join(
+    Join.atLeast(2),
+    up
+  ),
   "a split": Link.split("Dial", { a: fail, b: () => Effect.never }).join(Join.all, up),
   "a split that times out": Link.split("Dial", { a: () => Effect.never })
     .join(Join.all, up)
@@ -79,14 +83,10 @@ const handlers = {
 type Dial = Task<typeof Link, "Dial", "Up", object, never>
 type Retry = { readonly while: (error: unknown) => Effect.Effect<boolean> }
 
+const infallible = (Dial: Dial) => untyped<Workflow.Workflow<typeof Link, never, never>>(Link.implement({ Dial }))
+
 const runDurably = (Dial: Dial) =>
-  Effect.provide(
-    Link.run(undefined),
-    Layer.provide(
-      Durable.layer(untyped<Workflow.Workflow<typeof Link, never, never>>(Link.implement({ Dial }))),
-      Memory.layer
-    )
-  )
+  Effect.provide(Link.run(undefined), Layer.provide(Durable.layer(infallible(Dial)), Memory.layer))
 
 const retries: Record<string, (Dial: Dial, retry: Retry) => Effect.Effect<unknown, unknown>> = {
   "in memory": (Dial, retry) => Link.implement({ Dial: Dial.retry(retry) }).run(),
@@ -103,40 +103,55 @@ const retries: Record<string, (Dial: Dial, retry: Retry) => Effect.Effect<unknow
 
 const attempts = 8
 
-/** Returns the numbers of the errors that are alive in the last attempt, and those that the last error keeps alive. */
-const survivorsOf = async (run: (retry: Retry) => Effect.Effect<unknown, unknown>) => {
-  const errors: Array<WeakRef<object>> = []
-  const alive = async (expected: number, collections = 20): Promise<Array<number>> => {
-    // A WeakRef keeps its target until the end of the task that used it.
-    await setImmediate()
-    heapInUse()
-    const numbers = errors.flatMap((error, index) => (error.deref() === undefined ? [] : index + 1))
-    // V8's optimizing compiler keeps the objects that it is looking at until it has finished.
-    return numbers.length > expected && collections > 0 ? alive(expected, collections - 1) : numbers
-  }
-  let during: Array<number> = []
-  let last: unknown
-  const record = async (error: unknown) => {
+/** Retries some work, and pauses after its last attempt until `finish` is called. Keeps only the last error. */
+const startRetrying = async (name: string, run: (retry: Retry) => Effect.Effect<unknown, unknown>) => {
+  const seen = { errors: new Array<WeakRef<object>>(), last: undefined as unknown }
+  const [paused, resumed] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
+  const record = (error: unknown) => {
     // A durable run that was parked replays its schedule with an earlier error.
-    if (errors.some((seen) => seen.deref() === error)) return true
-    last = error
-    if (errors.push(new WeakRef(Object(error))) < attempts) return true
-    during = await alive(2)
-    return false
+    if (seen.errors.some((earlier) => earlier.deref() === error)) return Effect.succeed(true)
+    seen.last = error
+    return seen.errors.push(new WeakRef(Object(error))) < attempts
+      ? Effect.succeed(true)
+      : Effect.as(Effect.andThen(paused.open, resumed.await), false)
   }
-  await Effect.runPromiseExit(
-    Effect.provide(run({ while: (error) => Effect.promise(() => record(error)) }), [child, Logger.layer([])])
-  )
-  return { during, after: await alive(1), last }
+  const ended = Effect.runPromiseExit(Effect.provide(run({ while: record }), [child, Logger.layer([])]))
+  await Promise.race([Effect.runPromise(paused.await), ended])
+  expect(seen.errors, name).toHaveLength(attempts)
+  return {
+    name,
+    keepsMoreThan: (count: number) => seen.errors.slice(0, -count).some((error) => error.deref() !== undefined),
+    finish: () => Promise.all([Effect.runPromise(resumed.open), ended])
+  }
 }
 
-describe.each(Object.entries(retries))("work that is retried %s", (_, run) => {
-  it.each(Object.entries(handlers))("keeps no earlier errors alive: %s", async (_, handler) => {
-    const { after, during } = await survivorsOf((retry) => run(untyped<Dial>(handler), retry))
-    expect(during.filter((attempt) => attempt !== attempts - 1)).toEqual([attempts])
-    expect(after).toEqual([attempts])
-  })
-})
+/** Names the work whose errors are still alive, apart from the last `count`. */
+const findLeaks = async (
+  all: ReadonlyArray<Awaited<ReturnType<typeof startRetrying>>>,
+  count: number,
+  collections = 20
+): Promise<ReadonlyArray<string>> => {
+  // A WeakRef keeps its target until the end of the task that used it.
+  await setImmediate()
+  heapInUse()
+  const leaks = all.filter(({ keepsMoreThan }) => keepsMoreThan(count))
+  // V8's optimizing compiler keeps the objects that it is looking at until it has finished.
+  return leaks.length > 0 && collections > 0 ? findLeaks(leaks, count, collections - 1) : leaks.map(({ name }) => name)
+}
+
+it.each(Object.entries(retries))(
+  "no kind of handler keeps earlier errors alive when it is retried %s",
+  async (_, run) => {
+    const all = await Promise.all(
+      Object.entries(handlers).map(([name, handler]) =>
+        startRetrying(name, (retry) => run(untyped<Dial>(handler), retry))
+      )
+    )
+    const during = await findLeaks(all, 2)
+    for (const { finish } of all) await finish()
+    expect({ during, after: await findLeaks(all, 1) }).toEqual({ during: [], after: [] })
+  }
+)
 
 it.each(Object.entries(retries))(
   "a branch and a join function that are retried %s see the previous error",

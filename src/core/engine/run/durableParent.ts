@@ -6,6 +6,7 @@ import { Effect } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { warnAboutInMemoryChild } from "../discouragedPatterns.ts"
 import type { Run } from "../model.ts"
+import { withoutPreviousError } from "../previousError.ts"
 import { logWith, warnOnce } from "../warnOnce.ts"
 
 /**
@@ -40,7 +41,8 @@ export const warnIfSideEffectsInMemory = (run: Run): AnyEffect | undefined => {
   if (keys === undefined || durableParent === undefined) return undefined
   // An async function reads its idempotency key outside any fiber, where no logger is available. So capture the
   // services for logging now.
-  return Effect.map(Effect.context<never>(), (services) => {
+  return Effect.map(Effect.context<never>(), (context) => {
+    const services = withoutPreviousError(context)
     keys.onRead = () =>
       logWith(services, warnAboutInMemoryChild(durableParent, run.workflow, "uses an idempotency key"))
   })
