@@ -14,6 +14,7 @@ import { createActor, setup } from "xstate"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
 import { type Comparison, compare, type Subject } from "./harness.ts"
+import { requestsTo } from "./signals.ts"
 
 const steps = 100_000
 
@@ -162,6 +163,12 @@ const requests: Rows = {
   ...row("search with Metrics.layer, a branch, against one counter", 2.5, measuredSearches),
   // A guard against regression: a run also has spans for its states and attempts, and records error types.
   ...row("search with tracing, a branch, against spans by hand", 1.65, tracedSearches)
+}
+
+// Guards against regression: a run also orders its signals and timers, isolates store changes, and records events.
+const signals: Rows = {
+  ...row("signal with a reply, to a wait, against a Queue and a Deferred", 3.3, () => requestsTo("wait")),
+  ...row("signal with a reply, to .on, against a Queue and a Deferred", 2.9, () => requestsTo("on"))
 }
 
 const transitions: Rows = {
@@ -419,7 +426,7 @@ const memory: Rows = {
   )
 }
 
-const rows: Rows = { ...requests, ...transitions, ...sagas, ...splits, ...runs, ...memory }
+const rows: Rows = { ...requests, ...signals, ...transitions, ...sagas, ...splits, ...runs, ...memory }
 
 const columns = (name: string, ...values: ReadonlyArray<string>) =>
   console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))
