@@ -105,7 +105,7 @@ const attempts = 8
 
 /** Retries some work, and pauses after its last attempt until `finish` is called. Keeps only the last error. */
 const startRetrying = async (name: string, run: (retry: Retry) => Effect.Effect<unknown, unknown>) => {
-  const seen = { errors: new Array<WeakRef<object>>(), last: undefined as unknown }
+  const seen: { readonly errors: Array<WeakRef<object>>; last?: unknown } = { errors: [] }
   const [paused, resumed] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
   const record = (error: unknown) => {
     // A durable run that was parked replays its schedule with an earlier error.
