@@ -22,8 +22,7 @@ import { lastWorkByBranch } from "./FailureRows.ts"
 export const choosesWinners = ({ host, visit }: OwnedRun): boolean => {
   const work = host.code.graph.places.find(({ name }) => name === visit.transition.place)?.work
   if (host.code.graph.durable === undefined || work?.strategy === undefined || !isRace(work)) return false
-  // The deprecated rules that wait for every branch have the traits of races.
-  return work.until ?? !(traitsOfRule(work.strategy).neverFails || work.strategy._tag === "tolerate")
+  return work.until ?? !traitsOfRule(work.strategy).neverFails
 }
 
 const isLoser = (name: string): boolean => name.startsWith(losingBranchRecord(""))
