@@ -111,13 +111,13 @@ const parse = (output: string): ReadonlyArray<Diagnostic> => {
 /** The names of the files in a directory of the type tests. */
 export const filesIn = (directory: string): ReadonlyArray<string> => readdirSync(join(here, directory)).sort()
 
-const linesOf = (file: string): ReadonlyArray<string> => readFileSync(join(here, file), "utf8").split("\n")
+export const linesOf = (file: string): ReadonlyArray<string> => readFileSync(join(here, file), "utf8").split("\n")
 
 /**
  * The lines that must be refused, each with the texts that its messages must contain. They are marked by
  * `// expect: 'one', "another"`, at the end of the line or on a line of its own before it.
  */
-const marksOf = (file: string): ReadonlyMap<number, ReadonlyArray<string>> =>
+export const marksOf = (file: string): ReadonlyMap<number, ReadonlyArray<string>> =>
   new Map(
     linesOf(file).flatMap((line, index) => {
       const mark = /\/\/ expect: (.*)$/.exec(line)

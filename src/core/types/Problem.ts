@@ -24,7 +24,8 @@ export type Unchecked = any
  *
  * A computed key gets that type too, without any error. So pass what the contexts of all keys have in common, above all
  * `to`. Pass the valid keys as `Known`, because otherwise valid callbacks would get `Context` in generic code. If
- * every string is valid, pass `never` as `Context`, because a callback with two candidates gets no context at all.
+ * every string is valid, pass the valid callbacks' own context, or leave this type out, because a callback with two
+ * different candidates gets no context at all.
  */
 export type Misnamed<Known extends PropertyKey = never, Context = Unchecked> = {
   readonly [K in Known | AnyKey]?: string extends K
@@ -34,10 +35,7 @@ export type Misnamed<Known extends PropertyKey = never, Context = Unchecked> = {
       : MisnamedCallback<Context>
 }
 
-type MisnamedCallback<Context> =
-  | ([Context] extends [never] ? never : (context: Context) => unknown)
-  | object
-  | undefined
+type MisnamedCallback<Context> = ((context: Context) => unknown) | object | undefined
 
 /** Any string. Unlike `string`, it does not absorb the literals in a union, so editors still suggest them. */
 export type AnyKey = string & {}

@@ -22,3 +22,11 @@ const items = Shop.forEach(
 export const wrongItem = items.journal(Schema.Number) // expect: "each item of state 'Pack'"
 export const perItem = items.journal({ one: Schema.String }) // expect: "'one'"
 export const late = items.join({ _tag: "all" }, ({ to }) => to.Cancelled()).journal(Schema.String) // expect: "'journal'"
+
+const Payment = Schema.Struct({ status: Schema.Literals(["paid", "open"]) })
+const payments = Shop.split("Gather", { wide: () => ({ status: "paid" }), other: () => ({ status: "lost" as const }) })
+export const widened = payments.journal({ wide: Payment }) // expect: "add 'as const'"
+export const widenedItem = items.journal(Schema.Literal("lamp")) // expect: "add 'as const'"
+export const otherLiteral = payments.journal({ other: Payment }) // expect: "branch 'other'"
+const optional = Shop.split("Gather", { ...(Math.random() < 1 && { fee: (): number | undefined => 1 }) })
+export const mayBeUndefined = optional.journal({ fee: Schema.Number }) // expect: "branch 'fee'"
