@@ -4,6 +4,7 @@ import { warnOnce } from "../engine/warnOnce.ts"
 import type { Graph } from "../graph/Graph.ts"
 import type { AnyEffect, HandlerSpec, Policy } from "../graph/HandlerSpec.ts"
 import { findLatentMistakes } from "../graph/latentMistakes.ts"
+import { findRetryAdvice } from "../graph/retryAdvice.ts"
 
 /** Returns `undefined` if the workflow has no such mistakes, so that its runs pay nothing. */
 export const warnOfLatentMistakes = (
@@ -13,9 +14,14 @@ export const warnOfLatentMistakes = (
     specs
   }: { readonly specs: ReadonlyMap<string, HandlerSpec>; readonly shared: { readonly policies: ReadonlyArray<Policy> } }
 ): Effect.Effect<void> | undefined => {
-  const mistakes = findLatentMistakes(graph, specs, shared.policies)
-  const warn = (mistake: string) => warnOnce(specs, `Workflow '${graph.name}' has a mistake: ${mistake}`) ?? Effect.void
-  return mistakes.length === 0 ? undefined : Effect.forEach(mistakes, warn, { discard: true })
+  const warnings = [
+    ...findLatentMistakes(graph, specs, shared.policies).map(
+      (mistake) => `Workflow '${graph.name}' has a mistake: ${mistake}`
+    ),
+    ...findRetryAdvice(specs, shared.policies).map((advice) => `Workflow '${graph.name}', ${advice}`)
+  ]
+  const warn = (warning: string) => warnOnce(specs, warning) ?? Effect.void
+  return warnings.length === 0 ? undefined : Effect.forEach(warnings, warn, { discard: true })
 }
 
 /**

@@ -1,11 +1,12 @@
 /** Mistakes that compile are reported at startup, with the form that works, and do not keep the program from running. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Context, Effect, Layer, Logger, Schema, Stream } from "effect"
+import { Cause, Context, Effect, Layer, Logger, Record, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import type { Handler } from "sluice/types"
+import * as z from "zod"
 import { passing } from "../../support/processes.ts"
 import { causeOf, settle } from "../../support/runs.ts"
 
@@ -220,3 +221,58 @@ describe("a guard that provides a service", () => {
     })
   )
 })
+
+describe("a retry after `.on` or `.after`", () => {
+  const listening = pay.on({ Go: done })
+
+  it.effect("gets advice that names the state, and does not call it a mistake", () =>
+    Effect.gen(function* () {
+      const Pay = listening.after(1, done).timeout(5).retry({ delay: 1 })
+      expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([
+        "Workflow 'Order', state 'Pay': `.retry` does not repeat the handlers of `.on` and `.after`, but may remove their errors from the type. In case they can fail, put `.on` and `.after` after `.retry`, which changes no run"
+      ])
+    })
+  )
+
+  it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, never>]>([
+    ["it has `times`", listening.retry({ times: 1, delay: 1 })],
+    ["it has no options, and so keeps the type", listening.retry({})],
+    ["a catch is in between", listening.catch(done).retry({ delay: 1 })],
+    ["an undo is in between", listening.undo(() => {}).retry({ delay: 1 })],
+    ["the timer is a wait's deadline", Order.wait("Pay", { Go: done }).after(1, done).retry({ delay: 1 })]
+  ])("gets no advice (because: %s)", ([, Pay]) =>
+    Effect.gen(function* () {
+      expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([])
+    })
+  )
+})
+
+it.effect("`undefined` as an initial value gets a warning exactly if the key's type excludes it", () =>
+  Effect.gen(function* () {
+    const rejecting = {
+      effect: Schema.Int,
+      zod: z.number(),
+      nullable: z.number().nullable(),
+      defaulted: z.number().default(5),
+      throwing: Schema.declare((value): value is string => (value as string).length > 0)
+    }
+    const allowing = {
+      a: Schema.UndefinedOr(Schema.Int),
+      b: Schema.Unknown,
+      c: z.number().nullish(),
+      d: z.void(),
+      e: Workflow.type<number | undefined>()
+    }
+    const schemas = { ...rejecting, ...allowing }
+    // The cast stands in for a project without `exactOptionalPropertyTypes`.
+    const Cart = Workflow.define("Cart")
+      .store(schemas, Record.map(schemas, () => undefined) as {})
+      .store({ unset: z.number(), email: z.email() }, { email: "" })
+      .state("Add", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Add")
+    expect(yield* warningsOf(Cart.implement({ Add: ({ to }) => to.Done() }).run())).toEqual(
+      Object.keys(rejecting).map((key) => expect.stringContaining(`store key '${key}' is \`undefined\``))
+    )
+  })
+)
