@@ -1,11 +1,18 @@
 name: CI
 
 on:
+  # Any other branch is checked through its pull request, and would otherwise be checked twice.
   push:
+    branches: [main]
   pull_request:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+
+# The event is part of the group, so that a push does not cancel the nightly run.
+concurrency:
+  group: ci-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 
 permissions:
   contents: read

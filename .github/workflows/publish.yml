@@ -1,4 +1,4 @@
-# Publishes a tagged release to npm. docs/contributing.md lists the settings that this needs.
+# Publishes a tagged release to npm. docs/releasing.md lists the settings that this needs.
 name: Publish
 
 on:

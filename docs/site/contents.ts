@@ -17,7 +17,10 @@ export const backMatter: ReadonlyArray<Chapter> = [
       ...findFiles("docs/upgrading-from-*.md").reverse()
     ]
   },
-  { title: "Contributors", pages: ["docs/contributing.md", "docs/architecture.md", "docs/formats.md"] }
+  {
+    title: "Contributors",
+    pages: ["docs/contributing.md", "docs/architecture.md", "docs/formats.md", "docs/releasing.md"]
+  }
 ]
 
 /** Lists pages in the order of the table of contents in `index`, which begins at `heading`. */
