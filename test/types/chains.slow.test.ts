@@ -1,0 +1,106 @@
+/**
+ * Compares inferred types with real runs. Each generated workflow has a chain of policies, and is run with each of its
+ * functions failing in turn. Every error that comes out must belong to the type that the compiler inferred.
+ */
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { Array } from "effect"
+import { afterAll, beforeAll, expect, it } from "vitest"
+import { executeSync } from "../support/children.ts"
+import { isLong } from "../support/long.ts"
+import { catches, exceptions, listens } from "./chains/exceptions.ts"
+import { type Chain, chainsOf, isOneOf, kinds, type Link, moduleOf, nameOf, policyNames } from "./chains/generate.ts"
+import type { Observed } from "./chains/run.ts"
+import { compile, here, makeProject } from "./project.ts"
+
+/** The strides are prime, so that a sample has every kind of work and every position. */
+const sample = (length: number, stride: number) => chainsOf(length).filter((_, index) => index % stride === 0)
+
+const chains = [...chainsOf(1), ...sample(2, isLong ? 1 : 29), ...sample(3, isLong ? 101 : 1009)]
+
+interface Result extends Observed {
+  readonly chain: Chain
+  readonly inferred: ReadonlyArray<string>
+}
+
+let project: string
+const results: Array<Result> = []
+
+/** Leaves out the chains that the compiler or `implement` rejects, such as a catch of an impossible error. */
+const compileAndRun = async (chains: ReadonlyArray<Chain>): Promise<ReadonlyArray<Result>> => {
+  writeFileSync(join(project, "flows.ts"), moduleOf(chains))
+  const diagnostics = await compile("7.1", project, ["flows.ts"], {
+    declaration: true,
+    emitDeclarationOnly: true,
+    outDir: "out"
+  })
+  expect(diagnostics.filter(({ file, line }) => file !== "flows.ts" || line === 1)).toEqual([])
+  executeSync(process.execPath, ["run.ts", "flows.ts", "runs.json"], { cwd: project })
+  const observed: Record<string, Observed> = JSON.parse(readFileSync(join(project, "runs.json"), "utf8"))
+  const types = [...readFileSync(join(project, "out/flows.d.ts"), "utf8").matchAll(/=> \[(.*)\];/g)]
+  expect(types).toHaveLength(chains.length)
+  return chains.flatMap((chain, index) => {
+    const runs = observed[`chain${index}`]
+    if (runs === undefined || diagnostics.some(({ line }) => line === index + 2)) return []
+    return { ...runs, chain, inferred: types[index]![1]!.replaceAll('"', "").split(" | ") }
+  })
+}
+
+const errorsOf = ({ runs }: Result) => Array.dedupe(Object.values(runs).flatMap(({ errors }) => errors))
+
+const causesOf = (result: Result) =>
+  Array.difference(errorsOf(result), result.inferred).map(
+    (tag) =>
+      Object.keys(exceptions).find((cause) => exceptions[cause]!(result.chain, tag)) ??
+      `${nameOf(result.chain)} fails with ${tag}, but its type has ${result.inferred}`
+  )
+
+beforeAll(async () => {
+  project = makeProject()
+  cpSync(join(here, "chains"), project, { recursive: true })
+  for (const batch of Array.chunksOf(chains, 1500)) results.push(...(await compileAndRun(batch)))
+}, 3_600_000)
+afterAll(() => rmSync(project, { recursive: true }))
+
+it("every error of a run belongs to its inferred type, except for exactly the listed causes", () => {
+  expect(Array.dedupe(results.flatMap(causesOf)).sort()).toEqual(Object.keys(exceptions).sort())
+})
+
+it("nearly all chains are run, with every kind of work and every policy, and every function's error comes out", () => {
+  expect(results.length / chains.length).toBeGreaterThan(0.85)
+  expect(new Set(results.map(({ chain }) => chain.kind))).toEqual(new Set(kinds))
+  expect(new Set(results.flatMap(({ chain }) => chain.inner.map(({ policy }) => policy)))).toEqual(new Set(policyNames))
+  const singles = results.filter(({ chain }) => chain.inner.length + chain.outer.length === 1)
+  expect(
+    Array.difference(new Set(singles.flatMap(({ inferred }) => inferred)), new Set(singles.flatMap(errorsOf)))
+  ).toEqual(["never"])
+})
+
+/** Moves each `.on` and `.after` behind the retries that the advice is about, but past no catch or undo. */
+const followAdvice = (links: ReadonlyArray<Link>): ReadonlyArray<Link> => {
+  const [before, [cover, ...after]] = Array.span(links, (link) => !catches(link) && link.policy !== "undo")
+  const end = before.findLastIndex(isOneOf("endless", "whileIs", "untilIs", "whileEffect", "whileAndUntil")) + 1
+  const moved = before.slice(0, end).toSorted((a, b) => Number(listens(a)) - Number(listens(b)))
+  return [...moved, ...before.slice(end), ...(cover ? [cover, ...followAdvice(after)] : [])]
+}
+
+const reorder = ({ inner, kind, outer }: Chain): Chain => {
+  const deadlines = kind === "wait" && inner[0]?.policy === "after" ? 1 : 0
+  return {
+    kind,
+    inner: [...inner.slice(0, deadlines), ...followAdvice(inner.slice(deadlines))],
+    outer: followAdvice(outer)
+  }
+}
+
+it("a chain gets advice exactly if its handlers can move behind the retry, and following it changes no run", async () => {
+  const movable = results.filter(({ chain }) => nameOf(reorder(chain)) !== nameOf(chain))
+  const namesOf = (results: ReadonlyArray<Result>) => results.map(({ chain }) => nameOf(chain))
+  expect(namesOf(results.filter(({ hasAdvice }) => hasAdvice))).toEqual(namesOf(movable))
+  expect(movable.length).toBeGreaterThan(5)
+
+  const reordered = await compileAndRun(movable.map(({ chain }) => reorder(chain)))
+
+  expect(namesOf(reordered.filter(({ hasAdvice }) => hasAdvice))).toEqual([])
+  for (const [index, { chain, runs }] of movable.entries()) expect(reordered[index]?.runs, nameOf(chain)).toEqual(runs)
+})
