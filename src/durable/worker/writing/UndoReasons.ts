@@ -21,8 +21,7 @@ import { lastWorkByBranch } from "./FailureRows.ts"
 /** Whether the run is in a join that wants only some of its branches. One that merely has `within` wants all. */
 export const choosesWinners = ({ host, visit }: OwnedRun): boolean => {
   const work = host.code.graph.places.find(({ name }) => name === visit.transition.place)?.work
-  if (host.code.graph.durable === undefined || work?.strategy === undefined || !isRace(work)) return false
-  return work.until ?? !traitsOfRule(work.strategy).neverFails
+  return host.code.graph.durable !== undefined && isRace(work) && !traitsOfRule(work!.strategy!).isOnlyCalledRace
 }
 
 const isLoser = (name: string): boolean => name.startsWith(losingBranchRecord(""))
