@@ -5,16 +5,17 @@
 import { Effect } from "effect"
 import type { Run } from "../model.ts"
 
-/** For each run, the visit in which a join has its winners, and is waiting for its losers. */
-const wonVisits = /* @__PURE__ */ new WeakMap<Run, number>()
+export const recordWinners = (run: Run): void => {
+  run.extras.wonSeq = run.seq
+}
 
-export const recordWinners = (run: Run): void => void wonVisits.set(run, run.seq)
-
-export const forgetWinners = (run: Run): void => void wonVisits.delete(run)
+export const forgetWinners = (run: Run): void => {
+  if (run.extrasIfAny !== undefined) run.extrasIfAny.wonSeq = undefined
+}
 
 /** Returns the warning to log if a limit ends the state's work now, or `undefined` if no winner would be discarded. */
 export const warningIfWon = (run: Run): Effect.Effect<void> | undefined =>
-  wonVisits.get(run) === run.seq
+  run.extrasIfAny?.wonSeq === run.seq
     ? Effect.map(
         Effect.logWarning(
           `Run '${run.id}' of workflow '${run.workflow}' discards the winner of a join in state '${run.state}', because a time limit expired while the losers were being stopped and undone. To keep it, limit each branch instead, or use \`within\``

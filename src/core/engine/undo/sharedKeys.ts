@@ -6,9 +6,6 @@ import { builtInInfoOf } from "../../graph/guardProtocol.ts"
 import { hasTrait } from "../../graph/policyTraits.ts"
 import type { Run } from "../model.ts"
 
-/** The generation with which each child began its current state. The catch of its parent's previous call had that key. */
-const firstGenerations = /* @__PURE__ */ new WeakMap<Run, { readonly seq: number; readonly generation: number }>()
-
 export const mayShareKey = (run: Run, generation: number): boolean => {
   const { policies } = run.node
   const outer = policies.slice(policies.findIndex((policy) => policy._tag === "compensate" && policy.unfinished) + 1)
@@ -17,6 +14,7 @@ export const mayShareKey = (run: Run, generation: number): boolean => {
   if (firstCatch < 0) return false
   if (outer.slice(firstCatch).some(({ _tag }) => _tag === "retry")) return generation > 1
   if (!run.keys.sharesGenerations) return false
-  if (firstGenerations.get(run)?.seq !== run.seq) firstGenerations.set(run, { seq: run.seq, generation })
-  return generation > 1 && generation === firstGenerations.get(run)?.generation
+  const { extras } = run
+  if (extras.firstGeneration?.seq !== run.seq) extras.firstGeneration = { seq: run.seq, generation }
+  return generation > 1 && generation === extras.firstGeneration.generation
 }

@@ -21,7 +21,7 @@ import { readLastFinalVisit } from "../../records/entries.ts"
 import { workflowOf } from "../../records/parts.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
 import type { TimedOutCall } from "./Ancestors.ts"
-import { describeHold } from "./stopRule.ts"
+import { describeStall } from "./stopRule.ts"
 
 /** A join that decides this soon after a timeout causes no warning. */
 const quietStallMillis = 10_000
@@ -57,7 +57,7 @@ export class TimedOutChildren {
     const { host } = this
     if (state === "undoneEarly") this.enqueue({ caller, id, workflow }, child.workflow, child.id)
     if (state !== "stalled" || host.now() - timedOutAt < quietStallMillis) return
-    const message = `Run '${id}' of workflow '${workflow}' is stalled: ${describeHold(parent)}`
+    const message = `Run '${id}' of workflow '${workflow}' is stalled: ${describeStall(parent)}`
     host.fork(warnOnce(host.journal, `stalled by ${parent.workflow}`, message) ?? Effect.void)
   }
 
