@@ -6,7 +6,7 @@ import { Array, Effect, Equal } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { openStatuses } from "../../core/base/status.ts"
 import { isDoneByWork } from "../encoding/storedBranches.ts"
-import { isEncoded } from "../journal/encodedJournal.ts"
+import { findEncodedValue } from "../journal/encodedText.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
 import { workflowOf } from "../records/parts.ts"
@@ -78,7 +78,7 @@ interface ChildFindings {
   readonly missingMigration: Error | undefined
 }
 
-const encodedDataProblem = "its data is encoded, and the CLI cannot decode it"
+const encodedDataProblem = "its data is encoded, and the CLI needs `--codec` to decode it"
 
 const exportHandlersAdvice = "export the result of `implement` from the module"
 
@@ -104,7 +104,7 @@ class RunsCheck {
         void list.push({ workflow, id, version, state: visit.place, problem, ...more })
       const deployed = findWorkflowFor(this.served, workflow, version)
       if (deployed === undefined) return report(this.stranded, `the module exports no workflow '${workflow}'`)
-      if (isEncoded(run.input) || isEncoded(visit.payload)) return report(this.notLookedAt, encodedDataProblem)
+      if (findEncodedValue(run) !== undefined) return report(this.notLookedAt, encodedDataProblem)
       const steps = yield* this.stepsOf(run)
       const { perhaps, taken } = yield* this.readBranchSignals(run)
       const obstacle = deployed.dryRun.findObstacle(run, steps, taken)
@@ -203,7 +203,7 @@ class RunsCheck {
     // A rollback skips a child that ended in a `final` exit. It decodes any other child, even one with no steps to
     // undo.
     if (deployed.graph.places.some(({ final, name }) => final && name === run.visit.place)) return undefined
-    if (isEncoded(run.input) || isEncoded(run.visit.payload)) return childProblem(encodedDataProblem)
+    if (findEncodedValue(run) !== undefined) return childProblem(encodedDataProblem)
     const obstacle = deployed.dryRun.findObstacle(run, steps)
     if (obstacle !== undefined) return childProblem(describeDecodeError(obstacle.error), true)
     return deployed.specs === undefined && needsOwnCompensation(steps) ? childProblem(exportHandlersAdvice) : undefined

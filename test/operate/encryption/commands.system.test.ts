@@ -137,9 +137,9 @@ it.each(["SQLite", "PostgreSQL"])(
 it("without it, a command either takes effect and exits with 0, or changes nothing and names the flag", async () => {
   const { cli, reaches } = await service("PostgreSQL", situations)
   for (const [id, [situation, line, expected, , status]] of Object.entries(commands)) {
-    const { code, stderr } = await cli(`runs ${line.replace("ID", id)}`)
+    const { code, stderr, stdout } = await cli(`runs ${line.replace("ID", id)}`)
     expect
-      .soft([code === 0, stderr.includes("`--codec")], `${line}: ${stderr}`)
+      .soft([code === 0, (stdout + stderr).includes("`--codec")], `${line}: ${stderr}`)
       .toEqual([expected !== "fails", expected !== "works"])
     if (status !== undefined) await reaches(id, code === 0 ? status : statuses[situation])
   }
