@@ -1,6 +1,7 @@
 /** Watches the calls of a user's function, without changing how the engine treats that function or its results. */
 import { type EffectGenerator, isEffect, isGenerator } from "../core/engine/handlerResult.ts"
 import { isPromise } from "../core/engine/userCode/PromiseAwaiter.ts"
+import { originalFunctions } from "../core/engine/userCode/sourceAnalysis.ts"
 import type { AnyEffect } from "../core/graph/HandlerSpec.ts"
 import type { AnyFunction } from "../core/types/Result.ts"
 import { onceFunctions } from "../durable/worker/once/recoverAfterCrash.ts"
@@ -25,6 +26,7 @@ export const intercept = (original: AnyFunction, watch: () => CallWatcher): AnyF
       }
     }
   })
+  originalFunctions.set(proxy, original)
   if (onceFunctions.has(original)) onceFunctions.add(proxy)
   return proxy
 }

@@ -37,8 +37,13 @@ export const onlyDestructuresSecondParameter = (guard: object): boolean => {
   return guardHead.test(source) && !hiddenUse.test(source)
 }
 
+/** The function behind each of the test kit's proxies. A Proxy has no source, so a test would differ from production. */
+export const originalFunctions: WeakMap<object, object> = /* @__PURE__ */ new WeakMap()
+
+const sourceOf = (f: object): string => Function.prototype.toString.call(originalFunctions.get(f) ?? f)
+
 export const analyzeContextUsage = (f: object): ContextUsage => {
-  const source = Function.prototype.toString.call(f)
+  const source = sourceOf(f)
   const isGenerator = Object.prototype.toString.call(f) === "[object GeneratorFunction]"
   const isHidden = hiddenUse.test(source)
   const head = isHidden ? undefined : destructuringHead.exec(source)?.[0]
@@ -83,7 +88,7 @@ export const fieldsRead = (f: AnyFunction, property: string): ReadonlyArray<stri
   // No property is called `*`, so this is true only if the function may read anything, for example by passing its
   // context on.
   if (mayRead("*")) return undefined
-  const source = Function.prototype.toString.call(f)
+  const source = sourceOf(f)
   const head = destructuringHead.exec(source)?.[0] ?? ""
   const [, pattern] = new RegExp(`\\b${property}\\s*:\\s*(.*)`, "s").exec(head) ?? []
   if (pattern?.startsWith("{")) return pattern.match(/[\w$]+/g) ?? []
