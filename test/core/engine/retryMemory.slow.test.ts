@@ -94,6 +94,8 @@ const retries: Record<string, (Dial: Dial, retry: Retry) => Effect.Effect<unknow
     Link.implement({ Dial: Dial.retry(retry) }, { hold: { Dial: { until: [] } } }).run(),
   "with a journal": (Dial, retry) => runDurably(Dial.retry(retry)),
   "as a whole run": (Dial, retry) => Effect.retry(Link.implement({ Dial }).run(), retry),
+  "as a whole run with its Layer": (Dial, retry) =>
+    Effect.retry(Effect.provide(Link.run(undefined), Workflow.layer(infallible(Dial))), retry),
   "as a whole forked run": (Dial, retry) =>
     Effect.retry(
       Effect.scoped(Effect.flatMap(Link.implement({ Dial }).fork(), (run) => Effect.flatten(run.await))),
