@@ -1,5 +1,6 @@
 /** Watches the calls of a user's function, without changing how the engine treats that function or its results. */
-import { type EffectGenerator, isEffect, isGenerator } from "../core/engine/handlerResult.ts"
+import { Function } from "effect"
+import { type EffectGenerator, isEffect, isGenerator, tapEffect } from "../core/engine/handlerResult.ts"
 import { isPromise } from "../core/engine/userCode/PromiseAwaiter.ts"
 import { originalFunctions } from "../core/engine/userCode/sourceAnalysis.ts"
 import type { AnyEffect } from "../core/graph/HandlerSpec.ts"
@@ -8,9 +9,11 @@ import { onceFunctions } from "../durable/worker/once/recoverAfterCrash.ts"
 
 interface CallWatcher {
   /** Wraps the Effect that the function returns, or each Effect that it yields. */
-  readonly wrapEffect: (effect: AnyEffect) => AnyEffect
-  readonly onPromise: (promise: Promise<unknown>) => void
+  readonly wrapEffect?: (effect: AnyEffect) => AnyEffect
+  readonly onPromise?: (promise: Promise<unknown>) => void
   readonly onThrow?: (error: unknown) => void
+  /** Receives the value with which the call succeeds. */
+  readonly onValue?: (value: unknown) => void
 }
 
 /** Calls `watch` at the start of each call. Unlike a wrapper, the Proxy still looks like an async or generator function. */
@@ -26,26 +29,35 @@ export const intercept = (original: AnyFunction, watch: () => CallWatcher): AnyF
       }
     }
   })
-  originalFunctions.set(proxy, original)
+  originalFunctions.set(proxy, originalFunctions.get(original) ?? original)
   if (onceFunctions.has(original)) onceFunctions.add(proxy)
   return proxy
 }
 
 const watchResult = (result: unknown, watcher: CallWatcher): unknown => {
-  if (isEffect(result)) return watcher.wrapEffect(result)
+  const { onPromise, onValue, wrapEffect = Function.identity } = watcher
+  if (isEffect(result)) return wrapEffect(onValue ? tapEffect(result, onValue) : result)
   if (isGenerator(result)) return watchGenerator(result, watcher)
-  if (!isPromise(result)) return result
+  if (!isPromise(result)) {
+    onValue?.(result)
+    return result
+  }
   // Convert a thenable only once, because a query builder runs its query on every call of `then`.
   const promise = Promise.resolve(result)
-  watcher.onPromise(promise)
+  onPromise?.(promise)
+  if (onValue) promise.then(onValue, Function.constVoid)
   return promise
 }
 
-function* watchGenerator(generator: EffectGenerator, { onThrow, wrapEffect }: CallWatcher): EffectGenerator {
+function* watchGenerator(
+  generator: EffectGenerator,
+  { onThrow, onValue, wrapEffect = Function.identity }: CallWatcher
+): EffectGenerator {
   try {
     let next = generator.next()
     // Untyped code can yield anything, which the engine reports.
     while (!next.done) next = generator.next(yield isEffect(next.value) ? wrapEffect(next.value) : next.value)
+    onValue?.(next.value)
     return next.value
   } catch (error) {
     onThrow?.(error)

@@ -2,25 +2,21 @@
  * To the engine, an `expect` that fails inside a stub is an ordinary failure. A catch, a retry or a join may absorb it,
  * and the test would then pass in silence.
  */
-import { Cause, Context, Effect, Exit, Fiber, Predicate } from "effect"
+import { Cause, Effect, Exit, Predicate } from "effect"
 import { formatErrorLine } from "../core/base/formatErrorLine.ts"
-import { logWith } from "../core/engine/warnOnce.ts"
 import type { AnyFunction } from "../core/types/Result.ts"
 import { intercept } from "./intercept.ts"
-import { CollectedWarnings, logWarnings } from "./warnings.ts"
+import { currentWarner } from "./warnings.ts"
 
 /** `subject` names what the stub replaces, as in `state 'Charge'`. */
 export const warnOfFailedAssertions = (stub: AnyFunction, subject: string): AnyFunction =>
   intercept(stub, () => {
-    const services = Fiber.getCurrent()?.context ?? Context.empty()
+    const warn = currentWarner()
     const onThrow = (error: unknown): void => {
       const assertion = findAssertion(error)
       if (assertion === undefined) return
       const warning = `An assertion failed inside the stub of ${subject}, which by itself does not fail the test. Record the value in the stub, and assert after the run. ${formatErrorLine(assertion)}`
-      const collected = Context.get(services, CollectedWarnings)
-      // `Testing.layer` also works outside `Testing.run`.
-      if (collected === undefined) logWith(services, logWarnings([warning]))
-      else collected.add(warning)
+      warn(warning)
     }
     const onExit = (exit: Exit.Exit<unknown, unknown>): undefined => {
       if (Exit.isFailure(exit)) onThrow(Cause.squash(exit.cause))
