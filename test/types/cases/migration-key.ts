@@ -12,3 +12,5 @@ Durable.migrate(BillV1, Bill, { cells }) // expect: "'totl' is not a store key"
 Durable.migrate(BillV1, Bill, { ...(Math.random() < 1 && { cells }) })
 // @ts-expect-error A flag chooses the section.
 Durable.migrate(BillV1, Bill, { cells: Math.random() < 1 ? { totl: () => 1 } : {} })
+
+export const generic = <Cells extends { total: () => number }>(cells: Cells) => Durable.migrate(BillV1, Bill, { cells })
