@@ -2,7 +2,8 @@
  * Deep-copies a crash test's ledger, and records the parts whose content cannot be seen. We cannot use
  * `structuredClone`, because it rejects functions, and under Jest it returns Maps that `Equal` does not recognise.
  */
-import { Effect, Equal, Exit, Option, Predicate, Result } from "effect"
+import { Chunk, Effect, Equal, Exit, HashMap, Option, Predicate, Result } from "effect"
+import { deepCopy } from "../core/base/deepCopy.ts"
 import { isError } from "../core/base/formatErrorLine.ts"
 import { isDate, isMap, isSet, localPrototypeOf } from "../core/base/realms.ts"
 
@@ -19,8 +20,9 @@ export class LedgerCopier {
   }
 
   copy(value: unknown): unknown {
-    if (Option.isOption(value)) return Option.map(value, (item) => this.copy(item))
-    if (!Predicate.isObjectOrArray(value) || Equal.isEqual(value) || Effect.isEffect(value)) return value
+    if (Option.isOption(value)) return Option.map(value, (item) => this.copyOrWarn(item))
+    if (!Predicate.isObjectOrArray(value)) return value
+    if (Equal.isEqual(value) || Effect.isEffect(value)) return copyContainer(value)
     if (this.copies.has(value)) return this.copies.get(value)
     if (isMap(value))
       return [...value].reduce<Map<unknown, unknown>>(
@@ -33,6 +35,14 @@ export class LedgerCopier {
     // Make a local Date, because `Equal` considers any two Dates from another realm, such as Jest's sandbox, to be equal.
     if (localPrototypeOf(value) === Date.prototype && isDate(value)) return new Date(value)
     return this.copyObject(value)
+  }
+
+  /** An Option tells something even if its content cannot be seen, so that content is no reason to reject the test. */
+  private copyOrWarn(value: unknown): unknown {
+    const { length } = this.unreadable
+    const copy = this.copy(value)
+    this.opaque.push(...this.unreadable.splice(length))
+    return copy
   }
 
   private copyObject(value: object): unknown {
@@ -92,6 +102,15 @@ export class LedgerCopier {
     this.copies.set(original, empty)
     return empty
   }
+}
+
+/** An immutable container can hold mutable data. Instances in it are kept, because their methods may need private fields. */
+const copyContainer = (value: object): unknown => {
+  const copy = (item: unknown): unknown => deepCopy(item, copyContainer)
+  if (Result.isResult(value)) return Result.map(value, copy)
+  if (Exit.isExit(value)) return Exit.map(value, copy)
+  if (Chunk.isChunk(value)) return Chunk.map(value, copy)
+  return HashMap.isHashMap(value) ? HashMap.map(value, copy) : value
 }
 
 type Getter = () => unknown

@@ -1,5 +1,5 @@
 /** What a crash test's `effects` may return, and what the test shares between its runs. */
-import { Context, Effect, HashMap, Layer, MutableHashMap, Option, Ref, Schema } from "effect"
+import { Chunk, Context, Effect, Exit, HashMap, Layer, MutableHashMap, Option, Ref, Result, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Guard from "sluice/guard"
 import * as Testing from "sluice/testing"
@@ -53,6 +53,10 @@ const visible: Record<string, Holder> = {
   "a Map": (entries) => new Map([["Ada", entries]]),
   "a Ref": Ref.makeUnsafe,
   "an Option": Option.some,
+  "a Result": Result.succeed,
+  "an Exit": Exit.succeed,
+  "a Chunk": Chunk.of,
+  "a HashMap": (entries) => HashMap.make(["Ada", entries]),
   "a MutableHashMap": (entries) => MutableHashMap.make(["Ada", entries]),
   "a fake with a public ledger": (entries) => ({ entries, count: () => entries.length }),
   "a class with a getter": (entries) => new WithGetter(entries)
@@ -61,6 +65,7 @@ const visible: Record<string, Holder> = {
 const hidden: Record<string, Holder> = {
   "a private field": (entries) => new WithMethod(entries),
   "a nested private field": (entries) => ({ banks: [new WithMethod(entries)] }),
+  "an Option of an instance without fields": () => Option.some(new (class Receipt {})()),
   "a closure": (entries) => ({ isDown: false, count: () => entries.length }),
   "an Effect that has not run": (entries) => ({ count: Effect.sync(() => entries.length) }),
   "a WeakMap": (entries) => new WeakMap([[Pay, entries]])
