@@ -62,38 +62,50 @@ export interface Choices {
 }
 
 /**
- * Tests and bug reports refer to small seeds, whose scenarios must not change. So only seeds from here on use `.undo`
- * by default.
+ * Tests and bug reports refer to small seeds, whose scenarios must not change. So only seeds from here on may use
+ * `.undo` without `--durable`.
  */
 const firstSeedWithUndo = 1_000_000
 
-/**
- * Only seeds from here on use shared rates and skipped signals, so that the scenarios of smaller seeds do not change.
- */
+/** Only seeds from here on use `Guard.sharedRate`, and with `--forward` or `--durable` also `skipSignal`. */
 export const firstSeedWithBacklog = 2_000_000
 
 /** Only seeds from here on use `Join.allSettled({ until })` and `since: "first"`. */
 export const firstSeedWithUntil = 1_000_000_000
 
-/** Only seeds from here on use shipments and poison runs, or replace their crashes with clean shutdowns. */
+/**
+ * Only seeds from here on use shipments that cannot be undone and poison runs, or replace their crashes with clean
+ * shutdowns.
+ */
 const firstSeedWithStops = 1_100_000_000
 
-/** Only seeds from here on may become one of the small programs of shops.ts. */
+/**
+ * Seeds from here on turn about a third of the `--durable` scenarios into the small programs of shops.ts: batches that
+ * charge and ship, and billing runs. `--without shop` leaves them out.
+ */
 const firstSeedWithShops = 1_700_000_000
 
-/** Only seeds from here on use timedShops.ts, taughtForms.ts and load.ts, and only with `durable`. */
+/**
+ * Seeds from here on add to `--durable` the other forms that the guide teaches (timedShops.ts and taughtForms.ts):
+ * activities, guards, policies on a child's branch, splits that mix children with functions, and timers that end a
+ * state's work. They also add full workers, and a journal whose writes or answers take up to 45 seconds (load.ts).
+ * `--without stalls` keeps the journal fast.
+ */
 export const firstSeedWithStalls = 2_300_000_000
 
 /** Only seeds from here on call `retry` with `now`. */
 export const firstSeedWithEarlyRetries = 2_900_000_000
 
-/** Only seeds from here on use `Durable.group`. */
+/** Seeds from here on put the workflows of half the scenarios in a `Durable.group`. */
 export const firstSeedWithGroups = 3_500_000_000
 
-/** Only seeds from here on aim kills at undos, and only with `durable`. */
+/** Seeds from here on aim kills at the undos of `--durable` scenarios. `--without killsInUndos` leaves them out. */
 export const firstSeedWithKillsInUndos = 4_100_000_000
 
-/** Only seeds from here on block races by an outage of refunds, and only with `durable`. Random seeds begin here. */
+/**
+ * Seeds from here on turn some `--durable` scenarios into races of children that block on a loser's refund, and are
+ * retried. `--without refundOutages` leaves them out. Random seeds begin here.
+ */
 export const firstSeedWithRefundOutages = 4_700_000_000
 
 export const generate = (seed: number, choices: Choices = {}): Life => {
