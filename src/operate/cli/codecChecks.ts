@@ -18,12 +18,12 @@ import type { JournalEffect } from "../../durable/records/declareRecord.ts"
 /** For a journal that was opened without a codec. Warns once if a write adds plain text to encoded data. */
 export const warningOfPlainText = (journal: Journal): Effect.Effect<Journal> => {
   const findNewest = cachedByWorkflow(journal)
-  let isFirstWrite = true
+  let hasCheckedAction = false
   return checkingWrites(journal, ({ findRun, hasPayload, workflow }) =>
     Effect.gen(function* () {
       // A bulk action on a plain journal should not have to read each of its runs again.
-      if (!isFirstWrite && !hasPayload) return undefined
-      isFirstWrite = false
+      if (hasCheckedAction && !hasPayload) return undefined
+      hasCheckedAction ||= !hasPayload
       const run = yield* findRun
       const sample =
         (run && toSample(run)) ?? (yield* findNewest(workflow ?? run?.workflow)) ?? (yield* findNewest(undefined))
@@ -78,9 +78,11 @@ const checkingWrites = (
   // The dashboard's requests do not inherit the command's console.
   Console.consoleWith((console) => {
     const printed = new Set<string>()
-    const checked = <A>(write: Write, writing: JournalEffect<A>): JournalEffect<A> =>
+    const checked = <A>(write: Write, writing: JournalEffect<A>, isStored: (result: A) => boolean): JournalEffect<A> =>
       Effect.zipWith(check(write), writing, (warning, result) => {
         if (warning === undefined || printed.has(warning)) return result
+        // A false alarm would make the operator replace a secret that was never exposed.
+        if (write.hasPayload && !isStored(result)) return result
         printed.add(warning)
         console.error(`warning: ${escapeControlChars(warning)}`)
         return result
@@ -90,12 +92,14 @@ const checkingWrites = (
       create: (run) =>
         checked(
           { workflow: run.workflow, findRun: Effect.undefined, hasPayload: !isEncoded(run.payload) },
-          journal.create(run)
+          journal.create(run),
+          ({ isNew }) => isNew
         ),
       send: (run, message) =>
         checked(
           { findRun: stored.find(run.workflow, run.id, true), hasPayload: isSignal(message) },
-          journal.send(run, message)
+          journal.send(run, message),
+          ({ _tag }) => _tag === "Sent" || _tag === "Known"
         ),
       revise: (change, from) =>
         checked(
@@ -103,7 +107,8 @@ const checkingWrites = (
             findRun: findByKey(stored, change.run),
             hasPayload: change.next !== undefined && !isEncoded(change.next.payload)
           },
-          journal.revise(change, from)
+          journal.revise(change, from),
+          (isRevised) => isRevised
         )
     }
     return Effect.succeed(inheritFeatureMarkers(journal, wrapper))

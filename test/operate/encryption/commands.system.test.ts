@@ -303,3 +303,12 @@ it("a bulk action changes the runs that it can read, names the others, and exits
     stderr: expect.stringMatching(/Skipped run '0'.*--codec/)
   })
 })
+
+it("a command whose payload is refused does not claim to have stored it", async () => {
+  const { cli, plainText } = await service("PostgreSQL", ["done"])
+  for (const line of ['start orders.ts --id 0 --input "qq_again"', 'signal 0 Tell "qq_late"'])
+    expect
+      .soft(await cli(`runs ${line}`), line)
+      .toMatchObject({ code: 1, stderr: expect.not.stringContaining("has stored") })
+  expect(await plainText()).toEqual([])
+})
