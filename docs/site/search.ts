@@ -62,7 +62,7 @@ const tokenize = (text: string, field?: string): Array<string> => {
 /** Prefers the pages that teach to those that list details. */
 const boostDocument = (id: string, term: string): number => {
   if (
-    /\/(architecture|benchmarks|compile-time-checks|contributing|deprecated|formats|rare-cases|upgrading[^/]*)\.html/.test(
+    /\/(architecture|benchmarks|compile-time-checks|contributing|deprecated|formats|rare-cases|releasing|upgrading[^/]*)\.html/.test(
       id
     )
   )
