@@ -31,7 +31,7 @@ const makeRepository = () => {
   const release = (at = "", action = "true") => {
     write(".cache/calls", "")
     const env = { ...process.env, AT: at, DO: action, PATH: `${cwd}/bin:${process.env.PATH}` }
-    const { status, stdout } = spawnSync(".ci/release", { ...limited, cwd, env, encoding: "utf8" })
+    const { status, stdout } = spawnSync(join(cwd, ".ci/release"), { ...limited, cwd, env, encoding: "utf8" })
     return { status, stdout, calls: readFileSync(join(cwd, ".cache/calls"), "utf8").split("\n").slice(2, -1) }
   }
   return { commit, release }

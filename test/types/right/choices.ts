@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import * as z from "zod"
 
-declare const flag: boolean
+const flag = Date.now() > 0
 
 export class Post extends Workflow.define("Post")
   .signal("Publish")

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as z from "zod"
 
-declare const flag: boolean
+const flag = Date.now() > 0
 
 export class Sum extends Workflow.durable("Sum", { timeout: "1 day" })
   .state("Add", z.number(), ["Done"])
@@ -55,7 +55,7 @@ Sum.split("Add", { price: () => 10, ...(flag && { premium: () => 2 }) })
 export const genericStore = <A>(schema: z.ZodType<A>, first: A) => {
   Workflow.define("Cart").store({ it: schema }, { it: first })
 }
-declare const settings: { limit?: number }
+const settings: { limit?: number } = {}
 Workflow.define("Cart").store({ limit: z.number() }, settings)
 Workflow.define("Cart").store({ coupon: z.string().optional() }, { coupon: undefined })
 
@@ -90,7 +90,7 @@ export class Bill extends Workflow.define("Bill", { version: 2 })
 // Several migrations may share their functions, so one version may lack a key.
 const toCents = ({ value }: { value: number }) => value * 100
 const cells = { total: toCents, tip: toCents, fee: toCents, 7: toCents }
-declare const computed: string
+const computed: string = "total"
 Durable.migrate(BillV1, Bill, { cells, signals: { Pay: ({ payload }) => payload * 100, Tip: () => 0, Fee: () => 0 } })
 Durable.migrate(BillV1, Bill, { cells: { [computed]: () => 0 }, signals: { [computed]: () => 0 } })
 Durable.migrate(BillV1, Bill, { ...(flag && { cells }) })
