@@ -17,6 +17,9 @@ it.live.each([
   "saved runs that were killed after a decision keep it, and finish their refunds (database: %s)",
   ([, copy]) =>
     Effect.gen(function* () {
+      // Test files share this module, and an earlier one may have left the service hanging.
+      service.isLeaving = false
+      service.down.clear()
       service.requests = []
       const waiting = Effect.forEach(states, (id) => Durable.wait(Sale, id))
       const outcomes = yield* Effect.provide(waiting, Layer.provide(sales, yield* copy))
