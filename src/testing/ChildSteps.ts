@@ -4,6 +4,7 @@
  */
 import { Array, Context, Effect, Exit, type Fiber } from "effect"
 import type { WorkflowParts } from "../core/builder/Implementation.ts"
+import type { AnyEffect } from "../core/graph/HandlerSpec.ts"
 import { intercept } from "./intercept.ts"
 import { wrapSteps } from "./recordSteps.ts"
 
@@ -41,8 +42,7 @@ export class ChildSteps {
       return intercept(handler, () => {
         const point: ChildPoint = { step, isFirstCall: calls++ === 0, isAtWait: true }
         return {
-          wrapEffect: (effect) =>
-            Exit.isExit(effect) ? effect : Effect.provideService(effect, CurrentStep, { next: point }),
+          wrapEffect: (effect) => (Exit.isExit(effect) ? effect : withinStep(effect, point)),
           onPromise: (promise) => {
             this.promises.push(promise)
             this.asyncPoints.push(point)
@@ -59,6 +59,17 @@ export class ChildSteps {
     return point?.step
   }
 }
+
+/** `Effect.provideService` would restore the whole context, and so revert a yielded `Effect.updateServiceScoped`. */
+const withinStep = (effect: AnyEffect, next: ChildPoint): AnyEffect =>
+  Effect.withFiber((fiber) => {
+    const outer = fiber.getRef(CurrentStep)
+    const work = Effect.suspend(() => {
+      fiber.setContext(Context.add(fiber.context, CurrentStep, { next }))
+      return effect
+    })
+    return Effect.onExitPrimitive(work, () => void fiber.setContext(Context.add(fiber.context, CurrentStep, outer)))
+  })
 
 const takePoint = (fiber: Fiber.Fiber<unknown, unknown>): ChildPoint | undefined => {
   const current = fiber.getRef(CurrentStep)

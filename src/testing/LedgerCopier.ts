@@ -37,7 +37,7 @@ export class LedgerCopier {
     return this.copyObject(value)
   }
 
-  /** An Option tells something even if its content cannot be seen, so that content is no reason to reject the test. */
+  /** An Option or a getter's owner tells something even if this value cannot be seen, so we don't reject the test. */
   private copyOrWarn(value: unknown): unknown {
     const { length } = this.unreadable
     const copy = this.copy(value)
@@ -64,7 +64,7 @@ export class LedgerCopier {
       if (Object.hasOwn(clone, key)) continue
       const item = Result.getOrUndefined(Result.try(() => get.call(value)))
       const isData = !isBehaviour(item) && !Predicate.isPromiseLike(item)
-      Object.defineProperty(clone, key, { value: isData ? this.copy(item) : undefined })
+      Object.defineProperty(clone, key, { value: isData ? this.copyOrWarn(item) : undefined })
     }
     this.checkVisibility(
       clone,

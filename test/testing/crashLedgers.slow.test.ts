@@ -46,6 +46,14 @@ class WithMethod {
   }
 }
 
+class WithReceipt {
+  static readonly receipt = new (class Receipt {})()
+  readonly cents = 40
+  get receipt() {
+    return WithReceipt.receipt
+  }
+}
+
 type Holder = (entries: Array<number>) => unknown
 
 const visible: Record<string, Holder> = {
@@ -66,6 +74,7 @@ const hidden: Record<string, Holder> = {
   "a private field": (entries) => new WithMethod(entries),
   "a nested private field": (entries) => ({ banks: [new WithMethod(entries)] }),
   "an Option of an instance without fields": () => Option.some(new (class Receipt {})()),
+  "a getter of an instance without fields": () => new WithReceipt(),
   "a closure": (entries) => ({ isDown: false, count: () => entries.length }),
   "an Effect that has not run": (entries) => ({ count: Effect.sync(() => entries.length) }),
   "a WeakMap": (entries) => new WeakMap([[Pay, entries]])

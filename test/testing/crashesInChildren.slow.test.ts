@@ -1,5 +1,5 @@
 /** A crash test also crashes inside the steps of the durable workflows in its `process`. */
-import { Effect, Schema } from "effect"
+import { Context, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
@@ -118,4 +118,17 @@ it("the engine still reads the source of a watched function, on which blocking a
   const handler = ({ item }: { item: number }) => item
   const watched = intercept(handler, () => ({ wrapEffect: (effect) => effect, onPromise() {} }))
   expect(["item", "run"].map(analyzeContextUsage(watched).mayRead)).toEqual([true, false])
+})
+
+it("a service that a child's generator updates keeps its value for the rest of the step", async () => {
+  const Tenant = Context.Reference("Tenant", { defaultValue: () => "nobody" })
+  const child = Child.implement({
+    *Pay({ to }) {
+      yield* Effect.updateServiceScoped(Tenant, () => "acme")
+      ledger.add(yield* Tenant)
+      return to.Paid()
+    }
+  })
+  const test = Testing.crashes(parent, 1, { ...options, process: Durable.layer(child) })
+  expect(await verdictOf(test, (tenants) => tenants.has("acme"))).toBe("passes")
 })
