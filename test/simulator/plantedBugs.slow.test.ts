@@ -1,6 +1,7 @@
 /** Plants bugs in scenarios that otherwise pass, to show that no excuse of an oracle hides them. */
 import { Effect } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
+import { UndoReasons } from "../../src/durable/worker/writing/UndoReasons.ts"
 import { Auditor } from "./Auditor.ts"
 import type { Life, Step } from "./life/Life.ts"
 import { Timeouts } from "./oracle/Timeouts.ts"
@@ -274,6 +275,52 @@ it.each<[string, Life, () => unknown, string]>([
     ),
     changeLimits("attempt", 60_000),
     "work starts after its branch's timeout"
+  ],
+  [
+    "a child that ships after its branch's timeout, which restarted because a sibling had not been created",
+    activities(
+      { child, eachTimeout: "attempt", join: "allSettled" },
+      {
+        lag: 5,
+        grace: 100,
+        group: true,
+        faults: [{ step: "S0a", how: "slow", times: 99 }],
+        events: [
+          { act: "stop", step: "S0a", down: 100_000 },
+          { act: "slowAnswer", step: "S0" }
+        ]
+      }
+    ),
+    changeLimits("attempt", 60_000),
+    "work starts after its branch's timeout"
+  ],
+  [
+    "a date that expires early, in the step after a crash",
+    {
+      forward: "retry",
+      durable: true,
+      steps: [{ id: "S0" }, { ...charge, id: "S1", timeout: "date", catch: "next" }],
+      events: [{ act: "kill", step: "S0", on: "pay" }]
+    },
+    changeLimits("date", 150),
+    "a punctual answer does not count"
+  ],
+  [
+    "a race that forgets its losers when a refund blocks it",
+    activities(
+      { child, join: "any", concurrency: 1, eachTimeout: "all" },
+      {
+        faults: [
+          { step: "S0", part: 0, how: "after", times: 99 },
+          { step: "S0", part: 0, refund: true, times: 99 }
+        ]
+      }
+    ),
+    () =>
+      vi.spyOn(UndoReasons.prototype, "dropExceptLosers").mockImplementation(function (this: UndoReasons) {
+        this.drop()
+      }),
+    "a retry calls the loser of a race again"
   ],
   [
     "a wrong winner of a race that began after a slow write",

@@ -220,5 +220,8 @@ export class Timeouts {
   }
 }
 
-const whyUnloaded = ({ run }: Execution): Excuse =>
-  run.reloadTimes.some((at) => at > run.enteredAt) && "the run was parked or recovered in this step"
+/** If a process crashed before the run's first write, only its requests show that it had executed the run. */
+const whyUnloaded = ({ record, run }: Execution): Excuse =>
+  (run.reloadTimes.some((at) => at > run.enteredAt) ||
+    record.charges().some(({ from }) => from < (run.loaded?.at ?? 0))) &&
+  "the run was parked or recovered in this step"

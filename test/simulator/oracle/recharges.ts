@@ -64,6 +64,12 @@ const hasLostRace = ({ runs, world }: Business, earlier: Payment, later: Payment
   return blocks.length > 0 && blocks.every(({ at, reason }) => decidedAt < at && reason?.includes("CompensationFailed"))
 }
 
+/** A `Halt` discards the winners too. If its undo blocks the order, the signal is dropped, and the whole race starts over. */
+const wasBlockedAtHalt = ({ runs }: Business, earlier: Payment, later: Payment): boolean =>
+  (runs.find(earlier.runId!)?.parent?.statuses ?? []).some(
+    ({ at, reason }) => earlier.at <= at && at <= later.at && reason?.includes("at signal 'Halt': CompensationFailed")
+  )
+
 export const judgeRecharges = (business: Business, order: Order): void => {
   const { bank, world } = business
   const latest = new Map<string, Payment>()
@@ -72,7 +78,12 @@ export const judgeRecharges = (business: Business, order: Order): void => {
     latest.set(payment.id, payment)
     if (earlier?.refundedAt === undefined) continue
     world.cases.admit("Charges after a refund", undefined, payment.receipt)
-    if (hasLostRace(business, earlier, payment)) world.violate("a retry calls the loser of a race again", payment.id)
+    if (hasLostRace(business, earlier, payment))
+      world.violateUnlessLimit(
+        wasBlockedAtHalt(business, earlier, payment) && "a retry restarts work that a signal had ended",
+        "a retry calls the loser of a race again",
+        payment.id
+      )
     if (!isCalledFor(business, earlier, payment))
       world.violateUnlessLimit(
         stepIn(world.life, framesOf(payment.id).at(-1)!.step)?.join === "within" &&

@@ -288,6 +288,23 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a retry restarts work that a signal had ended",
+    {
+      forward: "retry",
+      durable: true,
+      steps: [
+        {
+          id: "S0",
+          kind: "split",
+          child: { steps: [{ id: "S0a", undo: true, byKey: true }, { id: "S0z" }] },
+          join: "any"
+        }
+      ],
+      faults: [{ step: "S0", refund: true, times: 99 }],
+      events: [{ step: "S0z", act: "halt" }]
+    }
+  ],
+  [
     "a signal between the calls of a guarded poll",
     {
       steps: [{ id: "S0" }, { id: "S1", kind: "poll", guard: "delay" }],

@@ -164,6 +164,31 @@ it("a parent warns if a child ships while the state's timeout waits for a siblin
   expect(trace.join("\n")).toMatch(/Run 'o-1' .* has stopped its branches \d+s late, and undoes its child/)
 })
 
+it("a child gives up if a crash before its first write loses the answer, and it is recovered after its timer", async () => {
+  const { trace } = await played({
+    forward: "cancel",
+    slowReads: 3,
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", giveUp: "refuse" }] } }],
+    events: [{ act: "kill", step: "S0a", on: "pay" }]
+  })
+  expect(trace.join("\n")).toContain("o-1/S0:/x/S0a: gives up")
+})
+
+it("branches get their timeouts again if a shutdown comes between recording a child and creating it", async () => {
+  const { trace } = await played({
+    lag: 5,
+    grace: 100,
+    group: true,
+    steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, eachTimeout: "attempt" }],
+    events: [
+      { act: "stop", step: "S0a", down: 100_000 },
+      { act: "slowAnswer", step: "S0" }
+    ]
+  })
+  expect(trace.join("\n")).toContain("o-1 is done")
+  expect(trace.join("\n")).not.toContain("blocked")
+})
+
 it("a quorum that a slow journal holds up counts, although a loser answers after the deadline", async () => {
   const { trace } = await played({
     steps: [{ id: "S0", kind: "split", giveUp: "refuse", undo: true, each: "short", join: "atLeast", async: true }],

@@ -29,6 +29,8 @@ export interface StoredRun {
   readonly calledSince: number
   readonly statuses: Array<Write & { readonly status: string; readonly reason?: string | undefined }>
   readonly messages: Array<StoredMessage>
+  /** The ids of the children that the current state has recorded. Each is recorded before it is created. */
+  childIds: Array<string>
   /** When a process last created or took the run. */
   loaded?: Write
   /** When a process took the run after an earlier execution had written to it. */
@@ -115,6 +117,7 @@ export class StoredRuns {
       calledSince: parent?.enteredAt ?? now,
       statuses: [],
       messages: [],
+      childIds: [],
       reloadTimes: [],
       status: "running",
       deadline,
@@ -124,7 +127,10 @@ export class StoredRuns {
     })
   }
 
-  private apply({ deadline, isFinal, next, run: key, standing, taken = [] }: Change, by: Process | undefined): void {
+  private apply(
+    { deadline, isFinal, next, parts = [], run: key, standing, taken = [] }: Change,
+    by: Process | undefined
+  ): void {
     const { now } = this.world
     const run = this.runs.get(key)
     if (run === undefined) return
@@ -133,7 +139,11 @@ export class StoredRuns {
     run.deadline = deadline ?? run.deadline
     run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
-    if (next !== undefined) run.enteredAt = next.at
+    for (const { kind, name } of parts) if (kind === "run") run.childIds.push(name)
+    if (next !== undefined) {
+      run.enteredAt = next.at
+      run.childIds = []
+    }
     if (standing === undefined || standing.status === run.status) return
     if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) {
       run.reopenedAt = now
