@@ -153,6 +153,44 @@ describe.each(shareOf(Struct.keys(sales(new Bank()))))(
   }
 )
 
+describe.each(
+  shareOf(["no undo", "task with retries", "task with a guard", "join", "call", "outer policies"] as const)
+)("a catch whose transition waits for a signal handler (failed work: %s)", (form) => {
+  const layerOf = (bank: Bank) => {
+    const { apologize, payAndEnd, task } = partsOf(bank)
+    // Without an undo, a shutdown keeps only an error that has no class to lose.
+    const declined = Sale.task("Charge", (context) => Effect.mapError(payAndEnd(context), () => "declined"))
+    const caught = {
+      ...sales(bank),
+      "no undo": declined.catch(apologize),
+      "outer policies": task.undo(bank.refund).catch(apologize).retry(everySecond(1)).timeout("1 minute")
+    }
+    // The forms differ only in their errors and services, and the compiler cannot call `.on` on their union.
+    const Charge = (caught[form] as typeof caught.task).on({
+      Go: ({ stay }) => Effect.as(Effect.sleep("10 seconds"), stay())
+    })
+    return workersOf(bank, Sale.implement({ Charge }))
+  }
+
+  it.live.each([0, 1])("a shutdown repeats only the catch, after %i earlier shutdowns", (earlier) =>
+    play(function* ({ bank }) {
+      yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
+      if (earlier > 0) yield* Effect.scoped(Effect.andThen(boot(layerOf(bank)), untilRequest(bank, "voucher")))
+      const shutDown = yield* boot(layerOf(bank))
+      yield* untilRequest(bank, "voucher", earlier + 1)
+      const charges = bank.timesOf("ada").length
+      yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
+      yield* Effect.delay(shutDown, "5 seconds")
+      yield* boot(layerOf(bank))
+
+      const { status, store } = yield* saleLater
+      expect([status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
+      expect(bank.timesOf("voucher")).toHaveLength(earlier + 2)
+      expect(store).toEqual({ attempts: form === "call" ? 0 : charges, catches: 1 })
+    })
+  )
+})
+
 const releases = (bank: Bank) => {
   const { apologize, done, items, task, voucher } = partsOf(bank)
   const { refund } = bank
