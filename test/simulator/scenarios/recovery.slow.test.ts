@@ -1,11 +1,34 @@
 /** Scenarios about work that is repeated or undone, mostly after a crash or a shutdown. */
-import { expect, it } from "vitest"
+import { Effect } from "effect"
+import { expect, it, onTestFinished, vi } from "vitest"
+import { Auditor } from "../Auditor.ts"
 import type { Life } from "../life/Life.ts"
 import { play } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled } from "./holds.ts"
 
 itHolds({
+  "a shutdown repeats no failed work while its catch's transition waits for a signal handler": {
+    steps: [{ id: "S2", catch: "refuse" }],
+    grace: 100,
+    faults: [{ step: "S2" }],
+    events: [
+      { act: "stop", step: "S2" },
+      { act: "tip", step: "S2" }
+    ],
+    forward: "retry"
+  },
+  "a second shutdown repeats no voucher while its catch's transition waits for a signal handler": {
+    steps: [{ id: "S2", catch: "next", undo: true, byKey: true, voucher: true }, { id: "S3" }],
+    grace: 100,
+    faults: [{ step: "S2", how: "after", times: 99 }],
+    events: [
+      { act: "stop", step: "S2", after: 450 },
+      { act: "tip", step: "S2", after: 1900 },
+      { act: "stop", step: "S2", after: 1900 }
+    ],
+    forward: "retry"
+  },
   "a parent warns if the grace period after a crash makes its timer undo children that had ended": {
     forward: "retry",
     durable: true,
@@ -99,6 +122,36 @@ itHoldsOnceSettled({
       { act: "cancel", step: "S1a", after: 50 }
     ]
   }
+})
+
+it.each([
+  ["may omit a result that a crash lost during a slow read", 6001, {}, undefined],
+  ["must list a result if the crash comes after the slow read", 12_000, {}, "rolled back, and a payment stays"],
+  [
+    "must list a step with `.undo` despite a crash during a slow read",
+    6001,
+    { byKey: true },
+    "rolled back, and a payment stays"
+  ]
+] as const)("a terminated run %s", async (_, after, step, lawIfOmitted) => {
+  const life: Life = {
+    steps: [{ id: "S0", undo: true, async: true, ...step }],
+    events: [
+      { act: "suspend", step: "S0" },
+      { act: "kill", step: "S0", after }
+    ],
+    slowReads: 3,
+    forward: "retry"
+  }
+  const violatedLaw = async () => (await withStorages((storages) => play(life, storages))).violation?.law
+  expect(await violatedLaw()).toBeUndefined()
+
+  const { report } = Auditor.prototype
+  const plantedBug = vi.spyOn(Auditor.prototype, "report").mockImplementation(function (this: Auditor, order) {
+    return Effect.map(report.call(this, order), (found) => found && { ...found, toUndo: [] })
+  })
+  onTestFinished(() => plantedBug.mockRestore())
+  expect(await violatedLaw()).toBe(lawIfOmitted)
 })
 
 it("a process drops a pending journal write once it no longer owns the run", async () => {

@@ -47,6 +47,11 @@ export class Network {
   readonly stalls: Stalls
   /** The periods in which a write, or its answer, was held back. */
   readonly slowWrites: Array<{ readonly from: number; readonly to: number }> = []
+  /** The slow reads that a stopped run had to wait for before it could store its last step. */
+  private readonly slowStops: Array<{ readonly from: number; readonly to: number }> = []
+  /** The runs whose latest commit was rejected because of a cancellation. */
+  private readonly rejectedRuns = new Set<unknown>()
+  private readonly terminatedRuns = new Set<unknown>()
   private reads = 0
   /** The periods in which the journal was slow, locked or unreachable, for one process or for all. */
   private readonly delays: Array<{ readonly from: number; readonly to: number; readonly only: Process | undefined }> =
@@ -62,7 +67,8 @@ export class Network {
   /** If a process died now, anything it learned since this time might be missing from the journal. */
   get unwrittenSince(): number {
     // A write may have been queued behind a slow one, which may itself have been queued.
-    return this.slowWrites.reduceRight(
+    const holdUps = [...this.slowWrites, ...this.slowStops].sort((one, other) => one.from - other.from)
+    return holdUps.reduceRight(
       (since, { from, to }) => (to >= since ? Math.min(since, from - 1000) : since),
       this.isRecovering ? this.outage.from : this.world.now - 1000
     )
@@ -84,7 +90,9 @@ export class Network {
         })
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
-        return writes.has(name) ? this.write(process, name, args[0], call) : this.read(process, call)
+        return writes.has(name)
+          ? this.write(process, name, args[0], call)
+          : this.read(process, call, this.holdsUpStop(name, args[0]))
       }
       return Object.assign(wrapped, member)
     }
@@ -113,6 +121,12 @@ export class Network {
     return this.slowWrites.some(({ to }) => to >= this.world.now)
   }
 
+  /** A run reads its inbox to learn why a commit was rejected, and a terminated run reads `toUndo` to stop its children. */
+  private holdsUpStop(name: string, runs: unknown): boolean {
+    if (name === "inbox") return [runs].flat().some((run) => this.rejectedRuns.has(run))
+    return name === "toUndo" && this.terminatedRuns.has(runs)
+  }
+
   /** A process needs up to a second more to catch up. */
   private delayNews(millis: number, only?: Process): void {
     this.delays.push({ from: this.world.now, to: this.world.now + millis + 1000, only })
@@ -122,6 +136,10 @@ export class Network {
   private report(name: string, [argument, n]: ReadonlyArray<unknown>, result: unknown, by: Process | undefined): void {
     const isWritten = name === "revise" ? result : name === "commit" && (result === "Written" || result === "Due")
     const sent = name === "send" ? (result as Delivery) : undefined
+    if (name === "commit") this.rejectedRuns[result === "Told" ? "add" : "delete"]((argument as Change).run)
+    if (sent?._tag === "Sent" && sent.message.kind === "terminate") this.terminatedRuns.add(sent.message.run)
+    if (isWritten && endedStatuses.has((argument as Change).standing?.status ?? ""))
+      this.terminatedRuns.delete((argument as Change).run)
     for (const observer of this.observers) {
       if (name === "create" && (result as Created).isNew)
         observer.loaded?.((result as Created).key, argument as NewRun, by)
@@ -242,14 +260,14 @@ export class Network {
     )
   }
 
-  private read(process: Process | undefined, call: Effect.Effect<unknown, unknown>) {
+  private read(process: Process | undefined, call: Effect.Effect<unknown, unknown>, holdsUpStop = false) {
     // After a failed read, `Durable.once` pauses in real time, which virtual time would not wait for. So make its read
     // wait out the outage instead of failing.
     const hanging = () => Fiber.join(this.world.fork(Effect.retry(this.reach(process), Schedule.spaced(500))))
     const reached = Effect.catchIf(this.reach(process), () => process!.isBooking, hanging)
     return Effect.andThen(
       reached,
-      Effect.tap(this.query(call), () => this.answer(process))
+      Effect.tap(this.query(call), () => this.answer(process, holdsUpStop))
     )
   }
 
@@ -258,12 +276,13 @@ export class Network {
   })
 
   /** Simulates the latency of a read's response. */
-  private answer(process: Process | undefined): Effect.Effect<void> {
+  private answer(process: Process | undefined, holdsUpStop: boolean): Effect.Effect<void> {
     const { lag, slowReads } = this.world.life
     if (process === undefined || process.isBooking) return Effect.void
     if (slowReads && process.slot !== clientSlot && this.reads < 20 * slowReads && ++this.reads % slowReads === 0) {
       this.world.log("the answer to a read is slow")
       this.delayNews(8000)
+      if (holdsUpStop) this.slowStops.push({ from: this.world.now, to: this.world.now + 8000 })
       return Effect.sleep(8000)
     }
     return lag ? Effect.sleep(lag / 5) : Effect.void
