@@ -1,6 +1,8 @@
 /**
- * `npm run laws` checks the laws in laws.ts on the whole test matrix, and prints a summary.
+ * `npm run laws` checks the laws in laws.ts on the test cases that plan.ts chooses, and prints a summary.
  *
+ *     --full      plays the whole test matrix
+ *     --seed      determines which test cases and injection points are chosen
  *     --only      a regular expression that selects test cases by name
  *     --moments   the maximum number of injection points to try per test case
  *     --show      prints the record of each execution whose injection point contains this text
@@ -9,15 +11,17 @@
 import { availableParallelism } from "node:os"
 import { parseArgs } from "node:util"
 import { Array, Record } from "effect"
-import { type Cell, cellsIn, isPossible, nameOf, shuffled, whyImpossible } from "./cells.ts"
+import { type Cell, cellsIn, nameOf, shuffled, whyImpossible } from "./cells.ts"
 import { addTo, describeFault, type Fault, noResult } from "./check.ts"
 import { journals } from "./journals.ts"
 import { kindOf, laws } from "./laws.ts"
 import { kinds } from "./places.ts"
+import { type Batch, defaultPlan, fullPlan } from "./plan.ts"
 import { checkInThreads } from "./threads.ts"
 
-const { moments, only, seed, show, threads } = parseArgs({
+const { full, moments, only, seed, show, threads } = parseArgs({
   options: {
+    full: { type: "boolean" },
     moments: { type: "string" },
     only: { type: "string", default: "" },
     seed: { type: "string", default: "1" },
@@ -26,36 +30,25 @@ const { moments, only, seed, show, threads } = parseArgs({
   }
 }).values
 
-/**
- * The default number of injection points per test case. Databases get fewer, because they are many times slower than
- * memory.
- */
-const defaultMoments = {
-  none: Number.POSITIVE_INFINITY,
-  memory: Number.POSITIVE_INFINITY,
-  calls: 3,
-  SQLite: 1,
-  PostgreSQL: 1
-}
-
 const reportIntervalSeconds = 15
 
 const countCells = (faults: ReadonlyArray<Fault>) => new Set(faults.map(({ cell }) => nameOf(cell))).size
-const selected = (journal: keyof typeof journals) => cellsIn(journal).filter((cell) => nameOf(cell).match(only))
+const selected = (cells: ReadonlyArray<Cell>) => cells.filter((cell) => nameOf(cell).match(only))
 
 /** Checks test cases, and prints progress and violations along the way. */
-const checkWithProgress = async (journal: Cell["journal"], cells: ReadonlyArray<Cell>) => {
+const checkWithProgress = async (batch: Batch) => {
+  const { cells, journal, name } = batch
   const began = performance.now()
   const seconds = () => Math.round((performance.now() - began) / 1000)
   const sum = noResult()
   let done = 0
   const report = () =>
     console.log(
-      `${journal}: ${done} of ${cells.length} cells, ${sum.plays} plays, ${sum.faults.length} faults, ${seconds()} s`
+      `${name}: ${done} of ${cells.length} cells, ${sum.plays} plays, ${sum.faults.length} faults, ${seconds()} s`
     )
   const timer = setInterval(report, reportIntervalSeconds * 1000)
   // Shuffle the test cases, so that the progress so far predicts the remaining time.
-  const job = { journal, cells: shuffled(cells, seed), moments: Number(moments ?? defaultMoments[journal]), seed, show }
+  const job = { journal, cells: shuffled(cells, seed), moments: Number(moments ?? batch.moments), seed, show }
   await checkInThreads(job, Number(threads), (result) => {
     done++
     addTo(sum, result)
@@ -69,17 +62,22 @@ const checkWithProgress = async (journal: Cell["journal"], cells: ReadonlyArray<
   return { ...sum, seconds: seconds() }
 }
 
+const batches = (full ? fullPlan() : defaultPlan(seed))
+  .map((batch) => ({ ...batch, cells: selected(batch.cells) }))
+  .filter(({ cells }) => cells.length > 0)
+if (batches.length === 0) {
+  console.error(`No test case matches '${only}'.${full ? "" : " Add --full to search the whole matrix."}`)
+  process.exit(2)
+}
+
 const rows: Record<string, object> = {}
 const all: Array<Fault> = []
-for (const journal of Record.keys(journals)) {
-  const cells = selected(journal).filter(isPossible)
-  if (cells.length === 0) continue
-  const { faults, missed, plays, seconds } = await checkWithProgress(journal, cells)
+for (const batch of batches) {
+  const { faults, missed, plays, seconds } = await checkWithProgress(batch)
   for (const fault of faults) all.push(fault)
-  rows[journal] = {
+  rows[batch.name] = {
     ...{
-      cells: cells.length,
-      impossible: selected(journal).length - cells.length,
+      cells: batch.cells.length,
       faulty: countCells(faults),
       plays,
       missed,
@@ -101,7 +99,7 @@ for (const [kind, faults] of Object.entries(Array.groupBy(all, kindOf)).sort()) 
 
 console.log("\nImpossible:")
 const reasons = Record.keys(journals).flatMap((journal) =>
-  selected(journal).flatMap((cell) => whyImpossible(cell) ?? [])
+  selected(cellsIn(journal)).flatMap((cell) => whyImpossible(cell) ?? [])
 )
 for (const [reason, { length }] of Object.entries(Array.groupBy(reasons, String)))
   console.log(`  ${length} cells: ${reason}`)
