@@ -15,7 +15,8 @@ const storedBy050: Stored = { name: "format-7-0.5.0-situations", written: "2026-
 const storedBy060: Stored = { name: "format-7-0.6.0-situations", written: "2026-12-31T12:45:42Z" }
 const storedBy070: Stored = { name: "format-7-0.7.0-situations", written: "2027-01-01T07:52:07Z" }
 const storedBy080: Stored = { name: "format-7-0.8.0-situations", written: "2027-01-01T21:36:55Z" }
-const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060, storedBy070, storedBy080]
+const storedBy090: Stored = { name: "format-7-0.9.0-situations", written: "2027-01-02T12:17:17Z" }
+const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060, storedBy070, storedBy080, storedBy090]
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {
@@ -23,10 +24,10 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 // `npm test` runs only the newest fixture.
-describe.each(hasSystem ? fixtures : [storedBy080])(
+describe.each(hasSystem ? fixtures : [storedBy090])(
   "runs from an earlier Sluice release (fixture: $name)",
   (stored) => {
-    const share = stored === storedBy080 ? local : system
+    const share = stored === storedBy090 ? local : system
 
     share.it.live(
       "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
