@@ -18,7 +18,10 @@ export const findWithoutData = <A>(
   Effect.gen(function* () {
     const shortcuts = shortcutsOf(journal, "find")
     const found: Array<A> = []
-    const add = (runs: ReadonlyArray<LoadedRun>) => Effect.sync(() => void found.push(...runs.map(keep)))
+    const add = (runs: ReadonlyArray<LoadedRun>) =>
+      Effect.sync(() => {
+        for (const run of runs) found.push(keep(run))
+      })
     if (shortcuts === undefined)
       yield* Effect.forEach(
         lookups,
