@@ -399,6 +399,18 @@ it.each<[string, Life, () => unknown, string]>([
     },
     dropWarnings,
     "paid twice"
+  ],
+  [
+    "a child that repeats deleted steps without a warning",
+    {
+      keepVisits: true,
+      steps: [
+        { id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b" }, { id: "S0z", retry: "long" }] }, guard: "again" }
+      ],
+      faults: [{ step: "S0z", times: 6 }]
+    },
+    dropWarnings,
+    "paid twice"
   ]
 ])("the simulator notices %s", async (_, life, plant, law) => {
   expect(await violatedLaw(life)).toBeUndefined()

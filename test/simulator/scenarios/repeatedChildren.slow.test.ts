@@ -1,5 +1,6 @@
 /** Scenarios in which a child is called again, and cannot reuse the idempotency keys of the earlier call. */
-import { expect, it } from "vitest"
+import { Record } from "effect"
+import { describe, expect, it } from "vitest"
 import type { Life, Step } from "../life/Life.ts"
 import { play } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
@@ -20,14 +21,20 @@ const withChangedPayload = (call: Partial<Step>, acts: NonNullable<Life["acts"]>
 const retry = { act: "retry" } as const
 const makeDurable = { act: "deploy", change: "durable", of: "S2" } as const
 
-itHoldsWithPayments({
+const retried = {
   "a run that was cancelled while blocked at an in-memory child does not repeat the child when retried":
     withChangedPayload({}, [retry, { act: "cancel" }, retry]),
   "a run that was cancelled while blocked at a newly durable child does not repeat the child when retried":
     withChangedPayload({}, [makeDurable, retry, { act: "cancel" }, retry]),
   "a newly durable child does not repeat the work that it did in memory for an item with another name":
     withChangedPayload({ kind: "forEach", concurrency: 1 }, [makeDurable, retry])
-})
+}
+
+describe.each<[string, Partial<Life>]>([
+  ["on an idle worker", {}],
+  ["under `Durable.work`", { work: 20_000 }],
+  ["on a full worker with a backlog and a slow journal", { orders: 3, slots: 1, lag: 5 }]
+])("%s", (_, setup) => itHoldsWithPayments(Record.map(retried, (life) => ({ ...life, ...setup }))))
 
 const calledTwice: Life = {
   steps: [{ id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b" }, { id: "S0z", retry: "long" }] }, guard: "again" }],

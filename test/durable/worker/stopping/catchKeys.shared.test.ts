@@ -1,6 +1,6 @@
 /** A `.catch` that follows an undo keeps its idempotency key through crashes, shutdowns and deploys. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema, Struct } from "effect"
+import { Effect, Fiber, Layer, Schema, Struct } from "effect"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
@@ -187,6 +187,22 @@ describe.each(
       expect([status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
       expect(bank.timesOf("voucher")).toHaveLength(earlier + 2)
       expect(store).toEqual({ attempts: form === "call" ? 0 : charges, catches: 1 })
+    })
+  )
+
+  it.live("the end of a call of `work` repeats only the catch", () =>
+    play(function* ({ bank }) {
+      yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
+      const work = Effect.delay(Durable.work(layerOf(bank), { timeout: "9 seconds" }), 100)
+      const working = yield* Effect.forkChild(Effect.repeat(work, { until: () => voucherKeys(bank) > 0 }))
+      yield* untilRequest(bank, "voucher")
+      const charges = bank.timesOf("ada").length
+      yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
+      yield* Fiber.join(working)
+      yield* Durable.work(layerOf(bank), { timeout: "1 minute" })
+
+      expect([(yield* saleLater).status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
+      expect(bank.timesOf("voucher")).toHaveLength(2)
     })
   )
 })
