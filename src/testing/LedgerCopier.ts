@@ -2,7 +2,7 @@
  * Deep-copies a crash test's ledger, and records the parts whose content cannot be seen. We cannot use
  * `structuredClone`, because it rejects functions, and under Jest it returns Maps that `Equal` does not recognise.
  */
-import { Chunk, Effect, Equal, Exit, HashMap, Option, Predicate, Result } from "effect"
+import { Chunk, Effect, Equal, Exit, Hash, HashMap, MutableRef, Option, Predicate, Ref, Result } from "effect"
 import { deepCopy } from "../core/base/deepCopy.ts"
 import { isError } from "../core/base/formatErrorLine.ts"
 import { isDate, isMap, isSet, localPrototypeOf } from "../core/base/realms.ts"
@@ -22,8 +22,9 @@ export class LedgerCopier {
   copy(value: unknown): unknown {
     if (Option.isOption(value)) return Option.map(value, (item) => this.copyOrWarn(item))
     if (!Predicate.isObjectOrArray(value)) return value
-    if (Equal.isEqual(value) || Effect.isEffect(value)) return copyContainer(value)
     if (this.copies.has(value)) return this.copies.get(value)
+    if (Equal.isEqual(value) && isRef(value)) return this.copyRef(value)
+    if (Equal.isEqual(value) || Effect.isEffect(value)) return copyContainer(value)
     if (isMap(value))
       return [...value].reduce<Map<unknown, unknown>>(
         (map, [key, item]) => map.set(key, this.copy(item)),
@@ -43,6 +44,12 @@ export class LedgerCopier {
     const copy = this.copy(value)
     this.opaque.push(...this.unreadable.splice(length))
     return copy
+  }
+
+  /** Effect 4.1 compares Refs by identity. The copy lacks those methods, so that its content is compared. */
+  private copyRef(ref: object): object {
+    const { [Equal.symbol]: _equals, [Hash.symbol]: _hash, ...prototype }: Equal.Equal = Object.getPrototypeOf(ref)
+    return this.copyFields(ref, Object.create(prototype), Object.keys(ref))
   }
 
   private copyObject(value: object): unknown {
@@ -103,6 +110,9 @@ export class LedgerCopier {
     return empty
   }
 }
+
+const isRef = (value: object): boolean =>
+  [Ref.makeUnsafe(0), MutableRef.make(0)].some((ref) => Object.getPrototypeOf(ref) === Object.getPrototypeOf(value))
 
 /** An immutable container can hold mutable data. Instances in it are kept, because their methods may need private fields. */
 const copyContainer = (value: object): unknown => {

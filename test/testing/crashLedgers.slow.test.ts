@@ -1,5 +1,19 @@
 /** What a crash test's `effects` may return, and what the test shares between its runs. */
-import { Chunk, Context, Effect, Exit, HashMap, Layer, MutableHashMap, Option, Ref, Result, Schema } from "effect"
+import {
+  Chunk,
+  Context,
+  Effect,
+  Exit,
+  HashMap,
+  Layer,
+  MutableHashMap,
+  MutableRef,
+  Option,
+  Ref,
+  Result,
+  Schema,
+  SynchronizedRef
+} from "effect"
 import { Workflow } from "sluice"
 import * as Guard from "sluice/guard"
 import * as Testing from "sluice/testing"
@@ -60,6 +74,9 @@ const visible: Record<string, Holder> = {
   "an array": (entries) => entries,
   "a Map": (entries) => new Map([["Ada", entries]]),
   "a Ref": Ref.makeUnsafe,
+  "a MutableRef": MutableRef.make,
+  "a SynchronizedRef": SynchronizedRef.makeUnsafe,
+  "a fake with a Ref": (entries) => ({ entries: Ref.makeUnsafe(entries) }),
   "an Option": Option.some,
   "a Result": Result.succeed,
   "an Exit": Exit.succeed,
@@ -109,6 +126,12 @@ it("an Effect may return immutable data, an iterator, or an instance whose metho
     )
   const [report] = await withLog(Testing.crashes(pay, undefined, { effects: Effect.sync(() => new WithGetter([40])) }))
   expect(report.effects.count()).toBe(1)
+})
+
+it("each run may return a new Ref, and the report's Ref can be read", async () => {
+  const [report] = await withLog(Testing.crashes(pay, undefined, { effects: () => Ref.makeUnsafe([40]), reset() {} }))
+  Testing.assertSurvives(report)
+  expect(Effect.runSync(report.effects.pipe(Ref.get))).toEqual([40])
 })
 
 it("an Effect that returns nothing gets a warning, but a test without `effects` does not", async () => {
