@@ -2,7 +2,20 @@
  * Deep-copies a crash test's ledger, and records the parts whose content cannot be seen. We cannot use
  * `structuredClone`, because it rejects functions, and under Jest it returns Maps that `Equal` does not recognise.
  */
-import { Chunk, Effect, Equal, Exit, Hash, HashMap, MutableRef, Option, Predicate, Ref, Result } from "effect"
+import {
+  Chunk,
+  Effect,
+  Equal,
+  Exit,
+  Hash,
+  HashMap,
+  MutableRef,
+  Option,
+  Predicate,
+  Ref,
+  Result,
+  SubscriptionRef
+} from "effect"
 import { deepCopy } from "../core/base/deepCopy.ts"
 import { isError } from "../core/base/formatErrorLine.ts"
 import { isDate, isMap, isSet, localPrototypeOf } from "../core/base/realms.ts"
@@ -23,7 +36,7 @@ export class LedgerCopier {
     if (Option.isOption(value)) return Option.map(value, (item) => this.copyOrWarn(item))
     if (!Predicate.isObjectOrArray(value)) return value
     if (this.copies.has(value)) return this.copies.get(value)
-    if (Equal.isEqual(value) && isRef(value)) return this.copyRef(value)
+    if (isRef(value)) return this.copyRef(value)
     if (Equal.isEqual(value) || Effect.isEffect(value)) return copyContainer(value)
     if (isMap(value))
       return [...value].reduce<Map<unknown, unknown>>(
@@ -38,7 +51,7 @@ export class LedgerCopier {
     return this.copyObject(value)
   }
 
-  /** An Option or a getter's owner tells something even if this value cannot be seen, so we don't reject the test. */
+  /** An Option, a Ref or a getter's owner tells something even if this value cannot be seen, so we don't reject the test. */
   private copyOrWarn(value: unknown): unknown {
     const { length } = this.unreadable
     const copy = this.copy(value)
@@ -46,10 +59,13 @@ export class LedgerCopier {
     return copy
   }
 
-  /** Effect 4.1 compares Refs by identity. The copy lacks those methods, so that its content is compared. */
+  /** Only a Ref's content counts. Effect 4.1 compares Refs by identity, and a `SubscriptionRef` also counts its updates. */
   private copyRef(ref: object): object {
     const { [Equal.symbol]: _equals, [Hash.symbol]: _hash, ...prototype }: Equal.Equal = Object.getPrototypeOf(ref)
-    return this.copyFields(ref, Object.create(prototype), Object.keys(ref))
+    const clone: object = this.register(ref, Object.create(Equal.isEqual(ref) ? prototype : Object.getPrototypeOf(ref)))
+    for (const key of SubscriptionRef.isSubscriptionRef(ref) ? ["value"] : Object.keys(ref))
+      Reflect.set(clone, key, this.copyOrWarn(Reflect.get(ref, key)))
+    return clone
   }
 
   private copyObject(value: object): unknown {
@@ -112,6 +128,7 @@ export class LedgerCopier {
 }
 
 const isRef = (value: object): boolean =>
+  SubscriptionRef.isSubscriptionRef(value) ||
   [Ref.makeUnsafe(0), MutableRef.make(0)].some((ref) => Object.getPrototypeOf(ref) === Object.getPrototypeOf(value))
 
 /** An immutable container can hold mutable data. Instances in it are kept, because their methods may need private fields. */

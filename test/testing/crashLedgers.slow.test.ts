@@ -12,6 +12,7 @@ import {
   Ref,
   Result,
   Schema,
+  SubscriptionRef,
   SynchronizedRef
 } from "effect"
 import { Workflow } from "sluice"
@@ -92,6 +93,7 @@ const hidden: Record<string, Holder> = {
   "a nested private field": (entries) => ({ banks: [new WithMethod(entries)] }),
   "an Option of an instance without fields": () => Option.some(new (class Receipt {})()),
   "a getter of an instance without fields": () => new WithReceipt(),
+  "a Ref of an instance without fields": () => Ref.makeUnsafe(new (class Receipt {})()),
   "a closure": (entries) => ({ isDown: false, count: () => entries.length }),
   "an Effect that has not run": (entries) => ({ count: Effect.sync(() => entries.length) }),
   "a WeakMap": (entries) => new WeakMap([[Pay, entries]])
@@ -126,6 +128,19 @@ it("an Effect may return immutable data, an iterator, or an instance whose metho
     )
   const [report] = await withLog(Testing.crashes(pay, undefined, { effects: Effect.sync(() => new WithGetter([40])) }))
   expect(report.effects.count()).toBe(1)
+})
+
+it.each([
+  [false, /^passes/],
+  [true, /^fails/]
+])("only the value of a SubscriptionRef counts (double charge: %s)", async (isWrong, verdict) => {
+  const cents = Effect.runSync(SubscriptionRef.make(0))
+  const pay = paying(() => Effect.runSync(SubscriptionRef.update(cents, (paid) => (isWrong ? paid + 40 : 40))))
+  const test = Testing.crashes(pay, undefined, {
+    effects: Effect.succeed(cents),
+    reset: () => SubscriptionRef.set(cents, 0)
+  })
+  expect(await verdictOf(test, (ref) => Effect.runSync(SubscriptionRef.get(ref)) === 40)).toMatch(verdict)
 })
 
 it("each run may return a new Ref, and the report's Ref can be read", async () => {
