@@ -28,7 +28,7 @@ process.on("beforeExit", () => {
 })
 `
 
-/** What the examples in a folder print, without the lines of logs, which have a time. */
+/** What the examples in a folder print, without the lines of logs, which have a time, and without random ports. */
 export const run = async (directory: string): Promise<string> => {
   // These define workflows and print nothing. What `running.ts` and `targets.ts` use is only declared, and only workerd
   // loads `object.ts`.
@@ -39,5 +39,5 @@ export const run = async (directory: string): Promise<string> => {
   })
   writeFileSync(join(directory, "run.mjs"), runner([...definitions.sort(), ...examples.sort()]))
   const output = await execute(process.execPath, ["run.mjs"], { cwd: directory })
-  return output.replace(/^\[\d\d:\d\d.*\n/gm, "")
+  return output.replace(/^\[\d\d:\d\d.*\n/gm, "").replace(/^greeting port \d+$/gm, "greeting port N")
 }
