@@ -77,18 +77,18 @@ it("nearly all chains are run, with every kind of work and every policy, and eve
 })
 
 /** Moves each `.on` and `.after` behind the retries that the advice is about, but past no catch or undo. */
-const followAdvice = (links: ReadonlyArray<Link>): ReadonlyArray<Link> => {
+const followAdvice = (links: ReadonlyArray<Link>, moves: (link: Link) => boolean = listens): ReadonlyArray<Link> => {
   const [before, [cover, ...after]] = Array.span(links, (link) => !catches(link) && link.policy !== "undo")
   const end = before.findLastIndex(isOneOf("endless", "whileIs", "untilIs", "whileEffect", "whileAndUntil")) + 1
-  const moved = before.slice(0, end).toSorted((a, b) => Number(listens(a)) - Number(listens(b)))
-  return [...moved, ...before.slice(end), ...(cover ? [cover, ...followAdvice(after)] : [])]
+  const moved = before.slice(0, end).toSorted((a, b) => Number(moves(a)) - Number(moves(b)))
+  return [...moved, ...before.slice(end), ...(cover ? [cover, ...followAdvice(after, moves)] : [])]
 }
 
 const reorder = ({ inner, kind, outer }: Chain): Chain => {
-  const deadlines = kind === "wait" && inner[0]?.policy === "after" ? 1 : 0
+  const hasDeadline = kind === "wait" && inner[0]?.policy === "after"
   return {
     kind,
-    inner: [...inner.slice(0, deadlines), ...followAdvice(inner.slice(deadlines))],
+    inner: followAdvice(inner, (link) => listens(link) && !(hasDeadline && link.policy === "after")),
     outer: followAdvice(outer)
   }
 }

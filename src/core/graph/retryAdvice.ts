@@ -23,8 +23,15 @@ export const findRetryAdvice = (
   shared: ReadonlyArray<Policy> = []
 ): ReadonlyArray<string> => [
   ...adviceFor("the shared `policy`", shared),
-  ...[...specs].flatMap(([state, { policies }]) => adviceFor(`state '${state}'`, policies))
+  ...[...specs].flatMap(([state, spec]) => adviceFor(`state '${state}'`, advisablePolicies(spec)))
 ]
+
+/**
+ * A wait's first `.after` is its deadline, which a retry does repeat. A reader who is told to move `.after` would move the
+ * deadline too, and that changes runs.
+ */
+const advisablePolicies = ({ policies, work }: HandlerSpec): ReadonlyArray<Policy> =>
+  work._tag === "wait" && work.limit !== undefined ? policies.filter(({ _tag }) => _tag !== "after") : policies
 
 const adviceFor = (owner: string, policies: ReadonlyArray<Policy>): ReadonlyArray<string> => {
   const movable = policies.filter(

@@ -239,7 +239,11 @@ describe("a retry after `.on` or `.after`", () => {
     ["it has no options, and so keeps the type", listening.retry({})],
     ["a catch is in between", listening.catch(done).retry({ delay: 1 })],
     ["an undo is in between", listening.undo(() => {}).retry({ delay: 1 })],
-    ["the timer is a wait's deadline", Order.wait("Pay", { Go: done }).after(1, done).retry({ delay: 1 })]
+    ["the timer is a wait's deadline", Order.wait("Pay", { Go: done }).after(1, done).retry({ delay: 1 })],
+    [
+      "moving a wait's timers would move its deadline",
+      Order.wait("Pay", { Go: done }).after(1, done).after(9, done).retry({ delay: 1 })
+    ]
   ])("gets no advice (because: %s)", ([, Pay]) =>
     Effect.gen(function* () {
       expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([])
