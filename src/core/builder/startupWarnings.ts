@@ -16,11 +16,13 @@ export const warnOfLatentMistakes = (
 ): Effect.Effect<void> | undefined => {
   const warnings = [
     ...findLatentMistakes(graph, specs, shared.policies).map(
-      (mistake) => `Workflow '${graph.name}' has a mistake: ${mistake}`
+      (mistake) => ["workflow-mistake", `Workflow '${graph.name}' has a mistake: ${mistake}`] as const
     ),
-    ...findRetryAdvice(specs, shared.policies).map((advice) => `Workflow '${graph.name}', ${advice}`)
+    ...findRetryAdvice(specs, shared.policies).map(
+      (advice) => ["retry-order", `Workflow '${graph.name}', ${advice}`] as const
+    )
   ]
-  const warn = (warning: string) => warnOnce(specs, warning) ?? Effect.void
+  const warn = ([name, message]: (typeof warnings)[number]) => warnOnce(specs, name, undefined, message) ?? Effect.void
   return warnings.length === 0 ? undefined : Effect.forEach(warnings, warn, { discard: true })
 }
 
@@ -34,7 +36,7 @@ export const warnIfDetached = <Args extends ReadonlyArray<unknown>>(
 ): ((...args: Args) => AnyEffect) => {
   if (graph.durable === undefined) return method
   const message = `Workflow '${graph.name}' is durable, but is being run in memory, without a journal: use \`open\` or \`Durable.layer\`, or in a test \`Testing.run\` or \`Testing.inMemory\``
-  const warning = Effect.suspend(() => warnOnce(graph, message) ?? Effect.void)
+  const warning = Effect.suspend(() => warnOnce(graph, "durable-in-memory", undefined, message) ?? Effect.void)
   return function (this: unknown, ...args) {
     return Predicate.hasProperty(this, "graph") ? method(...args) : Effect.andThen(warning, method(...args))
   }

@@ -8,12 +8,20 @@ import type { Named } from "./idempotency/idempotencyKeys.ts"
 import type { Label, Run, Visit } from "./model.ts"
 import { logWith, warnOnce } from "./warnOnce.ts"
 
+const warningNames = { items: "items-unnamed", child: "child-in-memory", guard: "guard-repeats" } as const
+
 const warnOncePerState = (
   pattern: keyof typeof discouragedPatternAdvice,
   run: Run,
   description: string
 ): Effect.Effect<void> | undefined =>
-  warnOnce(run.machine.specs, `${pattern} ${run.state}`, `${description}. ${discouragedPatternAdvice[pattern]}`)
+  warnOnce(
+    run.machine.specs,
+    warningNames[pattern],
+    run,
+    `${description}. ${discouragedPatternAdvice[pattern]}`,
+    run.state
+  )
 
 /** Warns if a durable `forEach` has an object item with no name, or with the same name as an earlier item. */
 export const warnIfItemPoorlyNamed = (

@@ -13,7 +13,10 @@ import { logWith, warnOnce } from "./warnOnce.ts"
  */
 export const logMistakes = (owner: object, mistakes: Mistakes, services?: Context.Context<never>): void => {
   for (const mistake of mistakes)
-    logWith(services ?? Fiber.getCurrent()?.context ?? Context.empty(), warnOnce(owner, mistake))
+    logWith(
+      services ?? Fiber.getCurrent()?.context ?? Context.empty(),
+      warnOnce(owner, "option-mistake", undefined, mistake)
+    )
 }
 
 /** Warns once for each workflow. */

@@ -1,4 +1,6 @@
-import { type Cause, type Context, Effect } from "effect"
+import { type Context, Effect } from "effect"
+import { logWarning, type WarnedRun } from "./logWarning.ts"
+import type { WarningName } from "./WarningName.ts"
 
 const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 
@@ -8,14 +10,16 @@ const warnedSubjects = /* @__PURE__ */ new WeakMap<object, Set<string>>()
  */
 export const warnOnce = (
   owner: object,
-  subject: string,
-  message: string = subject,
-  cause?: Cause.Cause<unknown>
+  name: WarningName,
+  run: WarnedRun | undefined,
+  message: string,
+  subject: string = message
 ): Effect.Effect<void> | undefined => {
   const subjects = warnedSubjects.get(owner) ?? new Set()
-  if (subjects.has(subject)) return undefined
-  warnedSubjects.set(owner, subjects.add(subject))
-  return cause === undefined ? Effect.logWarning(message) : Effect.logWarning(message, cause)
+  const key = `${name} ${subject}`
+  if (subjects.has(key)) return undefined
+  warnedSubjects.set(owner, subjects.add(key))
+  return logWarning(name, run, message)
 }
 
 /** Logs a warning from code that runs outside any fiber, using the logger in `services`. */

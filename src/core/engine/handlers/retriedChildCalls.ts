@@ -13,6 +13,7 @@ import {
 import type { AnyEffect, ChildWorkflow, RetryOptions } from "../../graph/HandlerSpec.ts"
 import { findCancellation } from "../idempotency/CancelledCalls.ts"
 import { parseCallingGeneration, type WorkId } from "../idempotency/idempotencyKeys.ts"
+import { logWarning } from "../logWarning.ts"
 import type { Run, Visit } from "../model.ts"
 
 /**
@@ -76,7 +77,7 @@ export const withChildRetryChecks = (visit: Visit, options: RetryOptions): Retry
       if (shouldStop) return Effect.succeed(true)
       const error = makeRefusalError(run, repeatedChildId)
       run.keys.irreversibleCalls!.refusal = { seq: run.seq, error }
-      return Effect.as(Effect.logWarning(error.message), true)
+      return Effect.as(logWarning("child-not-retried", run, error.message), true)
     })
   }
 })

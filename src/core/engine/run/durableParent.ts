@@ -54,5 +54,5 @@ export const warnIfEventNotStreamed = (run: Run, event: string): void => {
   if (durableParent === undefined) return
   const message = `Durable workflow '${durableParent.workflow}' calls '${run.workflow}' in state '${durableParent.state}'. That child lives in memory, so no stream has its event '${event}': emit it in the parent, or make the child durable and read its own stream`
   if (durableParent.services !== undefined)
-    logWith(durableParent.services, warnOnce(durableParent.machine.specs, message))
+    logWith(durableParent.services, warnOnce(durableParent.machine.specs, "event-not-streamed", durableParent, message))
 }

@@ -2,7 +2,7 @@
  * The attribute names that describe a run in spans, logs and metrics. `error.type` comes from the OpenTelemetry
  * conventions, which have no names for workflows yet.
  */
-import { Cause, Effect } from "effect"
+import { Cause } from "effect"
 import { CompensationFailed } from "../../base/Errors.ts"
 import { getErrorName, isInstance } from "../../base/formatErrorLine.ts"
 
@@ -16,6 +16,7 @@ export const attribute = {
   exit: "workflow.exit",
   strategy: "workflow.strategy",
   status: "workflow.status",
+  warning: "workflow.warning",
   errorType: "error.type"
 } as const
 
@@ -33,6 +34,3 @@ export const getErrorType = ({ reasons }: Cause.Cause<unknown>): string | undefi
  */
 export const isFailure = (reason: Cause.Reason<unknown>): reason is Cause.Fail<unknown> | Cause.Die =>
   Cause.isFailReason(reason) || (Cause.isDieReason(reason) && isInstance(reason.defect, CompensationFailed))
-
-export const logRunWarning = (workflow: string, id: string, message: string): Effect.Effect<void> =>
-  Effect.annotateLogs(Effect.logWarning(message), { [attribute.workflow]: workflow, [attribute.runId]: id })

@@ -8,6 +8,7 @@
  * delay the run's result or reply.
  */
 import { Effect } from "effect"
+import { logWarning } from "../../../core/engine/logWarning.ts"
 import type { Run } from "../../../core/engine/model.ts"
 
 /** How long an aborted function may hold its run's slot. There must be a limit, because a Promise may never settle. */
@@ -79,10 +80,14 @@ export class AbandonedFunctions {
       Effect.timeoutOrElse(settled, { duration: Math.max(0, millis), orElse: () => orElse })
     const run = `Run '${id}' of workflow '${workflow}'`
     const states = [...new Set(holdingSlot.map(({ state }) => `'${state}'`))].join(", ")
-    const waiting = Effect.logWarning(
+    const waiting = logWarning(
+      "slot-held",
+      { id, workflow },
       `${run} keeps its slot until an aborted function of state ${states} has ended, for up to ${maxHoldMillis / 1000} seconds: pass \`abortSignal\` to what that function awaits`
     )
-    const givingUp = Effect.logWarning(
+    const givingUp = logWarning(
+      "slot-given-up",
+      { id, workflow },
       `${run} gives up its slot, although an aborted function of state ${states} has not ended. The next run may overlap with that function: pass \`abortSignal\` to what it awaits`
     )
     const remainingMillis = last.until - this.now()

@@ -2,7 +2,8 @@
  * Tracks the runs that hold one of a worker's slots although all of their work is waiting. During a partner's outage,
  * they would otherwise take every slot, and no healthy run could start.
  */
-import { Effect } from "effect"
+import type { Effect } from "effect"
+import { logWarning } from "../../../core/engine/logWarning.ts"
 
 interface Host {
   readonly code: { readonly graph: { readonly name: string } }
@@ -52,7 +53,9 @@ export class IdleSlots {
     this.hasWarned = [...idleRuns].filter((run) => host.active.holdsSlot(run)).length >= concurrency
     if (this.hasWarned)
       host.fork(
-        Effect.logWarning(
+        logWarning(
+          "worker-full",
+          undefined,
           `This process can start no more runs of workflow '${host.code.graph.name}', because runs that wait in memory use up its \`concurrency\` of ${concurrency}. Raise that option if other runs are held up. If the runs wait to retry, \`sluice runs retry --now\` ends their delays`
         )
       )

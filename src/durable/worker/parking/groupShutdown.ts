@@ -43,6 +43,8 @@ const warn = (owned: OwnedRun): void => {
   const { id, state, workflow } = owned.run
   const warning = warnOnce(
     owned,
+    "shutdown-hit-limit",
+    owned.run,
     `Run '${id}' of workflow '${workflow}' has reached a time limit in state '${state}' while waiting for a child that the shutdown of their group has stopped. Check the run's outcome, and let that limit allow for \`shutdownTimeout\` and the restart`
   )
   if (warning !== undefined) owned.host.fork(warning)

@@ -58,7 +58,7 @@ export class TimedOutChildren {
     if (state === "undoneEarly") this.enqueue({ caller, id, workflow }, child.workflow, child.id)
     if (state !== "stalled" || host.now() - timedOutAt < quietStallMillis) return
     const message = `Run '${id}' of workflow '${workflow}' is stalled: ${describeStall(parent)}`
-    host.fork(warnOnce(host.journal, `stalled by ${parent.workflow}`, message) ?? Effect.void)
+    host.fork(warnOnce(host.journal, "child-stalled", { id, workflow }, message, parent.workflow) ?? Effect.void)
   }
 
   /** Frees the slot of a run that is undone early. It may be a descendant, or another process may have cancelled it. */

@@ -32,7 +32,13 @@ export class StoredEvents {
     } catch (error) {
       const { id, workflow } = owned.run
       const problem = `Event '${event}' of run '${id}' (workflow '${workflow}') was not stored, and the run continues`
-      const warning = warnOnce(host.eventWriter, event, `${problem}: ${formatErrorLine(error)}`)
+      const warning = warnOnce(
+        host.eventWriter,
+        "event-not-stored",
+        owned.run,
+        `${problem}: ${formatErrorLine(error)}`,
+        event
+      )
       if (warning !== undefined) host.fork(warning)
       return undefined
     }

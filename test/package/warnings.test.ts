@@ -1,0 +1,36 @@
+import { globSync, readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+
+const read = (path: string) => readFileSync(path, "utf8")
+const withoutComments = (code: string) => code.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "")
+const sources = globSync("src/**/*.ts").map((path) => ({
+  path: path.replaceAll("\\", "/"),
+  code: withoutComments(read(path))
+}))
+const filesWith = (pattern: RegExp) => sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)
+
+const namesFile = "src/core/engine/WarningName.ts"
+const names = Array.from(read(namesFile).matchAll(/\| "(.+)"/g), ([, name]) => name!)
+
+describe("the warnings", () => {
+  it("are all logged by one function", () => {
+    const direct =
+      /Effect\s*\.logWarning\b|\blogWarning\b[^}]*} from "effect|\bconsole\.warn\b|\bConsole\.warn\b|emitWarning/
+    expect(filesWith(direct).filter((path) => !path.startsWith("src/testing/"))).toEqual([
+      "src/core/engine/logWarning.ts"
+    ])
+    // That file logs failures, at a level that the application chooses.
+    expect(filesWith(/\blogWithLevel\b/)).toEqual(["src/core/engine/run/unhandledFailures.ts"])
+  })
+
+  it("each have one row in the manual", () => {
+    const rows = read("docs/reference/warnings.md").matchAll(/^\| `([^`]+)` \|( Check)? \| \S.* \|$/gm)
+    expect(names.length).toBeGreaterThan(0)
+    expect(Array.from(rows, ([, name]) => name).sort()).toEqual(names.toSorted())
+  })
+
+  it("have no name that is never logged", () => {
+    const isUsed = (name: string) => sources.some(({ code, path }) => path !== namesFile && code.includes(`"${name}"`))
+    expect(names.filter((name) => !isUsed(name))).toEqual([])
+  })
+})
