@@ -1,6 +1,6 @@
 /**
- * The two states of a child whose branch has timed out, while its join is undecided. "When children stop" in
- * docs/reference/children.md has the table of all states.
+ * The two states of a child whose branch has timed out, while its join is undecided. "When work may start" in
+ * docs/architecture.md has the table of all states.
  */
 import type { Position } from "../../journal/checkpointData.ts"
 
