@@ -23,6 +23,8 @@ export interface Step {
   readonly child?: Child
   /** The id of a step that this step loops back to, once. */
   readonly back?: string
+  /** Whether the transition that loops back is delayed. */
+  readonly slowLoop?: true
   /** The outcome of this step after which the run skips the next step. */
   readonly skip?: "paid" | "caught"
   readonly final?: true
@@ -59,6 +61,10 @@ export interface Step {
   readonly voucher?: true
   /** Whether the state has a timer whose handler makes an extra payment, called a reminder. */
   readonly remind?: true
+  /** If set, a timer with `since: "first"` pays a reminder or rolls back. It is due during the delay of a `slowLoop`. */
+  readonly overall?: "remind" | "refuse"
+  /** Whether that timer is set to a date, rather than a duration. */
+  readonly overallDate?: true
 
   /** Whether the step puts the bank's receipt into its payload, and its compensation refunds by that receipt. */
   readonly receipt?: true

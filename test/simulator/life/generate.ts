@@ -2,6 +2,7 @@
 import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
 import { Dice } from "./Dice.ts"
+import { withDelayedLoop } from "./delayedLoops.ts"
 import { withDurable, withUndo } from "./durable.ts"
 import { withEarlyRetries } from "./earlyRetries.ts"
 import { withFirstDeadline } from "./firstDeadlines.ts"
@@ -104,11 +105,24 @@ export const firstSeedWithKillsInUndos = 4_100_000_000
 
 /**
  * Seeds from here on turn some `--durable` scenarios into races of children that block on a loser's refund, and are
- * retried. `--without refundOutages` leaves them out. Random seeds begin here.
+ * retried. `--without refundOutages` leaves them out.
  */
 export const firstSeedWithRefundOutages = 4_700_000_000
 
+/**
+ * Seeds from here on let a step repeat itself after a delay, during which a timer with `since: "first"` is due.
+ * `--without overall` leaves that out. Random seeds begin here.
+ */
+export const firstSeedWithDelayedLoops = 5_300_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithGroups(seed, choices)
+  return seed < firstSeedWithDelayedLoops
+    ? life
+    : withDelayedLoop(life, new Dice(seed ^ 0x2d2d2d2d, choices.without ?? []))
+}
+
+const generateWithGroups = (seed: number, choices: Choices): Life => {
   const life = generateWithRefundOutages(seed, choices)
   if (seed < firstSeedWithGroups || life.noJournal) return life
   return { ...life, ...new Dice(seed ^ 0x69696969, choices.without ?? []).features<Life>({ group: [0.75] }) }

@@ -119,13 +119,14 @@ export class Wishes {
     // The steps of an in-memory child cannot be kept during a delay, so they make the state final at the transition.
     const { child } = this.first.get(stepOf(decision.visit)) ?? {}
     const isEarly = child?.inMemory && allSteps(child.steps).some(({ undo }) => undo)
-    const entry = Math.max(at, next.step.date && !isEarly ? dateOf(next.step) : 0)
+    const entry = Math.max(at, isEarly ? 0 : (next.notBefore ?? (next.step.date ? dateOf(next.step) : 0)))
     if (!isRoot) return !this.business.stops.forbids(decision, entry)
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(
       (sent) => sent.signal === "Halt" && sent.answer === "accepted" && sent.attempt === attempt
     )
-    const stops = [attempt.cancelledAt, ...halts.map(({ payload }) => this.business.diary.heard.get(payload))]
+    const { heard, lapses } = this.business.diary
+    const stops = [attempt.cancelledAt, lapses.get(next.visit), ...halts.map(({ payload }) => heard.get(payload))]
     // A retry may resume the run at the point where it was waiting for the date.
     return attempt !== order.attempt || stops.every((stop) => stop === undefined || stop >= entry)
   }

@@ -15,7 +15,14 @@ export interface Decision {
   /** The branches or items (`x` for a plain task) that the handler believes are paid. */
   readonly paid: ReadonlyArray<string>
   /** Undefined if the transition leads to an exit. */
-  readonly next?: { readonly step: Step; readonly visit: string } | undefined
+  readonly next?: NextVisit | undefined
+}
+
+interface NextVisit {
+  readonly step: Step
+  readonly visit: string
+  /** When the delay of a `slowLoop` ends, at the earliest. */
+  readonly notBefore?: number
 }
 
 /** The start of a handler call. */
@@ -37,6 +44,10 @@ export class Diary {
   readonly lines = new Map<string, { readonly visit: string; readonly seen?: ReadonlyArray<string> }>()
   /** The lines that branches added to the store, keyed by the id of the payment that the branch made next. */
   readonly ofBranches = new Map<string, ReadonlyArray<string>>()
+  /** When each `overall` timer is due, keyed by the id of its step's first round. */
+  readonly overallTimers = new Map<string, number>()
+  /** When an `overall` timer last chose to roll back, keyed by the id of the step execution that it ended. */
+  readonly lapses = new Map<string, number>()
   /** Waits whose deadline has passed. */
   readonly expired: Array<Beginning> = []
   /**

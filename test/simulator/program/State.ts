@@ -3,6 +3,7 @@ import { allSteps, hasBranches, type Step } from "../life/Life.ts"
 import { visitOf } from "./businessIds.ts"
 import { type Program, visitIn } from "./Program.ts"
 import { choose, dateOf, nameOf } from "./route.ts"
+import { slowLoopMillis } from "./timeLimits.ts"
 import type { Context, Definition, Payload } from "./untyped.ts"
 
 export class State {
@@ -78,6 +79,16 @@ export class State {
     return transition
   }
 
+  /** Returns the transition of an `overall` timer that rolls back. */
+  lapse(context: Context) {
+    const { diary, runs, world } = this.program.business
+    const visit = visitIn(context, this.step)
+    world.log(`${visit} lapses`)
+    if (this.program.counts({}, context)) diary.lapses.set(visit, world.now)
+    this.abandoned.set(runs.find(context.run.id)?.loaded, visit)
+    return refuse(context)
+  }
+
   /** Returns the transition to the next step, and records which branches or items the handler believes are paid. */
   transition(context: Context, outcome: "paid" | "caught", paid: ReadonlyArray<string>, receipt?: string) {
     const { program, step } = this
@@ -85,11 +96,12 @@ export class State {
     const { path } = context.payload
     const visit = visitIn(context, step)
     const { looped, next } = choose(this.steps, step, context.payload.looped, outcome)
+    const isDelayed = step.slowLoop && looped !== context.payload.looped
     // The grace period of `.undo` lets a `Durable.once` step commit after its process has lost the run. The next owner
     // then uses the committed result.
     const mayCommit = step.kind === "once" && program.usesUndo(step) && program.process.isAlive
     // Work may still return during its grace period, but the timer's transition stands.
-    const isAbandoned = step.giveUp && this.abandoned.get(runs.find(context.run.id)?.loaded) === visit
+    const isAbandoned = (step.giveUp || step.overall) && this.abandoned.get(runs.find(context.run.id)?.loaded) === visit
     if ((program.counts(step, context) || mayCommit) && !isAbandoned) {
       world.log(`${visit} has paid [${paid}], and chooses ${nameOf(next)}`)
       diary.decide({
@@ -99,7 +111,11 @@ export class State {
         runId: context.run.id,
         by: program.process,
         paid,
-        next: next && { step: next, visit: visitOf(path, next.id, looped) }
+        next: next && {
+          step: next,
+          visit: visitOf(path, next.id, looped),
+          ...(isDelayed && { notBefore: world.now + slowLoopMillis })
+        }
       })
     }
     const changes = {
@@ -113,6 +129,7 @@ export class State {
     const isShared = looped !== context.payload.looped || (step.receipt && this.isInMemory)
     const payload = Object.assign(step.mutates && !isShared ? context.payload : { ...context.payload }, changes)
     const to = context.to[nameOf(next)]!
+    if (isDelayed) return to.after(slowLoopMillis, payload)
     return next?.date ? to.after(new Date(dateOf(next)), payload) : to(payload)
   }
 }

@@ -1,14 +1,16 @@
 /** Wraps a state's work in its policies, and builds the signal handlers that all states of the order share. */
 import { Effect } from "effect"
 import { allSteps, hasBranches, needsApproval } from "../life/Life.ts"
+import { judgeRunningTimer } from "../oracle/runningTimers.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
+import { visitOf } from "./businessIds.ts"
 import { guarded } from "./guards.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
-import { targetsOf } from "./route.ts"
+import { dateOf, targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
-import { giveUpMillis, timeoutOf } from "./timeLimits.ts"
+import { giveUpMillis, overallMillis, timeoutOf } from "./timeLimits.ts"
 import { type Context, Durable, type Handler, type Move } from "./untyped.ts"
 
 type Work = Effect.Effect<unknown, unknown>
@@ -99,6 +101,23 @@ export const withPolicies = (state: State, work: Handler): Handler => {
       yield send(context, part)
       return context.stay()
     })
+  if (step.overall) {
+    const { diary, world } = program.business
+    const idOf = ({ payload }: Context) => visitOf(payload.path, step.id, [])
+    const limit = (context: Context) => {
+      // A signal can start the timer during the delay before a step with a date. A duration counts from its end.
+      const dueAt = Math.max(world.now, step.date ? dateOf(step) : 0) + overallMillis
+      diary.overallTimers.set(idOf(context), dueAt)
+      return step.overallDate ? new Date(dueAt) : overallMillis
+    }
+    const onTime = program.function({}, function* (context) {
+      judgeRunningTimer(program.business, step, visitIn(context, step), diary.overallTimers.get(idOf(context))!)
+      if (step.overall === "refuse") return state.lapse(context)
+      yield send(context, "reminder3")
+      return context.stay()
+    })
+    handler = handler.after(limit, onTime, { since: "first" })
+  }
   if (step.moreTimers) handler = handler.after("6 seconds", reminding("reminder2"))
   if (!step.remind || step.fewerTimers) return handler
   return handler.after(step.laterTimer ? "4 seconds" : "2 seconds", reminding("reminder"))

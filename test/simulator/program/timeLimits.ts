@@ -5,6 +5,10 @@ export const withinMillis = 6000
 
 export const giveUpMillis = 8500
 
+export const overallMillis = 40_000
+
+export const slowLoopMillis = 100_000
+
 export const slowJoinMillis = 4000
 
 export const pollPauseMillis = 6000

@@ -1,0 +1,24 @@
+/** Checks that a timer with `since: "first"` does not wait for the end of a delay in which it is due. */
+import { needsApproval, type Step } from "../life/Life.ts"
+import type { Business } from "../program/Program.ts"
+import type { World } from "../world/World.ts"
+
+/** Covers a slow journal, a signal handler that is still running, and the gap between two calls of `Durable.work`. */
+const toleranceMillis = 20_000
+
+const mayKeepRunsWaiting = ({ life }: World): boolean =>
+  Boolean(life.slots || life.childSlots || life.limit) ||
+  (life.events ?? []).some(({ act }) => act !== "tip" && act !== "move") ||
+  (life.faults ?? []).some(({ by }) => by === "tip" || by === "reminder")
+
+/** Call this when the timer's handler starts in `visit`. */
+export const judgeRunningTimer = ({ diary, world }: Business, step: Step, visit: string, dueAt: number): void => {
+  const decision = diary.decisions.findLast(({ next }) => next?.visit === visit)
+  const delayEndsAt = decision?.next?.notBefore
+  if (delayEndsAt === undefined || dueAt < decision!.at + toleranceMillis || dueAt > delayEndsAt) return
+  const excuse =
+    (needsApproval(step) && "an approval may come first") ||
+    (mayKeepRunsWaiting(world) && "the run may not be executing")
+  if (world.cases.admit("Running timers", excuse) && world.now > dueAt + toleranceMillis)
+    world.violate("a running timer waited for a delay", visit)
+}
