@@ -59,7 +59,10 @@ export interface Context {
   readonly input: Payload
   readonly payload: Payload
   readonly run: { readonly id: string; readonly idempotencyKey: string; readonly workKey: string }
-  readonly to: Record<string, ((payload: unknown) => Transition) & { after(date: Date, payload: unknown): Transition }>
+  readonly to: Record<
+    string,
+    ((payload: unknown) => Transition) & { after(limit: Date | number, payload: unknown): Transition }
+  >
   readonly store: {
     get(key: "account" | "lines"): Effect.Effect<unknown>
     append(key: "lines", line: string): Effect.Effect<void>

@@ -1,7 +1,7 @@
 /** Each case runs in memory and durably, because a test in memory must not be punctual where production is late. */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Schema } from "effect"
-import { Workflow } from "sluice"
+import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { abruptly, boot, play } from "../../../support/business.ts"
@@ -11,12 +11,13 @@ const minute = 60_000
 class Loop extends Workflow.define("Loop")
   .signal("Paid")
   .signal("Poke")
+  .signal("Nudge")
   .state("Try", Schema.Void, ["Try", "Ended"])
   .exit("Ended", Schema.Array(Schema.String))
   .start("Try") {}
 
 type Context = Workflow.Context<typeof Loop, "Try">
-type Signals = ReadonlyArray<{ readonly at: number; readonly signal: "Paid" | "Poke" }>
+type Signals = ReadonlyArray<{ readonly at: number; readonly signal: "Paid" | "Poke" | "Nudge" }>
 
 /** Lists what happened at which minute. A crash repeats a call at the same time, so the list has each entry once. */
 class Diary {
@@ -164,6 +165,23 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
   }
 
   check(
+    "a timer that is due after the delay still fires if a signal for the work came during it",
+    (diary) =>
+      Loop.implement({
+        Try: Loop.wait("Try", { Paid: ({ stay }) => stay() })
+          .after("1 day", diary.end("a day"))
+          .after("70 minutes", diary.end("over"), first)
+          .on({ Poke: diary.again("poked", 60), Nudge: ({ stay }) => stay() })
+      }),
+    ["poked 1", "over 70"],
+    [
+      { at: minute, signal: "Poke" },
+      { at: 5 * minute, signal: "Paid" },
+      { at: 6 * minute, signal: "Nudge" }
+    ]
+  )
+
+  check(
     "a signal that the state will drop as early does not hold a running timer back",
     (diary) => Loop.implement({ Try: waiting(diary, "drop").after("10 minutes", diary.end("over"), first) }),
     ["remind 1", "over 10"],
@@ -189,6 +207,7 @@ describe("a timer in the delay before a final state", () => {
   class Plan extends Workflow.define("Plan")
     .state("Renew", Schema.Void, ["Renew", "Lapsed"], { final: true })
     .exit("Lapsed", Schema.Void, { rollback: true })
+    .failure(CompensationFailed)
     .start("Renew") {}
 
   const planOf = (log: Array<string>, timer: "stays" | "lapses") => {
