@@ -12,7 +12,10 @@ const mayKeepRunsWaiting = ({ life }: World): boolean =>
   (life.faults ?? []).some(({ by }) => by === "tip" || by === "reminder")
 
 /** Call this when the timer's handler starts in `visit`. */
-export const judgeRunningTimer = ({ diary, world }: Business, step: Step, visit: string, dueAt: number): void => {
+export const judgeRunningTimer = ({ diary, world }: Business, step: Step, visit: string, timerId: string): void => {
+  const dueAt = diary.overallTimers.get(timerId) ?? Infinity
+  // An operator's retry calls the handler again, at any later time.
+  diary.overallTimers.delete(timerId)
   const decision = diary.decisions.findLast(({ next }) => next?.visit === visit)
   const delayEndsAt = decision?.next?.notBefore
   if (delayEndsAt === undefined || dueAt < decision!.at + toleranceMillis || dueAt > delayEndsAt) return

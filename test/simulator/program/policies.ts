@@ -111,7 +111,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
       return step.overallDate ? new Date(dueAt) : overallMillis
     }
     const onTime = program.function({}, function* (context) {
-      judgeRunningTimer(program.business, step, visitIn(context, step), diary.overallTimers.get(idOf(context))!)
+      judgeRunningTimer(program.business, step, visitIn(context, step), idOf(context))
       if (step.overall === "refuse") return state.lapse(context)
       yield send(context, "reminder3")
       return context.stay()
