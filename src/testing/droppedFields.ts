@@ -34,6 +34,7 @@ export const warnOfDroppedFields = (parts: WorkflowParts, original: WorkflowPart
           if (fields.length === 0) return
           reported.add(subject)
           warn(
+            "test-fields-dropped",
             `In workflow '${parts.definition.name}', ${subject} returns fields that its \`.journal\` schema drops, so a durable run reads them as \`undefined\`: ${listFields(fields)}. Declare them in the schema, or don't return them`
           )
         }

@@ -1,5 +1,5 @@
 /** Watches the calls of a user's function, without changing how the engine treats that function or its results. */
-import { Function } from "effect"
+import { Cause, Effect, Exit, Function } from "effect"
 import { type EffectGenerator, isEffect, isGenerator, tapEffect } from "../core/engine/handlerResult.ts"
 import { isPromise } from "../core/engine/userCode/PromiseAwaiter.ts"
 import { originalFunctions } from "../core/engine/userCode/sourceAnalysis.ts"
@@ -32,6 +32,23 @@ export const intercept = (original: AnyFunction, watch: () => CallWatcher): AnyF
   originalFunctions.set(proxy, originalFunctions.get(original) ?? original)
   if (onceFunctions.has(original)) onceFunctions.add(proxy)
   return proxy
+}
+
+/** Reports how a call fails. Anything that it throws, and a rejection of its Promise, counts as a defect. */
+export const watchFailures = (onFailure: (cause: Cause.Cause<unknown>) => void): CallWatcher => {
+  const onThrow = (error: unknown): void => onFailure(Cause.die(error))
+  const onExit = (exit: Exit.Exit<unknown, unknown>): undefined => {
+    if (Exit.isFailure(exit)) onFailure(exit.cause)
+  }
+  return {
+    onThrow,
+    onPromise: (promise) => void promise.catch(onThrow),
+    wrapEffect: (effect) => {
+      if (!Exit.isExit(effect)) return Effect.onExitPrimitive(effect, onExit)
+      onExit(effect)
+      return effect
+    }
+  }
 }
 
 const watchResult = (result: unknown, watcher: CallWatcher): unknown => {

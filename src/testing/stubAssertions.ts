@@ -2,34 +2,24 @@
  * To the engine, an `expect` that fails inside a stub is an ordinary failure. A catch, a retry or a join may absorb it,
  * and the test would then pass in silence.
  */
-import { Cause, Effect, Exit, Predicate } from "effect"
+import { Cause, Predicate } from "effect"
 import { formatErrorLine } from "../core/base/formatErrorLine.ts"
 import type { AnyFunction } from "../core/types/Result.ts"
-import { intercept } from "./intercept.ts"
+import { intercept, watchFailures } from "./intercept.ts"
 import { currentWarner } from "./warnings.ts"
 
 /** `subject` names what the stub replaces, as in `state 'Charge'`. */
 export const warnOfFailedAssertions = (stub: AnyFunction, subject: string): AnyFunction =>
   intercept(stub, () => {
     const warn = currentWarner()
-    const onThrow = (error: unknown): void => {
-      const assertion = findAssertion(error)
+    return watchFailures((cause) => {
+      const assertion = findAssertion(Cause.squash(cause))
       if (assertion === undefined) return
-      const warning = `An assertion failed inside the stub of ${subject}, which by itself does not fail the test. Record the value in the stub, and assert after the run. ${formatErrorLine(assertion)}`
-      warn(warning)
-    }
-    const onExit = (exit: Exit.Exit<unknown, unknown>): undefined => {
-      if (Exit.isFailure(exit)) onThrow(Cause.squash(exit.cause))
-    }
-    return {
-      onThrow,
-      onPromise: (promise) => void promise.catch(onThrow),
-      wrapEffect: (effect) => {
-        if (!Exit.isExit(effect)) return Effect.onExitPrimitive(effect, onExit)
-        onExit(effect)
-        return effect
-      }
-    }
+      warn(
+        "test-stub-assertion",
+        `An assertion failed inside the stub of ${subject}, which by itself does not fail the test. Record the value in the stub, and assert after the run. ${formatErrorLine(assertion)}`
+      )
+    })
   })
 
 /** Causes may form a cycle. */

@@ -16,11 +16,14 @@ describe("the warnings", () => {
   it("are all logged by one function", () => {
     const direct =
       /Effect\s*\.logWarning\b|\blogWarning\b[^}]*} from "effect|\bconsole\.warn\b|\bConsole\.warn\b|emitWarning/
-    expect(filesWith(direct).filter((path) => !path.startsWith("src/testing/"))).toEqual([
-      "src/core/engine/logWarning.ts"
-    ])
+    expect(filesWith(direct)).toEqual(["src/core/engine/logWarning.ts"])
     // That file logs failures, at a level that the application chooses.
     expect(filesWith(/\blogWithLevel\b/)).toEqual(["src/core/engine/run/unhandledFailures.ts"])
+  })
+
+  it("of the test kit all pass through the function that `it.effect` cannot silence", () => {
+    const logging = filesWith(/\b(logWarning|warnOnce|logMistakes)\(|optionWarnings\.ts/)
+    expect(logging.filter((path) => path.startsWith("src/testing/"))).toEqual(["src/testing/warnings.ts"])
   })
 
   it("each have one row in the manual", () => {

@@ -13,7 +13,8 @@ import {
   Result,
   Schema,
   SubscriptionRef,
-  SynchronizedRef
+  SynchronizedRef,
+  TxRef
 } from "effect"
 import { Workflow } from "sluice"
 import * as Guard from "sluice/guard"
@@ -77,6 +78,7 @@ const visible: Record<string, Holder> = {
   "a Ref": Ref.makeUnsafe,
   "a MutableRef": MutableRef.make,
   "a SynchronizedRef": SynchronizedRef.makeUnsafe,
+  "a TxRef": TxRef.makeUnsafe,
   "a fake with a Ref": (entries) => ({ entries: Ref.makeUnsafe(entries) }),
   "an Option": Option.some,
   "a Result": Result.succeed,
@@ -141,6 +143,45 @@ it.each([
     reset: () => SubscriptionRef.set(cents, 0)
   })
   expect(await verdictOf(test, (ref) => Effect.runSync(SubscriptionRef.get(ref)) === 40)).toMatch(verdict)
+})
+
+describe.each(["a function", "an Effect"])("only the content of a Ref counts if `effects` is %s", (form) => {
+  const judge = <R>(
+    make: () => R,
+    add: (ref: R) => Effect.Effect<unknown>,
+    empty?: (ref: R) => Effect.Effect<unknown>
+  ) => {
+    let ref = make()
+    const effects = form === "an Effect" ? Effect.sync(() => ({ ref })) : () => ({ ref })
+    const reset = () => (empty ? empty(ref) : (ref = make()))
+    return verdictOf(
+      Testing.crashes(
+        paying(() => Effect.runSync(add(ref))),
+        undefined,
+        { effects, reset }
+      )
+    )
+  }
+
+  it.each([
+    [(_: number) => 40, /^passes/],
+    [(cents: number) => cents + 40, /^fails/]
+  ])("the charge is %s", async (charge, verdict) => {
+    const [synchronized, transactional] = [() => SynchronizedRef.makeUnsafe(0), () => TxRef.makeUnsafe(0)]
+    expect(await judge(synchronized, SynchronizedRef.update(charge))).toMatch(verdict)
+    expect(await judge(synchronized, SynchronizedRef.update(charge), SynchronizedRef.set(0))).toMatch(verdict)
+    expect(await judge(transactional, TxRef.update(charge))).toMatch(verdict)
+    expect(await judge(transactional, TxRef.update(charge), TxRef.set(0))).toMatch(verdict)
+  })
+})
+
+it("the report's copies of a TxRef and a SynchronizedRef can be used", async () => {
+  const effects = () => [TxRef.makeUnsafe(40), SynchronizedRef.makeUnsafe(40)] as const
+  const [report] = await withLog(Testing.crashes(pay, undefined, { effects, reset() {} }))
+  const [transactional, synchronized] = report.effects
+  expect(Effect.runSync(Effect.all([TxRef.get(transactional), SynchronizedRef.getAndSet(synchronized, 0)]))).toEqual([
+    40, 40
+  ])
 })
 
 it("each run may return a new Ref, and the report's Ref can be read", async () => {
