@@ -5,7 +5,7 @@
  * would live as long as the run's caller instead of ending with the run.
  */
 
-import { Cause, Context, Effect, Exit, Scheduler, Scope } from "effect"
+import { Cause, Context, Effect, Exit, Fiber, References, Scheduler, Scope } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { type AnyExit, type AnyFiber, getDispatcher, getScheduler, isExit } from "../effectInternals.ts"
 import type { Run } from "../model.ts"
@@ -55,6 +55,8 @@ export class RunFiber {
   private handoverCount = 0
   /** What the run's fiber will execute. Cleared when the fiber starts, to free memory. */
   private effect: AnyEffect | undefined
+  /** The log annotations that follow the run from state to state. */
+  private liveAnnotations: unknown
 
   constructor(effect: AnyEffect) {
     this.effect = effect
@@ -85,10 +87,23 @@ export class RunFiber {
     const work = restore(this.effect!)
     const effect = lastingContext === context ? work : withPreviousError(context, work)
     this.effect = undefined
+    this.liveAnnotations = Context.get(context, References.CurrentLogAnnotations)
     return this.runOnCallerStack(() => {
       // The caller's context already provides the services that the work requires.
       this.fiber = Effect.runForkWith(lastingContext)(effect as Effect.Effect<unknown, unknown>, uninterruptible)
     })
+  }
+
+  /**
+   * Call this between states. `Effect.annotateLogsScoped` replaces the fiber's annotations by a plain copy, even after its
+   * scope has closed. That copy would name the same state in all later ones.
+   */
+  keepAnnotationsLive(run: Run): void {
+    // `this.fiber` is not set until the fiber first pauses.
+    const fiber = this.fiber ?? Fiber.getCurrent()!
+    if (fiber.getRef(References.CurrentLogAnnotations) === this.liveAnnotations) return
+    fiber.setContext(annotateLogs(fiber.context, run))
+    this.liveAnnotations = fiber.getRef(References.CurrentLogAnnotations)
   }
 
   /**
