@@ -1,8 +1,9 @@
 /** The error of a rejected Promise leads to the function that threw, and names the place in the workflow. */
 import { inspect } from "node:util"
-import { Join, Rejected, Workflow } from "sluice"
+import { Data, Effect, Equal } from "effect"
+import { Join, Rejected, RunNotFound, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
-import { open, toPromise } from "sluice/promise"
+import { open, toPromise, work as workOnce } from "sluice/promise"
 import { expect, it } from "vitest"
 import * as z from "zod"
 
@@ -109,3 +110,90 @@ it.each([Object.freeze(new Error("frozen")), "text", null, { code: 7 }])(
     expect(error.stack).toContain("at Order.Quote (state)")
   }
 )
+
+const openOrders = () => open(order, { journal: MemoryJournal.layer, logger: false })
+type Orders = Awaited<ReturnType<typeof openOrders>>
+
+const failLater = (error: unknown) => Effect.andThen(Effect.yieldNow, Effect.fail(error))
+const endless = Order.implement({ Quote: ({ to }) => Effect.as(Effect.never, to.Done(1)) })
+
+it.each<readonly [string, (orders: Orders) => Promise<unknown>]>([
+  ["a missing run", (orders) => orders.get("missing")],
+  ["an invalid input", (orders) => orders.start(7 as never)],
+  ["following a missing run", (orders) => orders.follow("missing")[Symbol.asyncIterator]().next()],
+  ["a signal in memory", () => toPromise(failLater(new RunNotFound({ workflow: "Order", runId: "missing" })))],
+  ["a run's timeout", () => toPromise(endless.run(undefined, { timeout: 1 }))],
+  ["invalid options of `open`", () => open(order, { journal: MemoryJournal.layer, concurrency: -1 })],
+  ["invalid options of `open.client`", () => open.client(Order, {} as never)],
+  ["invalid options of `work`", () => workOnce(order, {} as never)]
+])("an error that no state has thrown names its caller, and its clone has its message (%s)", async (_, call) => {
+  await using orders = await openOrders()
+  async function showOrder() {
+    await call(orders)
+  }
+  const error = await errorOf(showOrder())
+  expect(error.stack).toContain("showOrder")
+  expect(error.message).not.toBe("")
+  expect(structuredClone(error).message).toBe(error.message)
+})
+
+it("a call of an opened workflow names a caller that does not await it", async () => {
+  await using orders = await openOrders()
+  const showOrder = () => orders.get("missing")
+  expect((await errorOf(showOrder())).stack).toContain("showOrder")
+})
+
+it("a rejection keeps its equality and its JSON", async () => {
+  await using orders = await openOrders()
+  const [error, expected] = [await errorOf(orders.get("o")), new RunNotFound({ workflow: "Order", runId: "o" })]
+  expect([Equal.equals(error, expected), JSON.stringify(error)]).toEqual([true, JSON.stringify(expected)])
+})
+
+it("an error object that rejects many calls names only the latest caller or state", async () => {
+  const error = new Error("the bank is down")
+  const { stack } = error
+  async function checkOut() {
+    await toPromise(failLater(error))
+  }
+  async function refund() {
+    await toPromise(failLater(error))
+  }
+  const failInState = () => toPromise(Shop.implement({ Sell: ({ to }) => to.Done(throwing(error)()) }).run())
+  const named = []
+  for (const call of [checkOut, refund, refund, failInState, checkOut, failInState])
+    named.push((await errorOf(call())).stack!.match(/checkOut|refund|Shop\.Sell/g)?.join())
+  expect(named).toEqual(["checkOut", "refund", "refund", "Shop.Sell", "checkOut", "Shop.Sell"])
+  expect(error.stack).toBe(`${stack}\n    at Shop.Sell (state)`)
+})
+
+it("an error whose stack was removed gets none, and a frozen one is passed on", async () => {
+  const bare = new Error("for the customer")
+  delete bare.stack
+  expect((await errorOf(toPromise(failLater(bare)))).stack).toBeUndefined()
+  const frozen = Object.freeze(new RunNotFound({ workflow: "Order", runId: "o" }))
+  expect(await errorOf(toPromise(failLater(frozen)))).toBe(frozen)
+})
+
+it("the clone of a handler's rejection has the messages of the wrapper and of its tagged cause", async () => {
+  class Declined extends Data.TaggedError("Declined") {
+    override get message() {
+      return "card declined"
+    }
+  }
+  const declining = Order.implement({ Quote: async ({ to }) => to.Done(throwing(new Declined())()) })
+  const clone = structuredClone(await errorOf(toPromise(declining.run())))
+  expect([clone.message, (clone.cause as Error).message]).toEqual(["card declined", "card declined"])
+})
+
+it("an untagged error's computed message still follows its fields", async () => {
+  class Invalid extends Error {
+    readonly issues = ["no name"]
+    override get message() {
+      return this.issues.join(", ")
+    }
+  }
+  const invalid = new Invalid()
+  await errorOf(toPromise(failLater(invalid)))
+  invalid.issues.push("in row 7")
+  expect(invalid.message).toBe("no name, in row 7")
+})
