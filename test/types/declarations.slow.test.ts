@@ -2,7 +2,7 @@
  * Checks the declaration files of modules that export workflows and handlers. They must be emitted without errors, stay
  * readable, and accept and reject the same code as their sources.
  */
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, assert, beforeAll, describe, expect, it } from "@effect/vitest"
 import { entries } from "../../.ci/entries.ts"
@@ -45,6 +45,23 @@ import { reserve } from "steps"
 export class Shop extends Workflow.define("Shop").state("Hold", Schema.String, ["Held"]).exit("Held").start("Hold") {}
 export const holding = Workflow.perform(Shop, "Hold", { id: reserve.with(({ payload }) => payload), other: () => 1 })
 export const shop = Shop.implement({ Hold: holding.join(Join.all, ({ to }) => to.Held()) })
+`
+
+/** Spreading a module makes the compiler write out the type of each of its values, as `{ start: Durable.start }` does. */
+const facade = `
+${Object.keys(entries)
+  .map(
+    (entry, index) => `import * as entry${index} from "${entry}"\nexport const values${index} = { ...entry${index} }`
+  )
+  .join("\n")}
+import { Join, Workflow } from "sluice"
+import { open } from "sluice/promise"
+import * as z from "zod"
+export const join = { ...Join }
+export const workflow = { ...Workflow }
+export class Order extends Workflow.durable("Order", { timeout: "1 day" })
+  .signal("Decision", z.boolean()).state("Approve", z.int(), ["Shipped"]).exit("Shipped").start("Approve") {}
+export const orders = { ...(await open.client(Order, { journal: null as never })) }
 `
 
 describe("Sluice installed from its npm tarball", () => {
@@ -135,6 +152,17 @@ describe("Sluice installed from its npm tarball", () => {
         ["CompensationFailed", "Down"],
         ["Audit", "Depot"]
       ])
+    })
+
+    it("a package can export every value of Sluice inside an object", async () => {
+      mkdirSync(join(project, "facade"), { recursive: true })
+      writeFileSync(join(project, "facade", "index.ts"), facade)
+      const options = { declaration: true, emitDeclarationOnly: true, outDir: `facade-${compiler}` }
+      assert.deepStrictEqual(await compile(compiler, project, ["facade"], options), [])
+      const emitted = readFileSync(join(project, options.outDir, "facade", "index.d.ts"), "utf8")
+      assert.match(emitted, /crashes: <D extends/)
+      // In this project, the compiler could also reach a private file by a relative path.
+      assert.notInclude(emitted, "node_modules")
     })
 
     it("the emitted declarations match the snapshot", async () => {
