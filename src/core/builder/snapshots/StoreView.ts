@@ -1,0 +1,76 @@
+/**
+ * Provides the `store` of an in-memory run's snapshots: a record that keeps its identity until the store changes.
+ *
+ * Stored objects are never inspected, because they may be large, or be resources such as sockets. So every write of an
+ * object counts as a change. That includes the object that was already there, which `update` may have mutated.
+ */
+import { Predicate } from "effect"
+import { handOut, unsharedLists } from "../../graph/growingLists.ts"
+import type { Values } from "../../graph/storeChanges.ts"
+
+interface Entry {
+  readonly key: string
+  readonly value: unknown
+  /** The length of a list when the entry was created. */
+  readonly length: number | undefined
+  readonly property: PropertyDescriptor
+}
+
+/** Up to this length, copying a list costs about as much as creating a snapshot. */
+const maxShortListLength = 100
+
+export class StoreView {
+  private readonly keys: ReadonlyArray<string>
+  private readonly values: Values
+  private readonly reusableEntries = new Map<string, Entry>()
+  private entries: ReadonlyArray<Entry> = []
+  private record: Readonly<Record<string, unknown>> = {}
+
+  /** Wraps the methods of `values`, so that a run pays for reporting its writes only once somebody looks at it. */
+  constructor(keys: ReadonlyArray<string>, values: Values, onWrite: () => void) {
+    this.keys = keys
+    this.values = values
+    const [set, remove] = [values.set.bind(values), values.delete.bind(values)]
+    values.set = (key, value) => {
+      set(key, value)
+      if (Predicate.isObjectKeyword(value)) this.reusableEntries.delete(key)
+      onWrite()
+    }
+    values.delete = (key) => {
+      remove(key)
+      onWrite()
+    }
+  }
+
+  get current(): Readonly<Record<string, unknown>> {
+    const entries = this.keys.filter((key) => this.values.has(key)).map((key) => this.getEntry(key))
+    if (entries.length !== this.entries.length || entries.some((entry, index) => entry !== this.entries[index])) {
+      this.entries = entries
+      this.record = {}
+      for (const { key, property } of entries) Object.defineProperty(this.record, key, property)
+    }
+    return this.record
+  }
+
+  private getEntry(key: string): Entry {
+    const value = this.values.get(key)
+    const length = Array.isArray(value) ? value.length : undefined
+    const previous = this.reusableEntries.get(key)
+    if (previous !== undefined && Object.is(previous.value, value) && previous.length === length) return previous
+    const entry = { key, value, length, property: toProperty(value) }
+    this.reusableEntries.set(key, entry)
+    return entry
+  }
+}
+
+/**
+ * A long list that `append` is growing is copied only if somebody reads it. Handing it out would force the next `append`
+ * to copy it, so a watched run would take quadratic time.
+ */
+const toProperty = (value: unknown): PropertyDescriptor => {
+  if (!Array.isArray(value) || value.length <= maxShortListLength || !unsharedLists.has(value))
+    return { value: handOut(value), enumerable: true, configurable: true, writable: true }
+  const { length } = value
+  let copy: ReadonlyArray<unknown> | undefined
+  return { get: () => (copy ??= value.slice(0, length)), enumerable: true, configurable: true }
+}
