@@ -5,14 +5,25 @@
 import { readFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Option, Redacted, Schema } from "effect"
+import {
+  Clock,
+  Context,
+  DateTime,
+  type Duration,
+  Effect,
+  Fiber,
+  Layer,
+  Logger,
+  Option,
+  Redacted,
+  Result,
+  Schema
+} from "effect"
 import * as TestClock from "effect/testing/TestClock"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import { toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
-import { onTestFinished, vi } from "vitest"
 import { blocksOf } from "../support/blocks.ts"
 import { peakOf } from "../support/rates.ts"
 
@@ -125,31 +136,72 @@ test("the circuit breaker recipe stops sending requests after three failures", f
   expect(requests).toBe(3)
 })
 
-it.each([
-  { reports: [20, 40, 60, 80], result: "Done", seconds: 100 },
-  { reports: [20, 40], result: "Rejected", seconds: 70 },
-  { reports: [], result: "Rejected", seconds: 30 }
-])(
-  "the stalled step recipe ends a 100-second call only after 30 seconds without progress (reported at $reports)",
-  async ({ reports, result, seconds }) => {
-    const convert = (_: string, signal: AbortSignal, onProgress: () => void) =>
-      new Promise((resolve, reject) => {
-        for (const second of reports) setTimeout(onProgress, second * 1000)
-        setTimeout(resolve, 100_000)
-        signal.addEventListener("abort", () => reject(signal.reason))
+describe("the long step recipe", () => {
+  /** Replaces `pg_dump` with Node, so that the run's input is a script. Each script prints its process id first. */
+  const dump = (script: string, scenario: (it: Untyped) => Generator<Untyped, void, Untyped>, stall = "5 minutes") =>
+    Effect.gen(function* () {
+      const archives = new Map<string, string>()
+      const pids: Array<number> = []
+      const append = (key: string, chunk: Uint8Array) =>
+        Effect.sync(() => {
+          if (!archives.has(key)) pids.push(Number.parseInt(String(chunk), 10))
+          archives.set(key, (archives.get(key) ?? "") + chunk)
+        })
+      const remove = (key: string) => Effect.sync(() => void archives.delete(key))
+      const { Backup, live } = yield* recipe("A long step", { append, remove }, (section) =>
+        section
+          .replace('"pg_dump", ["--dbname"', 'process.execPath, ["-e"')
+          .replace('"5 minutes"', `"${stall}"`)
+          .replace(/"(5|10) seconds"/g, '"50 millis"')
+      )
+      const until = (isDone: (run: Untyped) => unknown) =>
+        Effect.repeat(Effect.delay(durable.get(Backup, "b"), 10), { until: (run) => Boolean(isDone(run)) })
+      const workUntil = (isDone: (run: Untyped) => unknown) => Effect.provide(until(isDone), live as Layer.Layer<never>)
+      const isAlive = (pid: number) => Result.isSuccess(Result.try(() => process.kill(pid, 0)))
+      const running = () => pids.filter(isAlive)
+      yield* inProcess(durable.client(Backup), function* () {
+        yield* durable.start(Backup, `console.log(process.pid); ${script}`, { id: "b" })
+        yield* scenario({ Backup, archives, live, pids, running, until, workUntil })
       })
-    const { video } = await Effect.runPromise(recipe("A step that has stalled", { convert }))
-    // The recipe uses Node's timers, which `TestClock` does not control.
-    vi.useFakeTimers({ now: 0 })
-    onTestFinished(() => void vi.useRealTimers())
-    const describeEnd = ({ _tag }: Untyped) => [_tag, Math.round(Date.now() / 1000)]
-    // The recipe needs no service.
-    const ended = toPromise(video.run("film") as Effect.Effect<unknown>).then(describeEnd, describeEnd)
-    await vi.runAllTimersAsync()
-    expect(await ended).toEqual([result, seconds])
-    expect(Math.round(Date.now() / 1000)).toBe(100) // The recipe has left no timer behind.
-  }
-)
+      expect(running()).toEqual([])
+      // The scenario provides the services that the recipe needs.
+    }).pipe(Effect.provide([MemoryJournal.layer, Logger.layer([])])) as Effect.Effect<void>
+  const hang = "setInterval(() => {}, 1000)"
+
+  it.live("stores the output, and reports its size", () =>
+    dump("setTimeout(() => console.log('rows'), 50)", function* ({ archives, workUntil }) {
+      const run = yield* workUntil(({ status }: Untyped) => status === "done")
+      expect(archives.get(run.outcome.payload)).toMatch(/^\d+\nrows\n$/)
+      expect(run.events.Progress).toBe(archives.get(run.outcome.payload).length)
+    })
+  )
+
+  it.live.each([
+    ["fails", "process.exitCode = 1", "5 minutes", "pg_dump has failed"],
+    ["stalls", hang, "1 second", "TimeoutError"]
+  ] as const)("blocks the run if the program %s", ([, script, stall, reason]) =>
+    dump(
+      script,
+      function* ({ workUntil }) {
+        expect((yield* workUntil(({ status }: Untyped) => status === "blocked")).reason).toContain(reason)
+      },
+      stall
+    )
+  )
+
+  it.live("ends the program at a shutdown, starts it again, and ends it at a cancellation", () =>
+    dump(hang, function* ({ archives, Backup, live, pids, running, until, workUntil }) {
+      yield* workUntil(({ events }: Untyped) => events?.Progress)
+      expect([pids.length, running()]).toEqual([1, []])
+      yield* inProcess(live, function* () {
+        yield* until(() => pids.length === 2)
+        yield* durable.cancel(Backup, "b")
+        yield* until(({ status }: Untyped) => status === "cancelled")
+        expect([archives.size, running()]).toEqual([0, []])
+      })
+    })
+  )
+})
 
 test("the bounded fan-out recipe runs four items at a time, and gives up at the third failure", function* () {
   const started: Array<string> = []

@@ -153,7 +153,10 @@ describe.each(["a function", "an Effect"])("only the content of a Ref counts if 
   ) => {
     let ref = make()
     const effects = form === "an Effect" ? Effect.sync(() => ({ ref })) : () => ({ ref })
-    const reset = () => (empty ? empty(ref) : (ref = make()))
+    const reset = () => {
+      if (empty === undefined) ref = make()
+      return empty?.(ref)
+    }
     return verdictOf(
       Testing.crashes(
         paying(() => Effect.runSync(add(ref))),
