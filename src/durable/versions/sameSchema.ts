@@ -38,6 +38,40 @@ export const isSameSchema = (before: unknown, now: unknown): boolean => {
   return same(before.schema, now.schema)
 }
 
+/**
+ * Whether the document `now` accepts all that `before` did, and drops none of its fields. Recognizes only the common
+ * cases, such as a new enum member, a new optional field or a higher maximum, and answers `false` otherwise.
+ */
+export const isWiderSchema = (before: unknown, now: unknown): boolean => {
+  if (isSameSchema(before, now)) return true
+  if (!Predicate.isObject(before) || !Predicate.isObject(now)) return false
+  const [normalizeBefore, normalizeNow] = [makeNormalizer(before.definitions), makeNormalizer(now.definitions)]
+  const fits = (left: unknown, right: unknown, ancestors: ReadonlyArray<readonly [unknown, unknown]>): boolean => {
+    if (!Predicate.isObject(left) || !Predicate.isObject(right)) return left === right
+    if (ancestors.some((pair) => pair[0] === left && pair[1] === right)) return true
+    const fitsInner = (a: unknown, b: unknown) => fits(a, b, [...ancestors, [left, right]])
+    const [old, current] = [normalizeBefore(left), normalizeNow(right)]
+    const oldMembers = old.anyOf ?? old.oneOf
+    if (Array.isArray(oldMembers)) return oldMembers.every((member) => fitsInner(member, right))
+    return Object.entries(current).every(([key, limit]) => fitsKeyword(old, key, limit, fitsInner))
+  }
+  return fits(before.schema, now.schema, [])
+}
+
+const fitsKeyword = (old: Node, key: string, limit: unknown, fits: (a: unknown, b: unknown) => boolean): boolean => {
+  const had = old[key]
+  const includes = (list: unknown, value: unknown) => Array.isArray(list) && list.includes(value)
+  if (/^(any|one)Of$/.test(key)) return Array.isArray(limit) && limit.some((member) => fits(old, member))
+  if (key === "type") return had === limit || (had === "integer" && limit === "number")
+  if (key === "enum") return Array.ensure(had ?? old.const).every((value) => includes(limit, value))
+  if (key === "required") return Array.ensure(limit).every((name) => includes(had, name))
+  if (key === "items" || key === "additionalProperties") return fits(had, limit)
+  if (key === "properties")
+    return Object.entries(Object(had)).every(([name, field]) => fits(field, Object(limit)[name]))
+  if (!Predicate.isNumber(had) || !Predicate.isNumber(limit)) return Equal.equals(had, limit)
+  return /^(exclusiveM|m)in/.test(key) ? had >= limit : /^(exclusiveM|m)ax/.test(key) ? had <= limit : had === limit
+}
+
 const sameEntries = (
   left: Node,
   right: Node,
