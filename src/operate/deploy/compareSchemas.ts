@@ -27,6 +27,12 @@ export interface PossibleIncompatibility {
 export const compareSchemas = (before: AST, now: AST): ReadonlyArray<PossibleIncompatibility> =>
   new Comparison().compare(before, now, 0)
 
+/**
+ * Identifies the checks that random strings rarely pass, so that `ruledSamples.ts` must suggest some. They stand for a
+ * pattern from the published file's table, or for the strings that a new pattern rejects.
+ */
+export const ruleCheckId = "sluice/rule"
+
 class Comparison {
   /**
    * The pairs of schemas currently being compared. Tracking them stops the recursion for schemas that refer to
@@ -312,12 +318,22 @@ const narrowToRejected = (check: SchemaAST.Filter<never>, before: AST): AST => {
       return withCheck(Schema.isMinLength(numberArgument("maxLength") + 1))
     case "effect/schema/isMinLength":
       return withCheck(Schema.isMaxLength(numberArgument("minLength") - 1))
+    case "effect/schema/isMaxCodePoints":
+      return withCheck(Schema.isMinCodePoints(numberArgument("maxCodePoints") + 1))
     case "effect/schema/isInt":
       return Schema.Literal(0.5).ast
     case "effect/schema/isGreaterThanOrEqualTo":
       return withCheck(Schema.isLessThan(numberArgument("minimum")))
     case "effect/schema/isLessThanOrEqualTo":
       return withCheck(Schema.isGreaterThan(numberArgument("maximum")))
+    case "effect/schema/isPattern":
+    case ruleCheckId: {
+      if (id !== ruleCheckId && !SchemaAST.isString(before)) return before
+      const passes = Schema.is(Schema.Unknown.check(check as SchemaAST.Check<unknown>))
+      return withCheck(
+        Schema.makeFilter((value) => !passes(value), { representation: { id: ruleCheckId, payload: null } })
+      )
+    }
     default:
       return before
   }

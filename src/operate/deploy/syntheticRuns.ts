@@ -9,14 +9,13 @@ import { type Graph, streamedEvents } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
-import type { LoadedRun, Step, Visit } from "../../durable/journal/Journal.ts"
+import type { LoadedRun, Message, Step, Visit } from "../../durable/journal/Journal.ts"
 import { targetsUndoneByKey } from "../../durable/versions/completedParts.ts"
 import { type DeployedWorkflow, DryRun, type Obstacle, supportsVersion } from "../../durable/versions/DryRun.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
-import { astOf } from "./astOf.ts"
-import type { CompensatedWork, Published } from "./publishedDefinitions.ts"
-import { generateSamples } from "./sampleValues.ts"
+import { type CompensatedWork, type OmittedDetails, omittedDetails, type Published } from "./publishedDefinitions.ts"
+import { samplesOf } from "./ruledSamples.ts"
 
 /**
  * Identifies one element of a stored run, such as the payload of a state. The kind `cell` is a store key, and `step` is
@@ -33,7 +32,7 @@ export interface ElementId {
  * One kind of data that a run stores, such as a state's payload, with its old schema (`before`) and a way to test it
  * against the new code.
  */
-export interface StoredElement {
+export interface StoredElement extends OmittedDetails {
   readonly at: ElementId
   readonly before: PayloadSchema
   /** The new code's schema for this data, or `undefined` if the new code no longer declares the data. */
@@ -54,6 +53,8 @@ export interface StoredElement {
    * `undefined` if the run could continue.
    */
   readonly tryLoad: (text: string) => Pick<Obstacle, "error"> | undefined
+  /** Returns everything that the migrations make of the JSON `text`, and throws if they fail. */
+  readonly migrate?: ((text: string) => unknown) | undefined
 }
 
 /**
@@ -62,9 +63,12 @@ export interface StoredElement {
  */
 const dummyState = "\0"
 
+const noDetails: OmittedDetails = { rules: undefined, decodedTypes: {} }
+
 export class SyntheticRuns {
   private readonly published: Published
   private readonly deployed: DeployedWorkflow
+  private readonly chain: Migrations
   private readonly withInput: DryRun
   private readonly withoutInput: DryRun
 
@@ -80,6 +84,7 @@ export class SyntheticRuns {
     this.deployed = supportsVersion(deployed, from.version)
       ? deployed
       : { ...deployed, migrations: [...deployed.migrations, emptyMigration] }
+    this.chain = new Migrations(deployed.graph, this.deployed.migrations, codecsOf(deployed.graph))
     this.withInput = new DryRun(withDummyState(this.deployed, true))
     this.withoutInput = new DryRun(withDummyState(this.deployed, false))
   }
@@ -112,10 +117,12 @@ export class SyntheticRuns {
     return {
       at: { kind: "input", name: graph.start },
       before: payloadOf(graph, graph.start)!,
+      ...omittedDetails(this.published, "payload", graph.start),
       now: payloadOf(this.deployed.graph, this.deployed.graph.start),
       isConverted: this.migrations.some(({ cases }) => cases.input !== undefined),
       isCompensated: false,
-      tryLoad: (input) => this.withInput.findObstacle(this.makeRun({ input }))
+      tryLoad: (input) => this.withInput.findObstacle(this.makeRun({ input })),
+      migrate: (input) => this.chain.migrateInputAndStore({ version: graph.version, input, cells: {} })
     }
   }
 
@@ -123,27 +130,29 @@ export class SyntheticRuns {
     return {
       at: { kind, name },
       before: payloadOf(this.published.graph, name)!,
+      ...omittedDetails(this.published, "payload", name),
       now: payloadOf(this.deployed.graph, name),
       isConverted: this.converts("states", name),
       isCompensated: false,
       tryLoad: (payload) =>
         kind === "exit"
           ? this.withoutInput.findObstacleForParent(this.makeVisit(name, payload))
-          : this.withoutInput.findObstacle(this.makeRun({ visit: this.makeVisit(name, payload) }))
+          : this.withoutInput.findObstacle(this.makeRun({ visit: this.makeVisit(name, payload) })),
+      migrate: (payload) => this.chain.migrateVisit(this.makeVisit(name, payload))
     }
   }
 
   private signalElement(name: string, before: PayloadSchema): StoredElement {
+    const toMessage = (payload: string): Message => ({ n: 0, run: 0, kind: "signal", name, payload, at: 0 })
     return {
       at: { kind: "signal", name },
       before,
+      ...omittedDetails(this.published, "signal", name),
       now: this.deployed.graph.signals.find((signal) => signal.name === name)?.payload,
       isConverted: this.converts("signals", name),
       isCompensated: false,
-      tryLoad: (payload) =>
-        this.withoutInput.findObstacle(
-          this.makeRun({ inbox: [{ n: 0, run: 0, kind: "signal", name, payload, at: 0 }] })
-        )
+      tryLoad: (payload) => this.withoutInput.findObstacle(this.makeRun({ inbox: [toMessage(payload)] })),
+      migrate: (payload) => this.chain.migrateMessage(toMessage(payload))
     }
   }
 
@@ -152,6 +161,7 @@ export class SyntheticRuns {
     return {
       at: { kind: "event", name },
       before,
+      ...omittedDetails(this.published, "event", name),
       now: streamedEvents(graph).find((event) => event.name === name)?.payload,
       isConverted: false,
       isCompensated: false,
@@ -167,10 +177,12 @@ export class SyntheticRuns {
     return {
       at: { kind: "cell", name },
       before,
+      ...omittedDetails(this.published, "store", name),
       now: Object.hasOwn(cells, name) ? schemaOf(cells[name]!) : undefined,
       isConverted: this.converts("cells", name),
       isCompensated: false,
-      tryLoad: (text) => this.withoutInput.findObstacle(this.makeRun({ cells: { [name]: text } }))
+      tryLoad: (text) => this.withoutInput.findObstacle(this.makeRun({ cells: { [name]: text } })),
+      migrate: (text) => this.chain.migrateStore({ version: this.published.graph.version, cells: { [name]: text } })
     }
   }
 
@@ -178,7 +190,8 @@ export class SyntheticRuns {
     const ignoresPayload = targetsUndoneByKey(state, this.deployed.specs).length > 0 && !this.converts("undo", state)
     return {
       ...this.placeElement("state", target),
-      ...(ignoresPayload && { before: Schema.Void, now: Schema.Void }),
+      ...(ignoresPayload && { before: Schema.Void, now: Schema.Void, ...noDetails }),
+      migrate: undefined,
       at: { kind: "step", name: state, part: target },
       isConverted: this.converts("states", target) || this.converts("undo", state),
       isCompensated: true,
@@ -194,8 +207,8 @@ export class SyntheticRuns {
    * note that a branch or handler started but produced no result.
    */
   private workElement(state: string, [kind, name]: CompensatedWork, isCompensated: boolean): StoredElement {
-    const { before, now, tryLoad } = this.placeElement("state", state)
-    const payload = generateSamples(before, [astOf(before)]).find((text) => tryLoad(text) === undefined)
+    const { before, now, rules, tryLoad } = this.placeElement("state", state)
+    const payload = samplesOf(before, rules).find((text) => tryLoad(text) === undefined)
     const visit = this.makeVisit(state, payload ?? "null")
     // The new code may reject every sample of the state's payload. To test the branches anyway, we make the state
     // accept any payload. However, a migration that converts the payload would still fail, so in that case we skip the
@@ -208,6 +221,7 @@ export class SyntheticRuns {
     return {
       at: { kind, name: state, ...(name ? { part: name } : {}) },
       before: (isDone ? this.published.kept[state]?.[name] : undefined) ?? Schema.Void,
+      ...(isDone ? omittedDetails(this.published, "branch", state, name) : noDetails),
       now: isDone ? work?.kept?.[name] : Schema.Void,
       isConverted: this.converts("undoBranches", state),
       isCompensated,
@@ -230,8 +244,7 @@ export class SyntheticRuns {
   }
 
   private migratedStateName(visit: Visit): string {
-    const { graph, migrations } = this.deployed
-    const migrated = Result.try(() => new Migrations(graph, migrations, codecsOf(graph)).migrateVisit(visit))
+    const migrated = Result.try(() => this.chain.migrateVisit(visit))
     return Result.getOrElse(migrated, () => visit).place
   }
 
