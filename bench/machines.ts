@@ -12,11 +12,22 @@
  * - `record`: as `plain`, with the states and exits declared as a record.
  * - `blocking`: as `plain`, but declared with `Workflow.durable`.
  * - `rules`: as `plain`, with five rules of `.never`.
+ * - `shared`: as `plain`, and every state handles a signal with the same `.on`, chained by hand.
+ * - `phases`: as `shared`, but each ten states are a phase, which supplies the `.on`.
  * - `effects`: handlers are generators that use services, fail, and catch by tag.
  * - `versions`: as `plain`, with the definition of an older version.
  * - `durable`: as `versions`, with a migration from the older version, and a Layer over a journal.
  */
-export type Variant = "plain" | "record" | "rules" | "blocking" | "effects" | "versions" | "durable"
+export type Variant =
+  | "plain"
+  | "record"
+  | "rules"
+  | "blocking"
+  | "shared"
+  | "phases"
+  | "effects"
+  | "versions"
+  | "durable"
 
 const header = `import { Context, Data, Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -146,8 +157,40 @@ ${names.map((name) => `    ${olderName(name)}: ({ payload, to }) => to.${name}(p
 export const live = Durable.layer(machine, { migrations: [migration] })
 `
 
+/** Returns a workflow in which every state can be cancelled, either by its own `.on` or by the `.on` of its phase. */
+const cancellable = (states: number, hasPhases: boolean): string => {
+  const indices = Array.from({ length: states }, (_, i) => i)
+  const phases = Array.from({ length: Math.ceil(states / 10) }, (_, i) => indices.slice(i * 10, (i + 1) * 10))
+  const declarations = [
+    '\n  .signal("Cancel")\n  .exit("Cancelled")',
+    ...(hasPhases ? phases : []).map(
+      (members, i) => `  .phase("Phase${i}", [${members.map((member) => `"S${member}"`).join(", ")}], ["Cancelled"])`
+    )
+  ]
+  const definition = table("Machine", "", states, (name) => name, declarations.join("\n"))
+  const handlers = hasPhases
+    ? phases.map(
+        (members, i) => `  ...Workflow.phase(Machine, "Phase${i}", {
+${members.map((member) => plainHandler(member, states)).join(",\n")}
+  }, (step) => step.on(cancel))`
+      )
+    : indices.map(
+        (i) => `  S${i}: Machine.task("S${i}", ({ payload, to }) => ${choice(targetsOf(i, states))}).on(cancel)`
+      )
+  return `import type { Targets } from "sluice/types"
+${header}
+${hasPhases ? definition : definition.replaceAll("])\n", ', "Cancelled"])\n')}
+const cancel = { Cancel: ({ to }: { to: Targets<typeof Machine, "Cancelled"> }) => to.Cancelled() }
+export const machine = Machine.implement({
+${handlers.join(",\n")}
+})
+export const outcome = machine.run(new P0({ id: "", n0: 0 }))
+`
+}
+
 /** Returns the source of a module that defines and implements a workflow with this number of states. */
 export const machineSource = (states: number, variant: Variant): string => {
+  if (variant === "shared" || variant === "phases") return cancellable(states, variant === "phases")
   if (variant === "blocking")
     return machineSource(states, "plain")
       .replace('Workflow.define("Machine")', 'Workflow.durable("Machine", { timeout: "7 days" })')

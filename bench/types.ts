@@ -19,6 +19,8 @@ const variants: Readonly<Record<Variant, ReadonlyArray<number>>> = {
   record: [1, 100, 400],
   blocking: [1, 100, 400],
   rules: [10, 100, 400],
+  shared: [100],
+  phases: [100],
   effects: sizes,
   versions: [1, 100],
   durable: [1, 100]

@@ -61,6 +61,8 @@ export const join = { ...Join }
 export const workflow = { ...Workflow }
 export class Order extends Workflow.durable("Order", { timeout: "1 day" })
   .signal("Decision", z.boolean()).state("Approve", z.int(), ["Shipped"]).exit("Shipped").start("Approve") {}
+export const { phase } = Workflow.define("Lamp").state("On", z.void(), ["On"])
+export const { after } = null as never as import("sluice/types").PhaseStep<typeof Order, "Approve", never, never, never>
 export const orders = { ...(await open.client(Order, { journal: null as never })) }
 `
 

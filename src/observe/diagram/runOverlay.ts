@@ -91,21 +91,29 @@ const markEdges = (
   const declared = new Set(
     edges.filter(({ kind }) => kind === "transition").map(({ from, to }) => keyOf(placeOf(from), placeOf(to)))
   )
-  const transitions = visits.map(({ state, target }) => ({ key: keyOf(state, target), target }))
-  const taken = new Set(transitions.map(({ key }) => key))
-  // If a run took a transition that its state does not declare, it must have used one of the workflow's fallback
-  // targets.
+  const taken = new Set(visits.map(({ state, target }) => keyOf(state, target)))
+  // If a run took a transition that its state does not declare, it must have used a target of a phase, or else one of the
+  // workflow's fallback targets.
+  const undeclared = new Set([...taken].filter((key) => !declared.has(key)))
+  const keysOf = (states: ReadonlyArray<string>, to: string) => states.map((state) => keyOf(state, placeOf(to)))
+  const fromPhases = new Set(edges.flatMap(({ sharedBy = [], to }) => keysOf(sharedBy, to)))
   const fallbackTargets = new Set<string | undefined>(
-    transitions.filter(({ key }) => !declared.has(key)).map(({ target }) => target)
+    visits
+      .filter(({ state, target }) => undeclared.has(keyOf(state, target)) && !fromPhases.has(keyOf(state, target)))
+      .map(({ target }) => target)
   )
   const entered = new Set<string | undefined>(runs.map(({ entry }) => entry))
   const calling = new Set<string | undefined>(
     visits.filter(({ children }) => children.length > 0).map(({ state }) => state)
   )
-  const isTaken = ({ from, kind, to }: DiagramEdge): boolean =>
+  const isTaken = ({ from, kind, sharedBy, to }: DiagramEdge): boolean =>
     match(kind)
       .with("transition", () => taken.has(keyOf(placeOf(from), placeOf(to))))
-      .with("fallback", () => fallbackTargets.has(placeOf(to)))
+      .with("fallback", () =>
+        sharedBy === undefined
+          ? fallbackTargets.has(placeOf(to))
+          : keysOf(sharedBy, to).some((key) => undeclared.has(key))
+      )
       .with("entry", () => entered.has(placeOf(to)))
       .with("call", () => calling.has(placeOf(from)))
       .exhaustive()

@@ -4,10 +4,12 @@
  * exports both handlers, directly or in records.
  */
 import { Array, Option, Predicate } from "effect"
+import { toStateWork } from "../../core/builder/childCalls.ts"
 import { HandlerTypes, isHandler } from "../../core/builder/Handler.ts"
 import { PartsKey, type WorkflowParts } from "../../core/builder/Implementation.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec, HandlerValue } from "../../core/graph/HandlerSpec.ts"
+import type { AnyFunction } from "../../core/types/Result.ts"
 
 /**
  * Returns a workflow's internals, or `None` if the value is not a workflow. The cast is safe because only workflows
@@ -62,7 +64,8 @@ const findExportedHandlers = (
       : handlerRecordEntries(value, definition).flatMap(([state, handler]) =>
           isHandler(handler)
             ? keepIfForDefinition(`${name}.${state}`, handler[HandlerTypes], definition)
-            : [{ name: `${name}.${state}`, state, work: handler }]
+            : // The cast is safe because each entry is a handler or a function.
+              [{ name: `${name}.${state}`, state, work: workIdentity({ work: toStateWork(handler as AnyFunction) }) }]
         )
   )
 
@@ -88,7 +91,7 @@ const tryGetEntries = Option.liftThrowable((value: unknown) => (Predicate.isObje
  * Returns a value that identifies a handler's code. Adding a policy, such as a retry, to the handler does not change
  * this value.
  */
-const workIdentity = ({ work }: HandlerSpec): unknown => {
+const workIdentity = ({ work }: Pick<HandlerSpec, "work">): unknown => {
   if (work._tag === "task") return work.run
-  return work._tag === "wait" ? work.cases : work
+  return work._tag === "wait" || work._tag === "call" ? work.cases : work
 }

@@ -1,7 +1,7 @@
 /** What all cells share. Each cell writes the state `Pay`, and claims that it fails only with `Busy` and needs only `Mail`. */
 import { Context, type Effect, type Layer, Schema } from "effect"
 import { Workflow } from "sluice"
-import type { Transition } from "sluice/types"
+import type { Handler, Transition } from "sluice/types"
 
 export class Busy extends Schema.TaggedError<Busy>()("Busy", {}) {}
 export class Down extends Schema.TaggedError<Down>()("Down", {}) {}
@@ -24,6 +24,17 @@ export class NextOrder extends Workflow.define("Order", { version: 2 })
   .state("Pay", Cents, ["Done"])
   .state("Ship", Order.payload("Ship"), ["Done"])
   .exit("Done", Schema.Number)
+  .start("Pay", "Ship") {}
+
+export class PhasedOrder extends Workflow.define("Order")
+  .signal("Go")
+  .signal("Stop")
+  .state("Pay", Cents, [])
+  .state("Ship", Order.payload("Ship"), [])
+  .exit("Done", Schema.Number)
+  .exit("Lost", Schema.Number)
+  .phase("Paying", ["Pay"], ["Done"])
+  .phase("Shipping", ["Ship"], ["Done", "Lost"])
   .start("Pay", "Ship") {}
 
 export class Child extends Workflow.define("Child").state("Work", Schema.Number, ["End"]).exit("End").start("Work") {}
@@ -55,3 +66,11 @@ export const each = Order.forEach(
   () => [1],
   () => busy
 )
+
+/** The same values for `PhasedOrder`. */
+export declare const phased: {
+  readonly done: Transition<typeof PhasedOrder, "Done">
+  readonly Ship: Handler<typeof PhasedOrder, "Ship", "Done" | "Lost", never, never>
+  readonly calm: Handler<typeof PhasedOrder, "Pay", "Done", never, never>
+  readonly failing: Handler<typeof PhasedOrder, "Pay", never, Busy, never>
+}

@@ -40,7 +40,7 @@ export interface Position {
   /** Default: a transition. A guard returns the work that it gets as its first argument. */
   readonly returns?: "value" | "work"
   /** The type of a value, if it is not a number. */
-  readonly valueType?: "boolean" | "string" | "T.SharedRateOptions"
+  readonly valueType?: "boolean" | "string" | "Date" | "T.SharedRateOptions"
   /** Set if the function must return its result directly, without an Effect. */
   readonly isPlain?: true
   /** A kind of function that the position does not accept. */
@@ -98,6 +98,16 @@ const branches: Position = {
   record: { key: "a", others: "z: () => 1," },
   handler: `$${join('"a" in results ? (results.a ?? 1) : 1')}`
 }
+
+const phased: Position = {
+  before: "type D = typeof PhasedOrder; const { calm, done, failing, Ship } = phased;",
+  whole: "PhasedOrder.implement({ Ship, Pay: $ })"
+}
+const paying = (handlers: string, policy = "on({ Stop: () => done })") =>
+  `Workflow.phase(PhasedOrder, "Paying", ${handlers}, (step) => step.${policy})`
+const phasePolicy = (policy: string) => ({ ...phased, handler: `${paying("{ Pay: failing }", policy)}.Pay` })
+const phaseOfState = '{ Pay: "Paying"; Ship: "Shipping" }[$N]'
+const caughtByPhase = `T.CatchContext<D, ${phaseOfState}, Busy>`
 
 export const positions = {
   // Plain functions as handlers
@@ -200,6 +210,42 @@ export const positions = {
   undo: { ...taskUndo, covers: ["Task.undo"], handler: "calm.undo($)" },
   compensate: { ...taskUndo, covers: ["Task.compensate"], record: { key: "Done" }, handler: "calm.compensate($)" },
   unfinished: { ...undo, record: { key: "unfinished" }, handler: "calm.compensate({ Done: () => 1 }, $)" },
+
+  // Phases
+
+  member: {
+    ...phased,
+    covers: ["Workflow.phase"],
+    record: { key: "Pay", isRequired: true },
+    whole: `PhasedOrder.implement({ Ship, ...${paying("$")} })`
+  },
+  "member, as a task": { ...phased, handler: `${paying('{ Pay: PhasedOrder.task("Pay", $) }')}.Pay` },
+  "phase on": {
+    ...phasePolicy("on($)"),
+    covers: ["PhaseStep.on"],
+    context: `T.SignalContext<D, ${phaseOfState}, "Go">`,
+    record: { key: "Go", others: "Stop: () => done,", type: 'T.SignalCases<D, "Paying">' }
+  },
+  "phase catch": { ...phasePolicy("catch($)"), covers: ["PhaseStep.catch"], context: caughtByPhase },
+  "phase catchTag": { ...phasePolicy('catchTag("Busy", $)'), covers: ["PhaseStep.catchTag"], context: caughtByPhase },
+  "phase catchTags": {
+    ...phasePolicy("catchTags($).on({ Stop: () => done })"),
+    covers: ["PhaseStep.catchTags"],
+    context: caughtByPhase,
+    record: { key: "Busy", type: 'T.CatchCases<D, "Paying", Busy>' }
+  },
+  "phase deadline": {
+    ...phasePolicy("after(() => new Date(), $)"),
+    covers: ["PhaseStep.after"],
+    context: `T.TimeContext<D, ${phaseOfState}>`
+  },
+  "date of a phase": {
+    ...plainValue,
+    ...phasePolicy("after($, () => done)"),
+    aspects: ["context"],
+    context: `T.BranchContext<D, ${phaseOfState}>`,
+    valueType: "Date"
+  },
 
   // Branches
 

@@ -14,6 +14,7 @@ export const sourceOf = (position: Position, behaviour: Behaviour) => {
     number,
     string: `${number}.toFixed()`,
     boolean: `${number} > 0`,
+    Date: `new Date(${number})`,
     "T.SharedRateOptions": `({ limits: { calls: { limit: ${number}, window: 1 } } })`
   }[gives]
   const result = returns === undefined ? (transition ?? `c.to.Done(${value})`) : value
