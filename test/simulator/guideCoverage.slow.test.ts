@@ -3,19 +3,22 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { generatedMethods } from "./guide/generatedMethods.ts"
 import { taughtMethods } from "./guide/taughtMethods.ts"
-import { firstSeedWithStalls, generate } from "./life/generate.ts"
+import { firstSeedWithPhases, generate } from "./life/generate.ts"
 
 /** The methods that the simulator need not use, each with its reason. */
 const exceptions = {
   "Builder.never": "It only rejects a definition, and has no effect on a run.",
-  "Definition.run": "It is a client's call, which starts a run and waits. The simulated client uses `Durable.start`."
+  "Definition.run": "It is a client's call, which starts a run and waits. The simulated client uses `Durable.start`.",
+  "Workflow.now": "It only reads the clock. Simulated handlers read the same virtual time from their world.",
+  "Workflow.outline": "It only describes a definition, and has no effect on a run."
 }
 
+// A `Durable.group` would reject the fake workflows.
 const methodsOf = (without: ReadonlyArray<string>) =>
   generatedMethods(
-    Array.makeBy(200, (n) => generate(firstSeedWithStalls + n, { durable: true, without })).filter(
-      ({ durable }) => durable === true
-    )
+    Array.makeBy(200, (n) =>
+      generate(firstSeedWithPhases + n, { durable: true, without: [...without, "group"] })
+    ).filter(({ durable }) => durable === true)
   )
 
 it("`--durable` generates every builder and handler method that the guide's durable programs use", () => {

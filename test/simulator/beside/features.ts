@@ -15,6 +15,7 @@ const newer: Record<string, readonly [Life, string]> = {
   letters: [{ ...plain, letters: "alone" }, done],
   activity: [{ steps: [{ id: "S0", kind: "split", activity: true }] }, done],
   group: [{ ...plain, group: true }, done],
+  phases: [{ steps: [{ id: "S0", catch: "refuse" }], phases: 1000 }, done],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
   // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [

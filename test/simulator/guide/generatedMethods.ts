@@ -16,10 +16,11 @@ const returnTypes: Record<string, string> = {
 
 const recorder =
   (methods: Set<string>, owner: string, method: string) =>
-  (...[first, second]: ReadonlyArray<unknown>): object => {
+  (...[first, second, , fourth]: ReadonlyArray<unknown>): object => {
     methods.add(`${owner}.${method}`)
     if (method === "join") methods.add(`Join.${Object(first)._tag}`)
     if (method === "implement") Object(second).policy?.(fake(methods, "Task"))
+    if (method === "phase" && Predicate.isFunction(fourth)) fourth(fake(methods, "PhaseStep"))
     if (method === "policy")
       for (const policy of [first, ...Object.values(Object(first))].filter(Predicate.isFunction))
         policy(fake(methods, "Branch"))

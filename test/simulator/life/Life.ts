@@ -268,6 +268,11 @@ export interface Life {
   readonly grace?: number
   /** Whether the order and its durable children are in one `Durable.group`, instead of stacked Layers. */
   readonly group?: true
+  /**
+   * If set, phases supply the shared signal handlers, and the catches and `giveUp` timers that roll back. The value is the
+   * time of those timers, in milliseconds since the scenario began.
+   */
+  readonly phases?: number
   /** Whether a single crash blocks an order as a poison run. */
   readonly poison?: true
   readonly keepVisits?: true

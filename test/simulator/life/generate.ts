@@ -11,6 +11,7 @@ import { withJoinConditions } from "./joinConditions.ts"
 import { withKillsInUndos } from "./killsInUndos.ts"
 import type { Job, Life } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
+import { withPhases } from "./phases.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
 import { withRefundOutage } from "./refundOutages.ts"
@@ -111,11 +112,19 @@ export const firstSeedWithRefundOutages = 4_700_000_000
 
 /**
  * Seeds from here on let a step repeat itself after a delay, during which a timer with `since: "first"` is due.
- * `--without overall` leaves that out. Random seeds begin here.
+ * `--without overall` leaves that out.
  */
 export const firstSeedWithDelayedLoops = 5_300_000_000
 
+/** Seeds from here on give some `--durable` scenarios phases. `--without phases` leaves them out. Random seeds begin here. */
+export const firstSeedWithPhases = 5_900_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithDelayedLoops(seed, choices)
+  return seed < firstSeedWithPhases ? life : withPhases(life, new Dice(seed ^ 0x0f0f0f0f, choices.without ?? []))
+}
+
+const generateWithDelayedLoops = (seed: number, choices: Choices): Life => {
   const life = generateWithGroups(seed, choices)
   return seed < firstSeedWithDelayedLoops
     ? life

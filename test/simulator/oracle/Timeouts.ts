@@ -10,6 +10,7 @@
  */
 import { allSteps, callsChild, hasBranches, isRace, type Step } from "../life/Life.ts"
 import { framesOf } from "../program/businessIds.ts"
+import { hasPhaseDeadline } from "../program/phases.ts"
 import type { Release } from "../program/releases.ts"
 import { partsOf } from "../program/Table.ts"
 import { branchTimeoutOf, giveUpMillis, timeLimitOf, timeoutOf } from "../program/timeLimits.ts"
@@ -93,7 +94,11 @@ export class Timeouts {
   /** Judges a timer that ends the state's work. */
   judgeTimer(runId: string, stepId: string): void {
     const execution = this.executionOf(runId, stepId)
-    if (execution !== undefined && !execution.step.child) this.judgeDeadline(execution, giveUpMillis)
+    if (execution === undefined || execution.step.child) return
+    const { life } = this.world
+    const hasDate = hasPhaseDeadline(life, execution.step)
+    if (hasDate && this.world.now < life.phases!) this.world.violate("a phase's deadline came early", runId)
+    this.judgeDeadline(execution, hasDate ? life.phases! - execution.run.enteredAt : giveUpMillis)
   }
 
   /** Judges the branches that a join with `within` has left out. */

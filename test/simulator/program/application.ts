@@ -1,13 +1,13 @@
 /** Assembles the workflows of a release into a worker's Layer. */
-import { Cause, Layer } from "effect"
+import { Cause, Layer, Struct } from "effect"
 import type { Step } from "../life/Life.ts"
 import { defineChild, defineOrder, hasSharedSignals, tagsOf } from "./definitions.ts"
 import { provideGuards } from "./guards.ts"
 import { migrationsTo } from "./migrations.ts"
 import type { Program } from "./Program.ts"
-import { sharedSignals, withPolicies } from "./policies.ts"
+import { phasesOf } from "./phases.ts"
+import { policyOfPhase, sharedSignals, withPolicies } from "./policies.ts"
 import { isDurable, type Release } from "./releases.ts"
-import { nameOf } from "./route.ts"
 import { State } from "./State.ts"
 import { type AnyLayer, type Definition, Durable, type Handler, Workflow } from "./untyped.ts"
 import { workOf } from "./work.ts"
@@ -59,13 +59,15 @@ export const application = (program: Program): Application => {
   ) => {
     const calls = [...steps, ...removed].filter(({ child }) => child)
     const children = new Map(calls.map((step) => [step, childOf(step, isInGroup && !step.child!.inMemory)]))
-    const handlers = steps.map((step) => {
-      const state = new State(program, definition, steps, step, children.get(step)?.definition)
-      return [nameOf(step), withPolicies(state, workOf(state))]
-    })
+    const states = steps.map((step) => new State(program, definition, steps, step, children.get(step)?.definition))
+    const handlers = Object.fromEntries(states.map((state) => [state.name, withPolicies(state, workOf(state))]))
+    for (const phase of phasesOf(life, steps, steps === release.steps && hasSharedSignals(life))) {
+      const members = Struct.pick(handlers, phase.states)
+      Object.assign(handlers, Workflow.phase(definition, phase.name, members, policyOfPhase(program, phase, states)))
+    }
     const provide = (layer: AnyLayer) =>
       [...children.values()].reduce((all, child) => Layer.provideMerge(all, child.layer), layer)
-    return { handlers: Object.fromEntries(handlers), provide }
+    return { handlers, provide }
   }
   const childOf = (step: Step, isInGroup: boolean): { readonly definition: Definition; readonly layer: AnyLayer } => {
     const definition = defineChild(world, release, step)
@@ -89,7 +91,7 @@ export const application = (program: Program): Application => {
   const signals = sharedSignals(program)
   const order = Order.implement(handlers, {
     ...onFailure,
-    ...(hasSharedSignals(life) && { policy: (handler: Handler) => handler.on(signals) }),
+    ...(hasSharedSignals(life) && life.phases === undefined && { policy: (handler: Handler) => handler.on(signals) }),
     ...(life.rollback && { rollback: rollbacks[life.rollback] })
   })
   const migrations = migrationsTo(program, release, Order)

@@ -6,6 +6,7 @@ import { allSteps, type Life, needsApproval, type Step } from "../life/Life.ts"
 import { Down } from "../world/Bank.ts"
 import type { World } from "../world/World.ts"
 import { deskTimeoutMillis } from "./desk.ts"
+import { declarePhases, type Phase, phasesOf } from "./phases.ts"
 import { isDurable, type Release } from "./releases.ts"
 import { nameOf, targetsOf } from "./route.ts"
 import { type Builder, type Definition, Workflow } from "./untyped.ts"
@@ -75,15 +76,18 @@ const finish = (
   life: Life,
   steps: ReadonlyArray<Step>,
   fields: Fields,
+  phases: ReadonlyArray<Phase>,
   finalExit?: true
 ): Definition => {
   const { payload, text } = schemasOf(life, fields)
   const final = (isFinal: true | undefined) => (isFinal ? [{ final: true }] : [])
   let builder = start
-  for (const step of steps)
-    builder = builder.state(nameOf(step), payload, [...targetsOf(steps, step), "Refused"], ...final(step.final))
+  for (const step of steps) {
+    const refusal = phases.some(({ states }) => states.includes(nameOf(step))) ? [] : ["Refused"]
+    builder = builder.state(nameOf(step), payload, [...targetsOf(steps, step), ...refusal], ...final(step.final))
+  }
   builder = builder.exit("Done", payload, ...final(finalExit)).exit("Refused", text, { rollback: true })
-  return class extends builder.start(nameOf(steps[0])) {} as Definition
+  return class extends declarePhases(builder, phases).start(nameOf(steps[0])) {} as Definition
 }
 
 /** Makes the list long from the start, because the journal only stores long lists as incremental appends. */
@@ -98,7 +102,7 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
     .signal("Halt", text, { reply: text })
   if (life.appends) builder = builder.store({ lines: texts }, { lines: [firstLine] })
   if (life.stream) builder = builder.event("Said", text, { keep: "all" })
-  if (hasSharedSignals(life)) builder = builder.fallback(["Refused"])
+  if (hasSharedSignals(life) && life.phases === undefined) builder = builder.fallback(["Refused"])
   if (life.limit)
     builder = builder.tag(
       "customer",
@@ -107,7 +111,7 @@ export const defineOrder = ({ life, suffix }: World, release: Release): Definiti
     )
   for (const { id, request } of release.steps.filter(needsApproval))
     builder = builder.signal(`Ok${id}`, text, ...(request ? [{ reply: text, early: request }] : []))
-  return finish(builder, life, release.steps, release)
+  return finish(builder, life, release.steps, release, phasesOf(life, release.steps, hasSharedSignals(life)))
 }
 
 const childTimeoutMillis = 60_000
@@ -123,7 +127,7 @@ export const timeoutsOf = ({ life, suffix }: World): ReadonlyArray<readonly [str
 
 export const defineChild = ({ life, suffix }: World, release: Release, { child, id }: Step): Definition => {
   const start = begin(`Child${id}_${suffix}`, life, release, { timeout: child!.expires && childTimeoutMillis })
-  return finish(start, life, child!.steps, {}, child!.finalExit)
+  return finish(start, life, child!.steps, {}, phasesOf(life, child!.steps, false), child!.finalExit)
 }
 
 /** Returns the `tags` option for the order's worker and client Layers. */

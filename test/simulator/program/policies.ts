@@ -7,6 +7,7 @@ import { joinPays } from "./branches.ts"
 import { visitOf } from "./businessIds.ts"
 import { guarded } from "./guards.ts"
 import { type Program, retries, undoOf, visitIn } from "./Program.ts"
+import { hasPhaseCatch, hasPhaseDeadline, type Phase } from "./phases.ts"
 import { dateOf, targetsOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
@@ -57,18 +58,48 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
   })
 }
 
+/** Pays a voucher or a reminder. Neither has a compensation, and each must be paid at most once. */
+const send = ({ program, step }: State, context: Context, part: string) =>
+  program.pay({
+    id: `${visitIn(context, step)}/${part}`,
+    key: `${context.run.idempotencyKey}/${part}`,
+    runId: context.run.id,
+    followsUndo: part === "voucher" && allSteps([step]).some(({ undo }) => undo),
+    account: part
+  })
+
+const catchOf = (state: State) => {
+  const { program, step } = state
+  return program.function(step, function* (context) {
+    program.business.unloading.recordCatch(context, visitIn(context, step))
+    program.reportFailure(context, context.error)
+    if (step.voucher) yield send(state, context, "voucher")
+    return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
+  })
+}
+
+const giveUpOf = (state: State) =>
+  // biome-ignore lint/correctness/useYield: a body is a generator, even if it sends no request.
+  state.program.function({}, function* (context) {
+    return state.giveUp(context)
+  })
+
+/** Returns the policy of a phase. Its functions call those that the current state would have without phases. */
+export const policyOfPhase = (program: Program, { name }: Phase, states: ReadonlyArray<State>) => {
+  const inState = (functionOf: typeof catchOf) => (context: Context) =>
+    functionOf(states.find((state) => state.name === context.state)!)(context)
+  const policies = {
+    Caught: (step: Handler) => step.catch(inState(catchOf)),
+    Timed: (step: Handler) => step.after(() => new Date(program.business.world.life.phases!), inState(giveUpOf)),
+    Open: (step: Handler) => step.on(sharedSignals(program))
+  }
+  return policies[name]
+}
+
 export const withPolicies = (state: State, work: Handler): Handler => {
   const { program, step } = state
+  const { life } = program.business.world
   const isLimited = !needsApproval(step)
-  /** Pays a voucher or a reminder. Neither has a compensation, and each must be paid at most once. */
-  const send = (context: Context, part: string) =>
-    program.pay({
-      id: `${visitIn(context, step)}/${part}`,
-      key: `${context.run.idempotencyKey}/${part}`,
-      runId: context.run.id,
-      followsUndo: part === "voucher" && allSteps([step]).some(({ undo }) => undo),
-      account: part
-    })
 
   let handler = step.undoFirst ? compensated(state, work) : work
   if (step.timeout === "attempt" && isLimited) handler = handler.timeout(timeoutOf(step))
@@ -79,26 +110,11 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   if (step.timeout && step.timeout !== "attempt" && isLimited)
     handler = handler.timeout(program.limit(step.timeout, timeoutOf(step)))
   if (!step.undoFirst) handler = compensated(state, handler)
-  if (step.catch)
-    handler = handler.catch(
-      program.function(step, function* (context) {
-        program.business.unloading.recordCatch(context, visitIn(context, step))
-        program.reportFailure(context, context.error)
-        if (step.voucher) yield send(context, "voucher")
-        return step.catch === "next" ? state.transition(context, "caught", []) : refuse(context)
-      })
-    )
-  if (step.giveUp)
-    handler = handler.after(
-      giveUpMillis,
-      // biome-ignore lint/correctness/useYield: a body is a generator, even if it sends no request.
-      program.function({}, function* (context) {
-        return state.giveUp(context)
-      })
-    )
+  if (step.catch && !hasPhaseCatch(life, step)) handler = handler.catch(catchOf(state))
+  if (step.giveUp && !hasPhaseDeadline(life, step)) handler = handler.after(giveUpMillis, giveUpOf(state))
   const reminding = (part: string) =>
     program.function(step, function* (context) {
-      yield send(context, part)
+      yield send(state, context, part)
       return context.stay()
     })
   if (step.overall) {
@@ -113,7 +129,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     const onTime = program.function({}, function* (context) {
       judgeRunningTimer(program.business, step, visitIn(context, step), idOf(context))
       if (step.overall === "refuse") return state.lapse(context)
-      yield send(context, "reminder3")
+      yield send(state, context, "reminder3")
       return context.stay()
     })
     handler = handler.after(limit, onTime, { since: "first" })

@@ -56,6 +56,7 @@ export interface Result {
 
 /** The properties of all kinds of handler context, merged into one type. */
 export interface Context {
+  readonly state: string
   readonly input: Payload
   readonly payload: Payload
   readonly run: { readonly id: string; readonly idempotencyKey: string; readonly workKey: string }
@@ -106,7 +107,10 @@ export interface Definition
 }
 
 export interface Builder
-  extends Record<"state" | "exit" | "signal" | "event" | "store" | "tag" | "failure" | "fallback", Method<Builder>> {
+  extends Record<
+    "state" | "exit" | "signal" | "event" | "store" | "tag" | "failure" | "fallback" | "phase",
+    Method<Builder>
+  > {
   readonly start: Method<Definition>
 }
 
@@ -158,6 +162,7 @@ export const Workflow = { ...Sluice.Workflow } as unknown as {
   readonly layer: Method<AnyLayer>
   readonly activity: Method<Activity>
   readonly perform: Method<Branches>
+  readonly phase: Method<Record<string, Handler>>
 } & Record<"call" | "signal", Method<unknown>>
 
 export const Durable = { ...DurableApi } as unknown as Record<Operation, Method<Call>> & {

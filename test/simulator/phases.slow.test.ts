@@ -1,0 +1,39 @@
+import { Array } from "effect"
+import { expect, it } from "vitest"
+import { firstSeedWithPhases, generate } from "./life/generate.ts"
+import type { Life } from "./life/Life.ts"
+import { play } from "./play.ts"
+import { withStorages } from "./world/storages.ts"
+
+const outcomeOf = (life: Life) => withStorages((storages) => play(life, storages))
+
+it("a simulated phase's deadline does not restart in its second state", async () => {
+  const step = { undo: true, byKey: true, giveUp: "refuse" } as const
+  // Each charge takes 12 seconds.
+  const life: Life = {
+    steps: [
+      { id: "S0", ...step },
+      { id: "S1", ...step }
+    ],
+    faults: [
+      { step: "S0", how: "slow" },
+      { step: "S1", how: "slow" }
+    ],
+    forward: "retry",
+    durable: true
+  }
+  const [late, punctual] = [await outcomeOf({ ...life, phases: 20_000 }), await outcomeOf({ ...life, phases: 30_000 })]
+  expect([late.violation, punctual.violation]).toEqual([undefined, undefined])
+  expect(late.ledger).toEqual(expect.arrayContaining(["o-1/S1:/x to first is refunded", "o-1 is undone"]))
+  expect(punctual.ledger).toContain("o-1 is done")
+})
+
+it("the simulator finds no violation in ten scenarios with phases", async () => {
+  const lives = Array.makeBy(100, (n) =>
+    generate(firstSeedWithPhases + n, { durable: true, journal: "memory", without: ["job", "letters"] })
+  )
+    .filter(({ phases }) => phases !== undefined)
+    .slice(0, 10)
+  expect(lives).toHaveLength(10)
+  for (const life of lives) expect((await outcomeOf(life)).violation, JSON.stringify(life)).toBeUndefined()
+})
