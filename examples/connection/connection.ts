@@ -1,6 +1,6 @@
 /**
  * A connection that picks the first server to answer, and reconnects until it is closed. No handler closes a socket:
- * the race closes its losers, and `hold` keeps the winner open until the run goes to `Waiting` or ends.
+ * the race closes its losers, and `hold` keeps the winner open until the run leaves the phase `Online`.
  */
 import { Effect, Queue, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
@@ -10,12 +10,15 @@ import { type Address, openSocket, type Socket, SocketError } from "./socket.ts"
 export class Link extends Workflow.define("Link")
   .signal("Close")
   .fallback(["Closed"])
-  .state("Connecting", Schema.Void, ["Greeting", "Waiting"])
-  .state("Greeting", Workflow.type<Socket>(), ["Connected", "Waiting"])
-  .state("Connected", Workflow.type<Socket>(), ["Waiting"])
+  .state("Connecting", Schema.Void, ["Greeting"])
+  .state("Greeting", Workflow.type<Socket>(), ["Connected"])
+  .state("Connected", Workflow.type<Socket>(), [])
   .state("Waiting", Schema.String, ["Connecting", "Closed"])
   .exit("Closed")
+  .phase("Online", ["Connecting", "Greeting", "Connected"], ["Waiting"])
   .start("Connecting") {}
+
+const { isTransition, outside } = Workflow.outline(Link)
 
 const stagger = "250 millis"
 const heartbeat = "1 second"
@@ -47,38 +50,43 @@ const staggered = (addresses: ReadonlyArray<Address>) =>
     )
   )
 
+const raceTo = (addresses: ReadonlyArray<Address>) =>
+  Link.forEach(
+    "Connecting",
+    () => staggered(addresses),
+    function* ({ item }) {
+      const socket = yield* openSocket(item.address)
+      yield* Effect.tapError(expectLine(socket, "READY"), () => item.reportFailure)
+      return socket
+    }
+  )
+    .join(Join.any, ({ results, to }) => to.Greeting(results.value))
+    .catch(({ to }) => to.Waiting("no server answered"))
+
+const Greeting = Link.task("Greeting", function* ({ payload: socket, to }) {
+  yield* inTime(socket.write("HELLO"))
+  yield* expectLine(socket, "WELCOME")
+  return to.Connected(socket)
+})
+
+const Connected = Link.task("Connected", ({ payload: socket }) => Effect.forever(expectLine(socket, "PONG")))
+  // A state's `.timeout` would not end a timer's handler, so the write has a limit of its own.
+  .after(heartbeat, ({ payload: socket, stay }) => Effect.as(inTime(socket.write("PING")), stay.after(heartbeat)))
+
+const Waiting = Link.wait("Waiting", { Close: ({ to }) => to.Closed() }).after(reconnectDelay, ({ to }) =>
+  to.Connecting()
+)
+
 export const makeLink = (addresses: ReadonlyArray<Address>) =>
   Link.implement(
     {
-      Connecting: Link.forEach(
-        "Connecting",
-        () => staggered(addresses),
-        function* ({ item }) {
-          const socket = yield* openSocket(item.address)
-          yield* Effect.tapError(expectLine(socket, "READY"), () => item.reportFailure)
-          return socket
-        }
-      )
-        .join(Join.any, ({ results, to }) => to.Greeting(results.value))
-        .catch(({ to }) => to.Waiting("no server answered")),
-
-      Greeting: Link.task("Greeting", function* ({ payload: socket, to }) {
-        yield* inTime(socket.write("HELLO"))
-        yield* expectLine(socket, "WELCOME")
-        return to.Connected(socket)
-      }).catch(({ error, to }) => to.Waiting(error.message)),
-
-      Connected: Link.task("Connected", ({ payload: socket }) => Effect.forever(expectLine(socket, "PONG")))
-        // A state's `.timeout` would not end a timer's handler, so the write has a limit of its own.
-        .after(heartbeat, ({ payload: socket, stay }) => Effect.as(inTime(socket.write("PING")), stay.after(heartbeat)))
-        .catch(({ error, to }) => to.Waiting(error.message)),
-
-      Waiting: Link.wait("Waiting", { Close: ({ to }) => to.Closed() }).after(reconnectDelay, ({ to }) =>
-        to.Connecting()
-      )
+      ...Workflow.phase(Link, "Online", { Connecting: raceTo(addresses), Greeting, Connected }, (step) =>
+        step.catch(({ error, to }) => to.Waiting(error.message))
+      ),
+      Waiting
     },
     {
-      hold: { Connecting: { until: ["Waiting"] } },
+      hold: { Connecting: { until: outside("Online") } },
       policy: (step) => step.on({ Close: ({ to }) => to.Closed() })
     }
   )
@@ -88,7 +96,7 @@ export const connect = Effect.fnUntraced(function* (addresses: ReadonlyArray<Add
   const run = yield* makeLink(addresses).fork()
   // Unlike `run.changes`, the events include states that last only a moment.
   const status = run.events.pipe(
-    Stream.filter(Workflow.outline(Link).isTransition),
+    Stream.filter(isTransition),
     Stream.map((transition) =>
       match(transition)
         .with({ target: "Greeting" }, ({ payload }) => `greeting port ${payload.address.port}`)

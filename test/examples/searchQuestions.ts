@@ -30,7 +30,7 @@ export const tuningQuestions: ReadonlyArray<Question> = [
   ["time skipping test", "How do I skip time in a test?", /(guide|reference)\/testing|#test-three/],
   ["human approval", "How do I wait for a human to approve something?", /guide\/(signals|start)|approv/],
   ["guard condition", "How do I make a transition conditional?", /xstate|guide\/states/],
-  ["nested states", "Can I have hierarchical states?", /xstate/],
+  ["nested states", "Can I have hierarchical states?", /xstate|phases/],
   ["parallel states", "How do I run several things in parallel?", /parallel.html|xstate|reference\/joins/],
   ["context assign", "How do I share data between states?", /xstate|#where-data-lives|#the-store/],
   ["visualize", "How can I visualize my state machine?", /diagram|xstate/],
