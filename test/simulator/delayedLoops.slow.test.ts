@@ -35,3 +35,14 @@ it("the simulator finds no violation in ten scenarios with a timer that runs dur
   expect(lives).toHaveLength(10)
   for (const life of lives) expect((await outcomeOf(life)).violation, JSON.stringify(life)).toBeUndefined()
 })
+
+it("a run may stay blocked if the delay in its child is longer than the branch's timeout", async () => {
+  const child = { steps: [{ id: "S0a", back: "S0a", slowLoop: true }] } as const
+  const { blocks, violation } = await outcomeOf({
+    forward: "retry",
+    durable: true,
+    steps: [{ id: "S0", kind: "forEach", name: true, child, concurrency: 1, eachTimeout: "all" }]
+  })
+  expect(violation).toBeUndefined()
+  expect(blocks.at(-1)).toContain("BranchTimeout")
+})
