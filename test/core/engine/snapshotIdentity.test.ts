@@ -202,6 +202,22 @@ describe("in memory", () => {
     })
   )
 
+  it.effect("a consumer that reads a steadily growing list copies it in linear time, and gets all of it", () =>
+    Effect.gen(function* () {
+      const job = Job.implement({
+        *Work({ store, to }) {
+          for (let n = 0; n < 5000; n++) yield* Effect.andThen(store.append("lines", n), Effect.yieldNow)
+          return to.Done()
+        }
+      })
+      const { changes } = yield* job.fork()
+      const lengths = yield* Stream.runCollect(Stream.map(changes, ({ store }) => store.lines!.length))
+      expect(lengths.at(-1)).toBe(5000)
+      expect(lengths.length).toBeGreaterThan(100)
+      expect(lengths.reduce((sum, length) => sum + length)).toBeLessThan(200 * 5000)
+    })
+  )
+
   it.effect("a slow poll is shown as running, and then as waiting again", () =>
     Effect.gen(function* () {
       let calls = 0

@@ -4,7 +4,7 @@
  * Stored objects are never inspected, because they may be large, or be resources such as sockets. So every write of an
  * object counts as a change. That includes the object that was already there, which `update` may have mutated.
  */
-import { Predicate } from "effect"
+import { Effect, Predicate } from "effect"
 import { handOut, unsharedLists } from "../../graph/growingLists.ts"
 import type { Values } from "../../graph/storeChanges.ts"
 
@@ -25,6 +25,7 @@ export class StoreView {
   private readonly reusableEntries = new Map<string, Entry>()
   private entries: ReadonlyArray<Entry> = []
   private record: Readonly<Record<string, unknown>> = {}
+  private writeCount = 0
 
   /** Wraps the methods of `values`, so that a run pays for reporting its writes only once somebody looks at it. */
   constructor(keys: ReadonlyArray<string>, values: Values, onWrite: () => void) {
@@ -33,6 +34,7 @@ export class StoreView {
     const [set, remove] = [values.set.bind(values), values.delete.bind(values)]
     values.set = (key, value) => {
       set(key, value)
+      this.writeCount++
       if (Predicate.isObjectKeyword(value)) this.reusableEntries.delete(key)
       onWrite()
     }
@@ -50,6 +52,21 @@ export class StoreView {
       for (const { key, property } of entries) Object.defineProperty(this.record, key, property)
     }
     return this.record
+  }
+
+  /**
+   * Lets a run that writes in every turn of the scheduler get ahead, in proportion to its longest list. Otherwise a
+   * consumer that shows the list's length would copy the list for every item.
+   */
+  waitOutBurst(): Effect.Effect<void> {
+    const yieldWhileWriting = (turnsLeft: number): Effect.Effect<void> => {
+      if (turnsLeft <= 1) return Effect.void
+      const { writeCount } = this
+      return Effect.flatMap(Effect.yieldNow, () =>
+        yieldWhileWriting(this.writeCount === writeCount ? 0 : turnsLeft - 1)
+      )
+    }
+    return yieldWhileWriting(Math.max(0, ...this.entries.map(({ length = 0 }) => length)) / maxShortListLength)
   }
 
   private getEntry(key: string): Entry {
