@@ -5,19 +5,23 @@
 import { Array, Record, Result } from "effect"
 import type { GraphPlace } from "../../core/graph/Graph.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
+import type { DeployedWorkflow } from "../../durable/versions/DryRun.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
 import { changedChildCalls, replacedChildren, unsafeChanges } from "./changedHandlers.ts"
-import type { CompatibilityResult, Deployed, Finding } from "./compareDefinition.ts"
+import type { Finding } from "./Finding.ts"
 import { omittedDetails, type Published, toPublished } from "./publishedDefinitions.ts"
 import { findTrades, type Trade } from "./reorderedStates.ts"
 import { samplesOf } from "./ruledSamples.ts"
 
-type Findings = Pick<CompatibilityResult, "unsafe" | "warnings">
+interface Findings {
+  readonly unsafe: ReadonlyArray<Finding>
+  readonly warnings: ReadonlyArray<Finding>
+}
 
 /** The new names of each renamed state. There can be several, because a migration may choose by the payload. */
 type NewNames = ReadonlyMap<string, ReadonlyArray<string>>
 
-export const compareStates = (published: Published, deployed: Deployed): Findings => {
+export const compareStates = (published: Published, deployed: DeployedWorkflow): Findings => {
   const { graph } = deployed
   const { moves: movedRuns, newNames } = followMigrations(published, deployed)
   const handlers = underNewNames(published.handlers, newNames)
@@ -52,7 +56,7 @@ const atState = (change: Pick<Finding, "name" | "problem">): Finding => ({ kind:
  * A migration does not declare where it sends a state's runs, so we ask it with samples. `moves` lists the states from
  * which it takes runs to a different state, rather than to the same state under a new name.
  */
-const followMigrations = (published: Published, { graph, migrations }: Deployed) => {
+const followMigrations = (published: Published, { graph, migrations }: DeployedWorkflow) => {
   const { places, version } = published.graph
   const chain = new Migrations(graph, migrations, codecsOf(graph))
   const newNames = new Map<string, ReadonlyArray<string>>()
@@ -71,10 +75,10 @@ const followMigrations = (published: Published, { graph, migrations }: Deployed)
   return { newNames, moves }
 }
 
-const hasMigrationFunction = (migrations: Deployed["migrations"], version: number, state: string): boolean =>
+const hasMigrationFunction = (migrations: DeployedWorkflow["migrations"], version: number, state: string): boolean =>
   migrations.some(({ cases, from }) => from.version >= version && Object.hasOwn(cases.states ?? {}, state))
 
-const describeMoves = (moves: ReadonlyMap<string, ReadonlyArray<string>>, { graph }: Deployed) =>
+const describeMoves = (moves: ReadonlyMap<string, ReadonlyArray<string>>, { graph }: DeployedWorkflow) =>
   [...moves].flatMap(([name, targets]) =>
     graph.places
       .filter((place) => place.kind === "state" && targets.includes(place.name))
@@ -92,7 +96,7 @@ const underNewNames = <A>(byState: Readonly<Record<string, A>>, newNames: NewNam
   )
 
 /** Warns of each renamed state with a `since: "first"` timer, because only a run's history links the two names. */
-const renamedDeadlines = ({ handlers }: Published, { graph }: Deployed, newNames: NewNames) => {
+const renamedDeadlines = ({ handlers }: Published, { graph }: DeployedWorkflow, newNames: NewNames) => {
   const countsFromFirstEntry = ({ work }: GraphPlace) =>
     work !== undefined &&
     [work, ...work.policies, ...(graph.policies ?? [])].some((timer) => "since" in timer && timer.since === "first")
@@ -108,7 +112,11 @@ const renamedDeadlines = ({ handlers }: Published, { graph }: Deployed, newNames
     )
 }
 
-const compareOrder = (published: Published, { graph, migrations, specs }: Deployed, newNames: NewNames): Findings => {
+const compareOrder = (
+  published: Published,
+  { graph, migrations, specs }: DeployedWorkflow,
+  newNames: NewNames
+): Findings => {
   const { entries, places, version } = published.graph
   const rename = (states: ReadonlyArray<string>) => states.flatMap((state) => namesOf(state, newNames))
   const trades = findTrades(

@@ -11,17 +11,15 @@ import { astOf } from "./astOf.ts"
 const ordinaryLimit = 1e9
 
 /**
- * Limits the numbers in samples of `before`. They still exceed every bound that the schemas declare, so that a
- * migration which forgets a new `.max()` in one of its `targets` is found.
+ * Limits the numbers in samples of `before`. They still exceed every bound of the migration's `targets`, so that a
+ * migration which forgets a `.max()` is found.
  */
 export const withOrdinaryNumbers = (
   samples: ReadonlyArray<string>,
   before: PayloadSchema,
   targets: ReadonlyArray<PayloadSchema>
 ): ReadonlyArray<string> => {
-  const oldBounds = declaredBounds(before)
-  const newBounds = targets.flatMap(declaredBounds).filter((bound) => !oldBounds.includes(bound))
-  const limit = Math.max(ordinaryLimit, ...newBounds.map((bound) => 2 * bound))
+  const limit = Math.max(ordinaryLimit, ...targets.flatMap(declaredBounds).map((bound) => 2 * bound))
   const clamp = (_: string, value: unknown) =>
     Predicate.isNumber(value) ? Math.max(-limit, Math.min(limit, value)) : value
   return samples.map((text) => {

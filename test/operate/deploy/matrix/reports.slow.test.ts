@@ -17,12 +17,12 @@ describe("states that trade places", () => {
   const ship = (again: string) => [`"Done", "${again}"`, task("Ship", "ship", "Done")] as const
 
   it("the report names the runs at risk, and the cure", async () => {
-    const { code, stdout } = await checkOf("charge after the approval instead of before")
+    const { code, stderr, stdout } = await checkOf("charge after the approval instead of before")
     expect(stdout).toContain(
       "1 unsafe change found\n  unsafe: at Charge: it now comes after 'Approve', so runs in 'Approve' may repeat 'Charge', and runs in 'Charge' may skip 'Approve'"
     )
     expect(stdout).toContain("Add a copy of each in the new order, and send only new runs to the copies")
-    expect(stdout).not.toContain("Add a new state for the new handler")
+    expect(stdout + stderr).not.toMatch(/add a new state/i)
     expect(code).toBe(1)
   })
 
