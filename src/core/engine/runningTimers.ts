@@ -5,8 +5,8 @@
  * started that timer, so it is still running during the delay, and must fire on the second day. The state's other timers
  * must not start with it, because their functions may read the clock.
  */
-import type { MetadataName, RunMetadata } from "./runMetadata.ts"
-import { readFirstVisitDeadline } from "./time.ts"
+import type { FirstVisitDeadlines } from "./FirstVisitDeadlines.ts"
+import type { MetadataName } from "./runMetadata.ts"
 
 /** An `.after` timer with `since: "first"`. A wait's own deadline is not one, because it is part of the state's work. */
 export interface FirstVisitTimer {
@@ -21,10 +21,10 @@ export interface FirstVisitTimer {
  */
 export const runningTimers = (
   timers: ReadonlyArray<FirstVisitTimer>,
-  run: { readonly metadata: RunMetadata },
+  run: { readonly signals: { readonly firstVisits: FirstVisitDeadlines } },
   delayBeganAt: number
 ): ReadonlyArray<{ readonly name: string; readonly at: number }> =>
   timers.flatMap(({ entry, name }) => {
-    const at = readFirstVisitDeadline(run.metadata, entry)
+    const at = run.signals.firstVisits.read(entry)?.at
     return at !== undefined && at > delayBeganAt ? [{ name, at }] : []
   })
