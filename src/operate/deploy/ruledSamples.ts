@@ -2,13 +2,21 @@
  * Puts the recorded patterns back into a published schema, for the check's own use. Without them, the check would make
  * up values such as `{"id":""}` that the old code never stored, and blame a correct migration for rejecting them.
  */
-import { Array, Predicate, Schema, SchemaAST } from "effect"
+import { Array, Equal, Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
 import { astOf } from "./astOf.ts"
 import { ruleCheckId } from "./compareSchemas.ts"
 import { mapFields } from "./fieldPaths.ts"
-import { type FieldRules, isStringRule, redefinedFormats, type StringRule, stringRulesIn } from "./fieldRules.ts"
+import {
+  type FieldRules,
+  functionsIn,
+  isStringRule,
+  redefinedFormats,
+  type StringRule,
+  stringRulesIn
+} from "./fieldRules.ts"
 import { generateSamples } from "./sampleValues.ts"
 import { makeTest, patternOf, suggestStrings } from "./stringRules.ts"
 
@@ -30,7 +38,12 @@ export const withRules = (schema: PayloadSchema, rules: FieldRules = {}, newRule
     if (published?.id !== "effect/schema/isPattern") return [rule, ...twin].map(toCheck)
     return twin.map((now) => Schema.isPattern(new RegExp(patternOf(now)!.source, String(published.payload?.flags))))
   }
-  return mapFields(astOf(schema), (ast, path) => {
+  // The published copy gets a placeholder only if samples of it can be generated, which depends on the formats' patterns.
+  const mayLackPlaceholder = twins.size > 0 && Equal.equals(functionsIn(rules), functionsIn(newRules))
+  const root = mayLackPlaceholder
+    ? Schema.make<Schema.Schema<unknown>>(astOf(schema)).check(placeholderCheck()).ast
+    : astOf(schema)
+  return mapFields(root, (ast, path) => {
     const added = SchemaAST.isString(ast)
       ? rulesAt(path).flatMap((rule) => checksFor(ast, rule))
       : SchemaAST.isObjects(ast)

@@ -92,6 +92,10 @@ const toConstantName = (identifier: string): string => {
 const customCheckPlaceholder =
   "// A check that is a function of the program: only the program can ask it.\nconst own = Schema.makeFilter(() => true, { standIn: true })"
 
+/** Removes the placeholders for custom checks from generated code. */
+export const withoutPlaceholders = (code: string): string =>
+  code.replace(`${customCheckPlaceholder}\n\n`, "").replace(/\.check\(own\)|, own(?=\))/g, "")
+
 type Node = SchemaRepresentation.Representation
 
 class SchemaWriter {

@@ -10,6 +10,12 @@ const storedPatterns: Readonly<Record<string, string>> = {
   BigInt: String(/^(0|-?[1-9]\d*)$/)
 }
 
+/** Zod checks these in code, so the formats' patterns allow more than it does. */
+const lengthTests: Readonly<Record<string, (text: string) => boolean>> = {
+  base64: ({ length }) => length % 4 === 0,
+  base64url: ({ length }) => length % 4 !== 1
+}
+
 const regExpOf = (literal: unknown): RegExp | undefined =>
   typeof literal === "string" ? Result.getOrUndefined(Result.try(() => toRegExp(literal))) : undefined
 
@@ -18,7 +24,8 @@ export const patternOf = ({ format = "", pattern }: StringRule): RegExp | undefi
 
 export const makeTest = (rule: StringRule): ((text: string) => boolean) => {
   const [pattern, protocol, hostname] = [patternOf(rule), regExpOf(rule.protocol), regExpOf(rule.hostname)]
-  if (rule.format !== "url") return (text) => pattern?.test(text) ?? true
+  const hasValidLength = lengthTests[rule.format ?? ""]
+  if (rule.format !== "url") return (text) => (pattern?.test(text) ?? true) && (hasValidLength?.(text) ?? true)
   return (text) => {
     const url = Result.getOrUndefined(Result.try(() => new URL(text)))
     return (

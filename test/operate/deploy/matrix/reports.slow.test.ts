@@ -159,6 +159,7 @@ describe("migrations", () => {
     ["z.string().regex(/^(?=.*\\d)[a-z\\d]{8,}$/)", '"abcdefg1"'],
     ['z.string().startsWith("ord_").min(10)', '"ord_123456"'],
     ["z.httpUrl()", '"https://example.com/a"'],
+    ["z.base64()", '"YQ=="'],
     ["z.emoji()", '"😀"'],
     ["z.record(z.e164(), z.array(z.nanoid()))", "{}"]
   ])("a correct migration passes in silence beside %s", async (neighbour, value) => {

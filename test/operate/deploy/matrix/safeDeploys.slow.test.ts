@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
+import { withoutPlaceholders } from "../../../../src/operate/deploy/schemaCode.ts"
 import { Deploy, type Outcome, verdictOf } from "./Deploy.ts"
 import { approve, deployGraphs, prepareGraphs, type Shop, task } from "./graphDeploys.ts"
 import { toCase } from "./schemaChanges.ts"
@@ -181,6 +182,12 @@ describe("published files", () => {
 
   it.each([
     ["ulid", "z.ulid()", (code: string) => code.replaceAll("^[0-7]", "^[0-9]")],
+    // Zod 4.3 had lookaheads in this pattern, so no samples showed that the schema has other patterns too.
+    [
+      "email",
+      "z.object({ id: z.ulid(), to: z.email() })",
+      (code: string) => withoutPlaceholders(code).replaceAll("^(?:[A-Za-z0-9_", "^(?!@)(?:[A-Za-z0-9_")
+    ],
     ["email", "z.email()", (code: string) => code.replaceAll("[A-Za-z]{2,}$", "[A-Za-z]{1,}$")]
   ])("if an upgrade of Zod makes the format %s stricter, the check only warns", async (name, schema, loosen) => {
     const deploy = await unchanged(`z.object({ f: ${schema} })`)
