@@ -14,7 +14,7 @@ import { createActor, setup } from "xstate"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
 import { type Comparison, compare, type Subject } from "./harness.ts"
-import { requestsTo } from "./signals.ts"
+import { forkedRuns, requestsTo } from "./signals.ts"
 
 const steps = 100_000
 
@@ -168,7 +168,12 @@ const requests: Rows = {
 // Guards against regression: a run also orders its signals and timers, isolates store changes, and records events.
 const signals: Rows = {
   ...row("signal with a reply, to a wait, against a Queue and a Deferred", 3.3, () => requestsTo("wait")),
-  ...row("signal with a reply, to .on, against a Queue and a Deferred", 2.9, () => requestsTo("on"))
+  ...row("signal with a reply, to .on, against a Queue and a Deferred", 2.9, () => requestsTo("on")),
+  ...row("signal with a reply, to a wait with a deadline, against one without", 2, () => [
+    requestsTo("deadline")[0],
+    requestsTo("wait")[0]
+  ]),
+  ...row("forked run with a store and a deadline, against a fiber", 11, forkedRuns)
 }
 
 const transitions: Rows = {
