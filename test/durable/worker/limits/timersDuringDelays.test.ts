@@ -29,6 +29,11 @@ class Diary {
     return minutes
   }
 
+  tick<A>(context: { readonly store: object }, result: A): A {
+    this.add("tick", context)
+    return result
+  }
+
   readonly end = (what: string) => (context: Pick<Context, "store" | "to">) => {
     this.add(what, context)
     return context.to.Ended([...this.entries])
@@ -89,7 +94,7 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
       Loop.implement(
         { Try: hourly(diary) },
         {
-          policy: (step) => step.after("10 minutes", (context) => (diary.add("tick", context), context.stay()), first)
+          policy: (step) => step.after("10 minutes", (context) => diary.tick(context, context.stay()), first)
         }
       ),
     ["work 0", "tick 10", "work 60", "work 120"]
@@ -101,7 +106,7 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
       Loop.implement({
         Try: hourly(diary).after(
           "25 minutes",
-          (context) => (diary.add("tick", context), context.stay.after("25 minutes")),
+          (context) => diary.tick(context, context.stay.after("25 minutes")),
           first
         )
       }),
@@ -113,7 +118,7 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
     (diary) =>
       Loop.implement({
         Try: hourly(diary, 60)
-          .after("10 minutes", (context) => (diary.add("tick", context), context.stay()), first)
+          .after("10 minutes", (context) => diary.tick(context, context.stay()), first)
           .after((context) => new Date((diary.add("asked", context) + 5) * minute), diary.end("cut off"))
       }),
     ["asked 0", "work 0", "tick 10", "asked 60", "work 60"]
@@ -124,7 +129,7 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
     (diary) =>
       Loop.implement({
         Try: hourly(diary)
-          .after("10 minutes", (context) => (diary.add("tick", context), context.stay()), first)
+          .after("10 minutes", (context) => diary.tick(context, context.stay()), first)
           .after(new Date(20 * minute), diary.end("late"))
       }),
     ["work 0", "tick 10", "late 60"]
@@ -192,11 +197,7 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
     "a signal that is sent after a timer in the delay is still dropped as early",
     (diary) =>
       Loop.implement({
-        Try: waiting(diary, "drop").after(
-          "10 minutes",
-          (context) => (diary.add("tick", context), context.stay()),
-          first
-        )
+        Try: waiting(diary, "drop").after("10 minutes", (context) => diary.tick(context, context.stay()), first)
       }),
     ["remind 1", "tick 10", "remind 62"],
     [{ at: 20 * minute, signal: "Paid" }]
