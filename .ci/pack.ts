@@ -26,8 +26,10 @@ try {
   const repository = join(folder, "sluice")
   cpSync(root, repository, { recursive: true, filter: (path) => path === root || !excluded.includes(basename(path)) })
   const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
-  const tools = ["@types/node", "rolldown", "typescript", ...Object.keys(manifest.peerDependencies)]
-  const links = tools.map((name) => [name, `file:${realpathSync(join(root, "node_modules", name))}`])
+  const links = Object.keys(manifest.devDependencies).map((name) => [
+    name,
+    `file:${realpathSync(join(root, "node_modules", name))}`
+  ])
   writeFileSync(
     join(repository, "package.json"),
     JSON.stringify({ ...manifest, devDependencies: Object.fromEntries(links) }, undefined, 2)
