@@ -115,6 +115,7 @@ const openOrders = () => open(order, { journal: MemoryJournal.layer, logger: fal
 type Orders = Awaited<ReturnType<typeof openOrders>>
 
 const failLater = (error: unknown) => Effect.andThen(Effect.yieldNow, Effect.fail(error))
+const notFound = new RunNotFound({ workflow: "Order", runId: "missing" })
 const endless = Order.implement({ Quote: ({ to }) => Effect.as(Effect.never, to.Done(1)) })
 
 it.each<readonly [string, (orders: Orders) => Promise<unknown>]>([
@@ -122,6 +123,7 @@ it.each<readonly [string, (orders: Orders) => Promise<unknown>]>([
   ["an invalid input", (orders) => orders.start(7 as never)],
   ["following a missing run", (orders) => orders.follow("missing")[Symbol.asyncIterator]().next()],
   ["a signal in memory", () => toPromise(failLater(new RunNotFound({ workflow: "Order", runId: "missing" })))],
+  ["an Effect that fails synchronously", () => toPromise(Effect.fail(notFound))],
   ["a run's timeout", () => toPromise(endless.run(undefined, { timeout: 1 }))],
   ["invalid options of `open`", () => open(order, { journal: MemoryJournal.layer, concurrency: -1 })],
   ["invalid options of `open.client`", () => open.client(Order, {} as never)],
