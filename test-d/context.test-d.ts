@@ -2,7 +2,7 @@
 import { Effect, type Option, Schema } from "effect"
 import { Join, type StoreKeyMissing, Workflow } from "sluice"
 import type { Awaitable, BranchContext, CatchContext, Transition } from "sluice/types"
-import { expectError, expectType } from "tsd"
+import { expectAssignable, expectError, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Busy, type Order, Shop, type Stock } from "./shop.js"
 
@@ -33,6 +33,17 @@ expectError(pack.error)
 expectError(() => {
   pack.attempt = 2
 })
+
+// A handler can spread `run` into log fields or a query string. A type-only key must therefore stay a symbol, because
+// string index signatures would check its value.
+class Invoice extends Workflow.durable("Invoice", { timeout: "1 day" })
+  .state("Send", Schema.Void, ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+declare const durableRun: Workflow.Context<typeof Invoice, "Send">["run"]
+expectAssignable<Record<string, string | number>>({ ...pack.run })
+expectAssignable<Record<string, string>>({ ...durableRun })
+expectType<Array<string>>(Object.values({ ...durableRun }))
 
 // A branch has no `to`, because it cannot choose a transition. A join also receives `results`, and a catch `error`.
 type Branch = BranchContext<typeof Shop, "Check">

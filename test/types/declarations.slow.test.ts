@@ -66,6 +66,17 @@ export const { after } = null as never as import("sluice/types").PhaseStep<typeo
 export const orders = { ...(await open.client(Order, { journal: null as never })) }
 `
 
+/** Destructuring and spreading make the compiler write out the types of methods, handles and snapshots. */
+const takenApart = `
+import { Effect, Schema, Stream } from "effect"
+import { Workflow } from "sluice"
+import { orders } from "./index.js"
+export class Greet extends Workflow.define("Greet").state("Say", Schema.String, ["Said"]).exit("Said").start("Say") {}
+export const { fork, run, signal, step } = Greet.implement({ Say: ({ to }) => to.Said() })
+export const handle = Effect.map(fork("Ada"), (run) => ({ ...run, copies: Stream.map(run.changes, (each) => ({ ...each })) }))
+export const snapshot = { ...(await orders.get("a")) }
+`
+
 describe("Sluice installed from its npm tarball", () => {
   let project: string
   beforeAll(() => {
@@ -159,12 +170,17 @@ describe("Sluice installed from its npm tarball", () => {
     it("a package can export every value of Sluice inside an object", async () => {
       mkdirSync(join(project, "facade"), { recursive: true })
       writeFileSync(join(project, "facade", "index.ts"), facade)
+      writeFileSync(join(project, "facade", "takenApart.ts"), takenApart)
       const options = { declaration: true, emitDeclarationOnly: true, outDir: `facade-${compiler}` }
       assert.deepStrictEqual(await compile(compiler, project, ["facade"], options), [])
       const emitted = readFileSync(join(project, options.outDir, "facade", "index.d.ts"), "utf8")
       assert.match(emitted, /crashes: <D extends/)
       // In this project, the compiler could also reach a private file by a relative path.
       assert.notInclude(emitted, "node_modules")
+      assert.notInclude(
+        readFileSync(join(project, options.outDir, "facade", "takenApart.d.ts"), "utf8"),
+        "node_modules"
+      )
     })
 
     it("the emitted declarations match the snapshot", async () => {

@@ -47,6 +47,34 @@ it("a very long store value is a download, so that the page stays small", async 
   expect(await show("/d/store?key=constructor")).toContain("no value for this store key")
 })
 
+it.each([5, 100])(
+  "markup and control characters stay text, and download exactly (repeated %i times)",
+  async (times) => {
+    const key = `<i>a&b=c#d?"é"</i>`
+    const text = `</pre></details><img src=x>"'&\u001b[31m\u009b\u202e\u2028😀`.repeat(times)
+    class Note extends Workflow.durable("Note", { timeout: "1 day" })
+      .store({ [key]: Schema.String })
+      .state("Write", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Write") {}
+    const note = Note.implement({
+      Write: async ({ store, to }) => {
+        await store.set(key, text)
+        return to.Done()
+      }
+    })
+    await using notes = await open(note, { journal: MemoryJournal.layer, logger: false })
+    await notes.wait(await notes.start(undefined, { id: "n" }))
+    const get = (path: string) => notes.handler({ page: "/runs" })(new Request(`http://localhost${path}`))
+
+    const page = await (await get("/runs/Note/n")).text()
+    expect(page).toMatch(/<pre[^<]*img src=x/)
+    for (const raw of ["<img src=x", "<i>a", ..."\u001b\u009b\u202e\u2028"]) expect(page).not.toContain(raw)
+    const [, download] = /href="([^"]*\/store\?[^"]*)"/.exec(page)!
+    expect(await (await get(download!)).json()).toBe(text)
+  }
+)
+
 it("a workflow's limits include a guard of the shared policy", async () => {
   expect(await show("")).toContain("<dt>Every state except File</dt><dd>a guard</dd>")
 })
