@@ -2,14 +2,15 @@
  * Compares the recorded rules of a Zod schema with the current ones. A stricter pattern blocks stored runs, but leaves
  * the schema's published copy unchanged.
  */
-import { Array, Equal, Record, Result } from "effect"
+import { Array, Equal, Record, Result, type SchemaAST } from "effect"
+import { withChanges } from "../../core/base/withChanges.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { markAsValidated } from "../../durable/encoding/acceptedSignals.ts"
 import { textCodec } from "../../durable/encoding/codecs.ts"
 import { astOf } from "./astOf.ts"
 import { compareSchemas } from "./compareSchemas.ts"
-import { isWithin, listFields, withoutMembers } from "./fieldPaths.ts"
-import { type FieldRules, functionsIn, redefinedFormats, rulesOf, stringRulesIn } from "./fieldRules.ts"
+import { isWithin, listFields, mapFields, withoutMembers } from "./fieldPaths.ts"
+import { countFunctions, type FieldRules, functionsIn, redefinedFormats, rulesOf, stringRulesIn } from "./fieldRules.ts"
 import { generateRuledSamples, matches, withRules } from "./ruledSamples.ts"
 import type { StoredElement } from "./syntheticRuns.ts"
 
@@ -30,7 +31,7 @@ export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredEle
   const fallbacks = functions.filter(([, kind]) => kind === "catch")
   const old = withRules(before, outside(rules, fallbacks), newRules)
   const narrowed = compareSchemas(old, withRules(now, newRules)).map(({ narrowed }) => narrowed)
-  const rejected = generateRuledSamples(before, old, [...narrowed, old])
+  const rejected = generateRuledSamples(before, old, [...narrowed, ...narrowed.map(withEveryField), old])
     .toSorted((a, b) => a.length - b.length)
     .flatMap((example) => {
       // The sender has checked a signal's refinements, whose answer may change with time.
@@ -39,7 +40,8 @@ export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredEle
     })
   // A refinement that is still there is assumed to be unchanged, so the new schema can tell what the old one accepted.
   const isKept = ([path, kind]: (typeof functions)[number]) =>
-    (kind === "refine" || kind === "overwrite") && newRules[path]?.includes(kind) === true
+    (kind === "refine" || kind === "overwrite") &&
+    countFunctions(newRules[path], kind) >= countFunctions(rules[path], kind)
   const outsideFunctions = withRules(now, outside(newRules, functions))
   const outsideUnknownFunctions = withRules(
     now,
@@ -57,6 +59,10 @@ export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredEle
   const found = proof ?? rejected[0]
   return found && { ...found, isCertain: proof !== undefined }
 }
+
+/** Makes optional fields required. Generated values have a limited size, so large objects would hardly ever have them. */
+const withEveryField = (root: SchemaAST.AST): SchemaAST.AST =>
+  mapFields(root, (ast) => withChanges(ast, { context: undefined }))
 
 /** Keeps the rules of the fields that none of the functions can see. */
 const outside = (rules: FieldRules, functions: ReadonlyArray<readonly [path: string, kind: unknown]>): FieldRules =>

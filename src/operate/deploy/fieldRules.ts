@@ -46,6 +46,9 @@ export const functionsIn = (rules: FieldRules): ReadonlyArray<readonly [path: st
     list.flatMap((rule) => (isStringRule(rule) ? [] : [[path, rule] as const]))
   )
 
+export const countFunctions = (rules: ReadonlyArray<Rule> | undefined, kind: FunctionKind): number =>
+  (rules ?? []).filter((rule) => rule === kind).length
+
 export const stringRulesIn = (rules: FieldRules): ReadonlyArray<StringRule> =>
   Object.values(rules).flat().filter(isStringRule)
 
@@ -61,8 +64,9 @@ export const redefinedFormats = (
 
 export const toRegExp = (literal: string): RegExp => {
   const end = literal.lastIndexOf("/")
-  // The flags `g` and `y` would make a test depend on the previous one.
-  return new RegExp(literal.slice(1, end), literal.slice(end + 1).replace(/[gy]/g, ""))
+  const [source, flags] = [literal.slice(1, end), literal.slice(end + 1)]
+  // The flags `g` and `y` would make a test depend on the previous one. With `y`, a match begins at the first character.
+  return new RegExp(flags.includes("y") ? `^(?:${source})` : source, flags.replace(/[gy]/g, ""))
 }
 
 /** Returns the rules of a Standard Schema. An Effect schema has none, because its patterns are in its published copy. */
@@ -135,10 +139,17 @@ const typeOf = (node: Node): unknown =>
 
 const rulePrefix = "sluice:"
 
-/** Each rule gets a key of its own, because Zod merges the JSON Schema of a wrapper with that of its inner schema. */
+/**
+ * Each rule gets a key of its own, because Zod merges the JSON Schema of a wrapper with that of its inner schema.
+ * Functions are numbered, so that the check notices if one of two refinements is gone.
+ */
 const attachZodRules = (context: ZodOverrideContext): void => {
   describeZod(context)
-  for (const rule of zodRules(context.zodSchema)) context.jsonSchema[rulePrefix + JSON.stringify(rule)] = rule
+  const rules = zodRules(context.zodSchema)
+  for (const [n, rule] of rules.entries()) {
+    const key = isStringRule(rule) ? JSON.stringify(rule) : rule + countFunctions(rules.slice(0, n), rule)
+    context.jsonSchema[rulePrefix + key] = rule
+  }
 }
 
 const attachedRules = (node: Node): ReadonlyArray<Rule> =>
@@ -180,6 +191,7 @@ const checkRules = (node: ZodNode): ReadonlyArray<Rule> => {
   const { check, format, pattern } = node._zod.def
   if (check === "custom") return ["refine"]
   if (check === "overwrite") return ["overwrite"]
+  if (check === "property") return ["other"]
   if (check !== "string_format") return []
   if (format === "url") return [{ format, ...optionsOf(node) }]
   if (pattern === undefined) return ["other"]

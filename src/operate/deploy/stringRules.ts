@@ -60,8 +60,18 @@ const generateMatches = (plain: SchemaAST.AST, pattern: RegExp | undefined): Rea
     pattern && regExpOf(`/${pattern.source.replace(assertions, "")}/${pattern.flags.replace(/[imv]/g, "")}`)
   if (simple === undefined) return []
   const matches = generateStrings(withChanges(plain, { checks: [Schema.isPattern(simple), ...(plain.checks ?? [])] }))
-  return pattern?.ignoreCase ? matches.flatMap((text) => [text.toLowerCase(), text.toUpperCase()]) : matches
+  return matches.flatMap((text) => [
+    ...(pattern?.ignoreCase ? caseVariants(text) : [text]),
+    ...(pattern?.multiline ? [`${text}\n${text}`] : []),
+    ...(pattern?.dotAll ? [`${text.slice(0, 1)}\n${text.slice(2)}`] : [])
+  ])
 }
+
+const caseVariants = (text: string): ReadonlyArray<string> => [
+  text.toLowerCase(),
+  text.toUpperCase(),
+  text.toLowerCase().replace(/[a-z]/, (letter) => letter.toUpperCase())
+]
 
 const suggestUrls = ({ hostname, protocol }: StringRule): ReadonlyArray<string> => {
   const matches = (literal: unknown) => generateMatches(Schema.String.ast, regExpOf(literal)).slice(0, 10)

@@ -15,6 +15,8 @@ describe("states that trade places", () => {
   const charge = (state: string, targets: string) => [targets, `${task(state, "charge", "Ship")}.undo(undo)`] as const
   const wait = (next: string) => [`"${next}", "Expired"`, approve(undefined, undefined, undefined, next)] as const
   const ship = (again: string) => [`"Done", "${again}"`, task("Ship", "ship", "Done")] as const
+  const sorry = ['"Expired"', "(c) => c.to.Expired()"] as const
+  const waitOrApologize = (next: string) => [`${wait(next)[0]}, "Sorry"`, wait(next)[1]] as const
 
   it("the report names the runs at risk, and the cure", async () => {
     const { code, stderr, stdout } = await checkOf("charge after the approval instead of before")
@@ -30,6 +32,7 @@ describe("states that trade places", () => {
   it.each<readonly [string, Shop, Shop]>([
     ["a subscription begins again after shipping", { states: { Ship: ship("Charge") } }, { start: "Approve", states: { Approve: wait("Charge"), Charge: charge("Charge", '"Ship"'), Ship: ship("Approve") } }],
     ["a declined charge asks again", {}, { start: "Approve", states: { Approve: wait("Charge"), Charge: charge("Charge", '"Ship", "Approve"') } }],
+    ["both can end in an apology", { states: { Sorry: sorry, Approve: waitOrApologize("Ship"), Charge: ['"Approve", "Sorry"', `${task("Charge", "charge", "Approve")}.undo(undo)`] } }, { start: "Approve", states: { Sorry: sorry, Approve: waitOrApologize("Charge"), Charge: charge("Charge", '"Ship", "Sorry"') } }],
     ["the charge is renamed too", {}, { migration: "states: { Charge: (c) => c.to.Pay(c.payload) }, undo: { Charge: undo }", start: "Approve", states: { Approve: wait("Pay"), Charge: undefined, Pay: charge("Pay", '"Ship"') } }]
   ])("orders are charged twice, and the check fails, even if %s", async (_, before, after) => {
     const { check, harms } = await deployGraphs(before, after)
@@ -106,6 +109,9 @@ describe("stricter patterns", () => {
   it.each([
     ["z.string().regex(/^[a-z]{3}$/i)", "z.string().regex(/^[a-z]{3}$/)", '"EUR"', "fails"],
     ["z.string().regex(/^\\w+$/)", "z.string().regex(/^\\w{1,64}$/)", '"a".repeat(70)', "fails"],
+    ["z.string().regex(/^[a-z]{2}$/i)", "z.string().regex(/^([a-z]{2}|[A-Z]{2})$/)", '"De"', "fails"],
+    ["z.string().regex(/^\\d+$/m)", "z.string().regex(/^\\d+$/)", '"1\\n2"', "fails"],
+    ["z.string().regex(/^.+$/s)", "z.string().regex(/^.+$/)", '"a\\nb"', "fails"],
     ['z.string().startsWith("ord")', 'z.string().startsWith("ord_")', '"ord1"', "fails"],
     ['z.stringFormat("sku", /^[A-Z]+$/)', 'z.stringFormat("sku", /^[A-F]+$/)', '"XL"', "fails"],
     ["z.url()", "z.httpUrl()", '"ftp://example.com/a"', "fails"],
@@ -114,6 +120,14 @@ describe("stricter patterns", () => {
     const beside = (field: string) => `id: z.ulid(), f: ${field}`
     const { check, harms } = await deploySchemas(zod(beside(before), beside(after), `id: "0".repeat(26), f: ${value}`))
     expect([harms.length, verdictOf(check)], check.stdout).toEqual([1, verdict])
+  })
+
+  it("the check fails if the pattern belongs to an optional field of a large object", async () => {
+    const names = Array.from({ length: 20 }, (_, n) => `f${n}`)
+    const fields = (zip: string) => `${names.map((name) => `${name}: z.string()`)}, zip: ${zip}.optional()`
+    const value = `${names.map((name) => `${name}: ""`)}, zip: "1010"`
+    const { check, harms } = await deploySchemas(zod(fields(loose), fields(strict), value))
+    expect([harms.length, check.code], check.stdout).toEqual([1, 1])
   })
 
   it("a stricter pattern of another library causes a warning", async () => {
