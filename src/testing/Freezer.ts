@@ -4,13 +4,18 @@
  * Something that outlives the process may own one of them. Suppose that a fake service calls `Effect.forkIn(work, scope)`
  * with its own scope. The fiber inherits its caller's scheduler and is frozen with it, so closing the service would wait
  * for ever. We therefore keep track of the fibers, and tell whoever later waits for one that it was interrupted.
+ *
+ * A later simulated process that merely joins such a fiber keeps waiting, as for a request that gets no answer. Its
+ * step can recover from that with a timeout and a retry, whereas an interruption would block the run.
  */
 import { Context, Metric, Scheduler } from "effect"
 import { type AnyFiber, abandon } from "../core/engine/effectInternals.ts"
 
+/** The fibers of all simulated processes. */
+const simulatedFibers = new WeakSet<AnyFiber>()
+
 export class Freezer {
   isFrozen = false
-  private readonly known = new WeakSet<AnyFiber>()
   /** The references are weak, because most fibers end long before their process does. */
   private readonly fibers: Array<WeakRef<AnyFiber>> = []
   /** The scheduled tasks that will start a forked fiber. */
@@ -51,15 +56,16 @@ export class Freezer {
     this.pendingStarts.clear()
     for (const reference of this.fibers.splice(0)) {
       const fiber = reference.deref()
-      if (fiber !== undefined && fiber.pollUnsafe() === undefined) abandon(fiber)
+      if (fiber !== undefined && fiber.pollUnsafe() === undefined)
+        abandon(fiber, (waiter) => simulatedFibers.has(waiter))
     }
   }
 
   private track(fiber: AnyFiber): void {
     this.isForking = false
     // A fiber counts its operations from the time when it was last woken, so this saves most of the lookups.
-    if (fiber.currentOpCount !== 1 || this.known.has(fiber)) return
-    this.known.add(fiber)
+    if (fiber.currentOpCount !== 1 || simulatedFibers.has(fiber)) return
+    simulatedFibers.add(fiber)
     this.fibers.push(new WeakRef(fiber))
   }
 

@@ -49,6 +49,34 @@ describe("a test ends although a service owns a frozen fiber", () => {
   })
 })
 
+describe("a fake remembers the fiber of a request, which a crash freezes", () => {
+  class Bank extends Context.Service<Bank, { pending?: Fiber.Fiber<void> | undefined }>()("Bank") {}
+  const world = Layer.sync(Bank, () => ({}))
+  const request = Effect.forkDetach(Effect.sleep(100))
+
+  it("a step that joins it times out, and its retry succeeds", async () => {
+    const Charge = Pay.task("Charge", function* ({ to }) {
+      const bank = yield* Bank
+      bank.pending ??= yield* request
+      const forget = Effect.sync(() => (bank.pending = undefined))
+      yield* Effect.ensuring(Fiber.join(bank.pending), forget)
+      return to.Paid()
+    })
+    const pay = Pay.implement({ Charge: Charge.timeout("1 second").retry({ times: 1, delay: 100 }) })
+    expect(await verdictOf(Testing.crashes(pay, undefined, { world }))).toBe("passes")
+  })
+
+  it("a step that interrupts it goes on", async () => {
+    const replaceRequest = Effect.gen(function* () {
+      const bank = yield* Bank
+      if (bank.pending) yield* Fiber.interrupt(bank.pending)
+      bank.pending = yield* request
+    })
+    const pay = paying(() => replaceRequest)
+    expect(await verdictOf(Testing.crashes(pay, undefined, { world }))).toBe("passes")
+  })
+})
+
 it("a crash runs no finalizer, not even when the test is over", async () => {
   let [acquired, released] = [0, 0]
   const lock = Effect.acquireRelease(
