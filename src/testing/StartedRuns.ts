@@ -26,7 +26,7 @@ export class StartedRuns {
     for (const [key, { record }] of memory.runs) {
       if (key === testedRunKey || record.caller !== undefined || this.runs.has(key)) continue
       const { id, startedAt, workflow } = record
-      this.runs.set(key, { workflow, id, startedAt, isFromTestedRun: this.isInTestedRun() })
+      this.runs.set(key, { workflow, id, startedAt, isFromTestedRun: isInTestedRun(memory, testedRunKey) })
     }
   }
 
@@ -48,11 +48,18 @@ export class StartedRuns {
       (run) => run.workflow === workflow && (run.isFromTestedRun || run.startedAt <= until)
     ).length
   }
+}
 
-  private isInTestedRun(): boolean {
-    const fields = Fiber.getCurrent()?.getRef(References.CurrentLogAnnotations) ?? {}
-    const isCurrent = ({ id, workflow }: StartedRun) =>
-      id === fields[attribute.runId] && workflow === fields[attribute.workflow]
-    return attribute.runId in fields && ![...this.runs.values()].some(isCurrent)
+/** Whether the current fiber belongs to the tested run or to one of its descendants. */
+const isInTestedRun = ({ runs }: MemoryDatabase, testedRunKey: number | undefined): boolean => {
+  const fields = Fiber.getCurrent()?.getRef(References.CurrentLogAnnotations) ?? {}
+  const rootOf = (key: number): number => {
+    const parent = runs.get(key)?.record.caller
+    return parent === undefined ? key : rootOf(parent)
   }
+  for (const [key, { record }] of runs)
+    if (record.id === fields[attribute.runId] && record.workflow === fields[attribute.workflow])
+      return rootOf(key) === testedRunKey
+  // An in-memory child is not in the journal, so we assume that the tested run has called it.
+  return attribute.runId in fields
 }

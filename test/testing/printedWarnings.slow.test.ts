@@ -221,4 +221,23 @@ describe("a crash test of a step that starts other runs", () => {
     const ticks = Layer.effectDiscard(Effect.forkScoped(Effect.repeat(startTick, Schedule.spaced("2 seconds"))))
     return expectPrinted(survives(Testing.crashes(round(true), undefined, { process: [Durable.layer(pay), ticks] })))
   })
+
+  it.effect("is silent if a crash gives the child of an independent run time to start one", () => {
+    class Reminder extends Workflow.durable("Reminder", { timeout: "1 hour" })
+      .state("Wait", Schema.Void, ["Call"])
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Wait") {}
+    const reminder = Reminder.implement({
+      Wait: Reminder.wait("Wait", {}).after(1500, ({ to }) => to.Call()),
+      Call: Reminder.call("Call", Round, () => undefined, { Done: ({ to }) => to.Done() })
+    })
+    const process = [
+      Durable.group().add(reminder).add(round(true)).add(pay).layer(),
+      Layer.effectDiscard(Durable.start(Reminder, undefined, { id: "r" }))
+    ] as const
+    class Nap extends Workflow.define("Nap").state("Sleep", Schema.Void, ["Done"]).exit("Done").start("Sleep") {}
+    const nap = Nap.implement({ Sleep: ({ to }) => Effect.as(Effect.sleep(1000), to.Done()) })
+    return expectPrinted(survives(Testing.crashes(nap, undefined, { process })))
+  })
 })
