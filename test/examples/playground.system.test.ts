@@ -288,6 +288,7 @@ describe("the guide's programs in the playground", () => {
     effect: '{"_tag":"Unpaid","payload":"too much"}',
     money: "/1\nShipped",
     parallel: 'sea: too slow\n{"_tag":"Quoted","payload":700}',
+    phases: '{"_tag":"Released","payload":"given up"}',
     retries: '{"_tag":"Paid","payload":"receipt-7"}',
     rules: '"Delivered"',
     sagas: '/0\n{"_tag":"Cancelled","payload":"too heavy"}',
