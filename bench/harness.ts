@@ -19,7 +19,7 @@ export interface Comparison {
   readonly budget: number
 }
 
-const rounds = Number(process.env.BENCH_ROUNDS ?? 15)
+const defaultRounds = Number(process.env.BENCH_ROUNDS ?? 15)
 
 /** A garbage collection can take 30 ms. A round must span several, or its ratio shows only which side was hit. */
 const roundNanos = 300e6
@@ -59,7 +59,13 @@ export const median = (values: ReadonlyArray<number>): number => {
 }
 
 /** Times Sluice (`ours`) against an alternative (`theirs`). `budget` is the highest acceptable ratio between them. */
-export const compare = async (name: string, budget: number, ours: Subject, theirs: Subject): Promise<Comparison> => {
+export const compare = async (
+  name: string,
+  budget: number,
+  ours: Subject,
+  theirs: Subject,
+  rounds: number = defaultRounds
+): Promise<Comparison> => {
   const [ourRepeat, theirRepeat] = [await warmUp(ours), await warmUp(theirs)]
   const pairs: Array<readonly [number, number]> = []
   // Alternate the order, because whichever runs second may pay for collecting the other's garbage.

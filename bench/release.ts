@@ -28,12 +28,15 @@ const rows = {
   "signal with a reply, to a wait": (build: typeof ours) => build.requestsTo("wait")[0]
 }
 
+// With the usual 15 rounds, the ratio of the same two builds varies by 15%, which is more than the budget.
+const rounds = 101
+
 const columns = (name: string, ...values: ReadonlyArray<string>) =>
   console.log(name.padEnd(50) + values.map((cell) => cell.padStart(9)).join(""))
 
 columns("nanoseconds an operation", "this", "other", "ratio")
 for (const [name, subjectIn] of Object.entries(rows)) {
-  const row = await compare(name, 1.05, subjectIn(ours), subjectIn(theirs))
+  const row = await compare(name, 1.05, subjectIn(ours), subjectIn(theirs), rounds)
   columns(name, row.ours.toFixed(0), row.theirs.toFixed(0), row.ratio.toFixed(2), row.ratio > row.budget ? "over" : "")
   if (row.ratio > row.budget) process.exitCode = 1
 }

@@ -173,7 +173,7 @@ const signals: Rows = {
     requestsTo("deadline")[0],
     requestsTo("wait")[0]
   ]),
-  ...row("forked run with a store and a deadline, against a fiber", 11, forkedRuns)
+  ...row("forked run with a store and a deadline, against a fiber", 8, forkedRuns)
 }
 
 const transitions: Rows = {
