@@ -10,7 +10,7 @@ import { textCodec } from "../../durable/encoding/codecs.ts"
 import { astOf } from "./astOf.ts"
 import { compareSchemas } from "./compareSchemas.ts"
 import { isWithin, listFields, mapFields, withoutMembers } from "./fieldPaths.ts"
-import { countFunctions, type FieldRules, functionsIn, redefinedFormats, rulesOf, stringRulesIn } from "./fieldRules.ts"
+import { type FieldRules, functionsIn, keepsFunction, redefinedFormats, rulesOf, stringRulesIn } from "./fieldRules.ts"
 import { generateRuledSamples, matches, withRules } from "./ruledSamples.ts"
 import type { StoredElement } from "./syntheticRuns.ts"
 
@@ -38,18 +38,11 @@ export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredEle
       const obstacle = tryLoad(at.kind === "signal" ? markAsValidated(example) : example)
       return obstacle === undefined ? [] : [{ example, error: obstacle.error }]
     })
-  // A refinement that is still there is assumed to be unchanged, so the new schema can tell what the old one accepted.
-  const isKept = ([path, kind]: (typeof functions)[number]) =>
-    (kind === "refine" || kind === "overwrite") &&
-    countFunctions(newRules[path], kind) >= countFunctions(rules[path], kind)
+  // If a refinement is unchanged, the new schema can tell what the old one accepted. An edited one may have handed a
+  // rule over to the new pattern.
+  const unknownFunctions = functions.filter(([path, kind]) => !keepsFunction(rules, newRules, path, kind))
   const outsideFunctions = withRules(now, outside(newRules, functions))
-  const outsideUnknownFunctions = withRules(
-    now,
-    outside(
-      newRules,
-      functions.filter((one) => !isKept(one))
-    )
-  )
+  const outsideUnknownFunctions = withRules(now, outside(newRules, unknownFunctions))
   const proof = rejected.find(
     ({ example }) =>
       matches(astOf(now), example) &&

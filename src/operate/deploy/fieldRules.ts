@@ -6,6 +6,7 @@
  * The table comes from the schema's declaration and never from calling it, so unchanged code always gives the same one.
  */
 import { Array, Equal, Function, type JsonSchema, Predicate, Record } from "effect"
+import { hash } from "../../core/base/hash.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
 import type { ForeignSchema } from "../../core/graph/standardSchema/safeCalls.ts"
@@ -28,10 +29,11 @@ export interface StringRule {
 }
 
 /**
- * A function that the check cannot look into. A `codec` converts a value without changing its type, and `other` is any
- * function that has no kind of its own.
+ * A function that the check cannot look into. A `codec` converts a value without changing its type. A refinement, or a
+ * conversion such as `.trim()`, is recorded with the hash of its source. `other` is any other function, such as a
+ * `superRefine`, whose source Zod hides.
  */
-export type FunctionKind = "refine" | "overwrite" | "catch" | "codec" | "other"
+export type FunctionKind = `source ${string}` | "catch" | "codec" | "other"
 
 export type Rule = StringRule | FunctionKind
 
@@ -46,8 +48,12 @@ export const functionsIn = (rules: FieldRules): ReadonlyArray<readonly [path: st
     list.flatMap((rule) => (isStringRule(rule) ? [] : [[path, rule] as const]))
   )
 
-export const countFunctions = (rules: ReadonlyArray<Rule> | undefined, kind: FunctionKind): number =>
+const countFunctions = (rules: ReadonlyArray<Rule> | undefined, kind: FunctionKind): number =>
   (rules ?? []).filter((rule) => rule === kind).length
+
+/** Whether the field at `path` still has this function, with the same source. */
+export const keepsFunction = (before: FieldRules, now: FieldRules, path: string, kind: FunctionKind): boolean =>
+  kind.startsWith("source ") && countFunctions(now[path], kind) >= countFunctions(before[path], kind)
 
 export const stringRulesIn = (rules: FieldRules): ReadonlyArray<StringRule> =>
   Object.values(rules).flat().filter(isStringRule)
@@ -188,14 +194,19 @@ const typeRules = (def: Partial<ZodDefinition>, pattern: RegExp | undefined): Re
 }
 
 const checkRules = (node: ZodNode): ReadonlyArray<Rule> => {
-  const { check, format, pattern } = node._zod.def
-  if (check === "custom") return ["refine"]
-  if (check === "overwrite") return ["overwrite"]
+  const { check, fn, format, pattern, tx } = node._zod.def
+  if (check === "custom" || check === "overwrite") return [bySource(fn ?? tx)]
   if (check === "property") return ["other"]
   if (check !== "string_format") return []
   if (format === "url") return [{ format, ...optionsOf(node) }]
   if (pattern === undefined) return ["other"]
   return [{ ...(hasLibraryPattern(node) && { format: String(format), ...optionsOf(node) }), pattern: String(pattern) }]
+}
+
+/** Ignores whitespace, so that another formatter or line ending gives the same file. */
+const bySource = (fn: unknown): FunctionKind => {
+  const source = String(fn).replace(/\s/g, "")
+  return Predicate.isFunction(fn) && !source.endsWith("[nativecode]}") ? `source ${hash(source)}` : "other"
 }
 
 /** Whether Zod chose the pattern, rather than the application, as in `z.email({ pattern })` or `z.stringFormat`. */

@@ -115,7 +115,10 @@ describe("stricter patterns", () => {
     ['z.string().startsWith("ord")', 'z.string().startsWith("ord_")', '"ord1"', "fails"],
     ['z.stringFormat("sku", /^[A-Z]+$/)', 'z.stringFormat("sku", /^[A-F]+$/)', '"XL"', "fails"],
     ["z.url()", "z.httpUrl()", '"ftp://example.com/a"', "fails"],
-    [`${strict}.catch("")`, strict, '""', "warns"]
+    [`${strict}.catch("")`, strict, '""', "warns"],
+    [`${loose}.refine((zip) => zip !== "0")`, `${strict}.refine((zip)=>zip!=="0")`, '"1010"', "fails"],
+    [`${loose}.refine((zip) => zip !== "0")`, `${strict}.refine((zip) => zip !== "1")`, '"1010"', "warns"],
+    [`${loose}.superRefine(() => {})`, `${strict}.superRefine(() => {})`, '"1010"', "warns"]
   ])("a run blocks if %s becomes %s", async (before, after, value, verdict) => {
     const beside = (field: string) => `id: z.ulid(), f: ${field}`
     const { check, harms } = await deploySchemas(zod(beside(before), beside(after), `id: "0".repeat(26), f: ${value}`))

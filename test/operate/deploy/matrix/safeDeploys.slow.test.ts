@@ -17,6 +17,8 @@ describe("schemas with patterns and functions", () => {
   const zip = '[{ f: "10115" }]'
   const digits = "regex(/^\\d+$/)"
   const isDigits = "refine((text) => /^\\d+$/.test(text))"
+  const rejectIf = (condition: string) =>
+    `superRefine((text, context) => { if (${condition}) context.addIssue("invalid") })`
   const soon = "f: z.int().refine((time) => time > Date.now() && time < Date.now() + 600_000)"
   const withFallback = 'f: z.string().regex(/^\\d{5}$/).catch("")'
   const anyCase = "f: z.string().regex(/^[a-z]{3}$/i)"
@@ -34,6 +36,11 @@ describe("schemas with patterns and functions", () => {
     ["a refinement gets a pattern that it implies", `f: z.string().${isDigits}`, `f: z.string().${digits}.${isDigits}`, zip, "payload"],
     ["an object's refinement becomes a field's pattern", "f: z.object({ a: z.string() }).refine(({ a }) => /^\\d+$/.test(a))", `f: z.object({ a: z.string().${digits} })`, '[{ f: { a: "1" } }]', "store"],
     ["one of two refinements becomes a pattern", `f: z.string().${isDigits}.refine((text) => text !== "0")`, `f: z.string().${digits}.refine((text) => text !== "0")`, zip, "payload"],
+    ["a rule moves out of a refinement that stays", 'f: z.string().refine((text) => /^\\d+$/.test(text) && text !== "0")', `f: z.string().${digits}.refine((text) => text !== "0")`, zip, "payload"],
+    ["a rule moves out of a superRefine that stays", `f: z.string().${rejectIf('!/^\\d+$/.test(text) || text === "0"')}`, `f: z.string().${digits}.${rejectIf('text === "0"')}`, zip, "input"],
+    ["a rule moves from a refinement into an existing pattern", `f: z.string().${digits}.refine((text) => text.length === 5 && text !== "00000")`, 'f: z.string().regex(/^\\d{5}$/).refine((text) => text !== "00000")', zip, "store"],
+    ["a rule moves out of a bound refinement", "f: z.string().refine(RegExp.prototype.test.bind(/^[1-9]\\d*$/))", `f: z.string().${digits}.refine(RegExp.prototype.test.bind(/^[^0]/))`, zip, "payload"],
+    ["a conversion becomes a pattern, and another is added", "f: z.string().regex(/^[a-z]+$/i).toLowerCase()", "f: z.string().regex(/^[a-z]+$/).trim()", '[{ f: "ada" }]', "store"],
     ["one of two conversions becomes a pattern", "f: z.string().regex(/^[a-z]+$/i).toLowerCase().trim()", "f: z.string().regex(/^[a-z]+$/).trim()", '[{ f: "ada" }]', "store"],
     ["a check of a property becomes a pattern", 'f: z.string().check(z.property("length", z.number().min(3)))', "f: z.string().regex(/.{3}/s)", zip, "payload"],
     ["a sticky pattern becomes an anchored one", "f: z.string().regex(/\\d+/y)", "f: z.string().regex(/^\\d+/)", zip, "payload"],
