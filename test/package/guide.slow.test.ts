@@ -1,13 +1,14 @@
 /**
  * Checks that the programs in the README and the guide run as pasted, both with Effect and with async functions. They
- * must print and draw what their pages show, and their tests must pass.
+ * must print and draw what their pages show, and their tests must pass. The crash test in the testing reference must
+ * pass too.
  */
 import { readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { format } from "node:util"
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import manifest from "../../package.json" with { type: "json" }
-import { diagramIn, draw, load, type Program, paste, programs, root } from "../support/guide.ts"
+import { diagramIn, draw, load, type Program, paste, programs, programsOf, root } from "../support/guide.ts"
 import { isLong } from "../support/long.ts"
 import { type Command, commandsIn, transcriptOf, type } from "../support/terminal.ts"
 
@@ -68,6 +69,13 @@ describe.each(selected)("guide examples (page: $page, code style: $form)", async
 
   // A test file of a page adds its tests to this suite.
   for (const file of program.files.keys()) if (file.endsWith(".test.ts")) await load(folder, file)
+})
+
+describe("the testing reference's crash test of `Durable.once`", async () => {
+  const folder = paste(programsOf("docs/reference/testing.md")[0]!)
+  afterAll(() => rmSync(folder, { recursive: true }))
+
+  await load(folder, "sales.test.ts")
 })
 
 describe.each([...new Set(programs.map(({ page }) => page))])("the user guide (page: %s)", (page) => {

@@ -26,7 +26,7 @@ export interface Program {
   readonly blocks: ReadonlyArray<Block>
 }
 
-const programsOf = (page: string): ReadonlyArray<Program> => {
+export const programsOf = (page: string): ReadonlyArray<Program> => {
   const blocks = blocksOf(page, readFileSync(join(root, page), "utf8"))
   const named = blocks.filter((block) => block.info === "ts" && nameOf(block) !== undefined)
   const shown = named.filter(({ folded }) => !folded)
