@@ -3,7 +3,7 @@
  * error on every line that is marked `// expect:`, and nowhere else. The message must contain the quoted strings and be
  * at most five lines long. The programs in `right` must compile.
  *
- * Each mistake that docs/reference/compile-time-checks.md lists ends with a comment that names its case. For example,
+ * Each mistake that docs/reference/compile-time-checks.md lists ends with a comment that names its cases. For example,
  * `<!-- missing-handler -->` refers to `cases/missing-handler.ts`.
  */
 import { cpSync, readFileSync, rmSync } from "node:fs"
@@ -30,7 +30,10 @@ it("every mistake that compile-time-checks.md lists has a case file", () => {
   const listed = page
     .split("\n")
     .filter((line) => line.startsWith("- "))
-    .map((line) => line.replace(/^.* <!-- ([a-z-]+) -->$/, "cases/$1.ts"))
+    .flatMap((line) => {
+      const names = / <!-- ([a-z -]+) -->$/.exec(line)?.[1]?.split(" ")
+      return names?.map((name) => `cases/${name}.ts`) ?? line
+    })
   assert.isAbove(listed.length, 45)
   assert.deepStrictEqual(
     listed.filter((file) => !cases.includes(file)),
