@@ -88,6 +88,24 @@ const child = shop({}).steps[0]!.child!
 
 const stallBeforeRequests: Partial<Life> = { events: [{ act: "lock", down: 20_000, step: "", on: "write" }] }
 
+/** The race delays the pause until its branches have timed out, which blocks the run. It pauses at its deadline. */
+const pausedWhileBlocked: Life = {
+  forward: "retry",
+  durable: true,
+  runTimeout: 30_000,
+  steps: [
+    { id: "S0", kind: "split", join: "any", eachTimeout: "date", child: shop({ date: true }).steps[0]!.child! },
+    { id: "S1" }
+  ],
+  events: [{ act: "pause", step: "S0a" }]
+}
+
+const chargeAndRefundAgain = (business: Business) => {
+  const { by, id } = business.bank.payments.findLast(({ refundedBy }) => refundedBy !== undefined)!
+  business.bank.book({ account: "first", by, id, key: "again" })
+  refund(business, -1)
+}
+
 const slowFirstBranch: Partial<Life> = { faults: [{ step: "S0", how: "slow" }] }
 
 it.each<[string, Life, () => unknown, string]>([
@@ -179,6 +197,18 @@ it.each<[string, Life, () => unknown, string]>([
         refund(business, -1)
       }
     }),
+    "more payments than the policies allow"
+  ],
+  [
+    "a third charge after a blocked run was paused and resumed",
+    pausedWhileBlocked,
+    after("o-1/S1:", 0, chargeAndRefundAgain),
+    "more payments than the policies allow"
+  ],
+  [
+    "a second charge after a run that was never blocked was paused and resumed",
+    { steps: [charge, { id: "S1" }], faults: [{ step: "S1" }], events: [{ act: "pause", step: "S0" }] },
+    after("o-1/S1:", 5000, chargeAndRefundAgain),
     "more payments than the policies allow"
   ],
   [

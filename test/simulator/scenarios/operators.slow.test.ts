@@ -92,6 +92,27 @@ itHoldsWithPayments({
 })
 
 itHoldsOnceSettled({
+  "`resume` repeats the failed step of a blocked run that has paused at its deadline": {
+    steps: [
+      {
+        id: "S0",
+        kind: "forEach",
+        name: true,
+        join: "any",
+        eachTimeout: "date",
+        child: {
+          steps: [
+            { id: "S0a", undo: true, byKey: true },
+            { id: "S0z", date: true }
+          ]
+        }
+      }
+    ],
+    runTimeout: 30_000,
+    events: [{ act: "pause", step: "S0a" }],
+    forward: "retry",
+    durable: true
+  },
   "a retry may repeat a payment that arrived and was refunded while its run was blocked": {
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, byKey: true }] } }],
     undoTimeout: true,
