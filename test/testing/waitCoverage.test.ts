@@ -1,4 +1,4 @@
-import { expect, it } from "@effect/vitest"
+import { expect, expectTypeOf, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
@@ -65,3 +65,10 @@ it.effect("the collector's Layer counts a wait's handlers, and so does its saved
     expect(merged.figures().functions.missing).toEqual(["Review on Approve"])
   })
 )
+
+it("`coverage` can be passed to `map`, whose index is no option", () => {
+  const [first, second] = [order, order].map(Testing.coverage)
+  const plain = Testing.coverage(order)
+  expectTypeOf(first!).toEqualTypeOf(plain)
+  expect(second!.figures()).toEqual(plain.figures())
+})
