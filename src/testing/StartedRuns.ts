@@ -6,6 +6,7 @@ import { Fiber, References } from "effect"
 import { count } from "../core/base/displayText.ts"
 import { attribute } from "../core/engine/telemetry/attributeNames.ts"
 import type { MemoryDatabase } from "../durable/backends/memory/MemoryJournal.ts"
+import { WithinRun } from "../durable/journal/WithinRun.ts"
 
 interface StartedRun {
   readonly workflow: string
@@ -52,7 +53,8 @@ export class StartedRuns {
 
 /** Whether the current fiber belongs to the tested run or to one of its descendants. */
 const isInTestedRun = ({ runs }: MemoryDatabase, testedRunKey: number | undefined): boolean => {
-  const fields = Fiber.getCurrent()?.getRef(References.CurrentLogAnnotations) ?? {}
+  const fiber = Fiber.getCurrent()
+  const fields = fiber?.getRef(References.CurrentLogAnnotations) ?? {}
   const rootOf = (key: number): number => {
     const parent = runs.get(key)?.record.caller
     return parent === undefined ? key : rootOf(parent)
@@ -60,6 +62,8 @@ const isInTestedRun = ({ runs }: MemoryDatabase, testedRunKey: number | undefine
   for (const [key, { record }] of runs)
     if (record.id === fields[attribute.runId] && record.workflow === fields[attribute.workflow])
       return rootOf(key) === testedRunKey
-  // An in-memory child is not in the journal, so we assume that the tested run has called it.
-  return attribute.runId in fields
+  // An in-memory child is not in the journal, and we know only the workflow of its durable parent.
+  const parentWorkflow = fiber?.getRef(WithinRun)
+  const possibleParents = [...runs].filter(([, { record }]) => record.workflow === parentWorkflow)
+  return possibleParents.length > 0 && possibleParents.every(([key]) => rootOf(key) === testedRunKey)
 }

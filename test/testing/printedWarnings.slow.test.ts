@@ -32,6 +32,13 @@ class Pay extends Workflow.durable("Pay", { timeout: "1 day" })
 const paying = <E>(charge: Effect.Effect<unknown, E>) =>
   Pay.implement({ Charge: ({ to }) => Effect.as(charge, to.Paid()) })
 const pay = paying(Effect.void)
+
+class Checkout extends Workflow.durable("Checkout", { timeout: "1 hour" })
+  .state("Call", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Call") {}
+const checkout = Checkout.implement({ Call: Checkout.call("Call", Pay, () => 1, { Paid: ({ to }) => to.Done() }) })
+
 const world = Testing.world({})
 const anyEnd = { world, invariant: () => true as const }
 const bug = (): never => {
@@ -41,6 +48,13 @@ const bug = (): never => {
 describe("a test that checks less than it seems to says so", () => {
   it.effect("a crash test whose first step throws", () =>
     expectPrinted(survives(Testing.crashes(paying(Effect.sync(bug)), 1)), /without a crash.*a bug.*test-run-blocked/s)
+  )
+
+  it.effect("a crash test whose durable child throws", () =>
+    expectPrinted(
+      survives(Testing.crashes(checkout, undefined, { process: Durable.layer(paying(Effect.sync(bug))) })),
+      /a run of workflow 'Pay' was blocked even without a crash.*a bug.*test-run-blocked/s
+    )
   )
 
   it.effect("a crash test that never reaches a state", () => {
@@ -88,14 +102,19 @@ describe("a correct test prints nothing", () => {
     })
   )
 
-  it.effect("a crash test plans an outage and its operator", () => {
+  it.effect.each(["its run", "a child"])("a crash test plans an outage in %s, and its operator", (place) => {
     let isDown = true
     const flaky = paying(Effect.suspend(() => (isDown ? Effect.fail("down") : Effect.void)))
     const onBlocked = () => {
       isDown = false
       return "retry" as const
     }
-    return expectPrinted(survives(Testing.crashes(flaky, 1, { reset: () => (isDown = true), onBlocked })))
+    const options = { reset: () => (isDown = true), onBlocked }
+    return expectPrinted(
+      place === "its run"
+        ? survives(Testing.crashes(flaky, 1, options))
+        : survives(Testing.crashes(checkout, undefined, { ...options, process: Durable.layer(flaky) }))
+    )
   })
 
   class BankDown extends Data.TaggedError("BankDown")<{ cause: unknown }> {}
@@ -222,18 +241,33 @@ describe("a crash test of a step that starts other runs", () => {
     return expectPrinted(survives(Testing.crashes(round(true), undefined, { process: [Durable.layer(pay), ticks] })))
   })
 
-  it.effect("is silent if a crash gives the child of an independent run time to start one", () => {
-    class Reminder extends Workflow.durable("Reminder", { timeout: "1 hour" })
-      .state("Wait", Schema.Void, ["Call"])
-      .state("Call", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Wait") {}
-    const reminder = Reminder.implement({
-      Wait: Reminder.wait("Wait", {}).after(1500, ({ to }) => to.Call()),
-      Call: Reminder.call("Call", Round, () => undefined, { Done: ({ to }) => to.Done() })
+  class Reminder extends Workflow.durable("Reminder", { timeout: "1 hour" })
+    .state("Wait", Schema.Void, ["Call"])
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Wait") {}
+  const reminder = Reminder.implement({
+    Wait: Reminder.wait("Wait", {}).after(1500, ({ to }) => to.Call()),
+    Call: Reminder.call("Call", Round, () => undefined, { Done: ({ to }) => to.Done() })
+  })
+
+  it.effect("warns if an in-memory child starts them without ids, even after the crash-free run has ended", () => {
+    const slowRound = Round.implement({
+      Start: ({ to }) => Effect.as(Effect.delay(Durable.start(Pay, 1), "1 second"), to.Report()),
+      Report: ({ to }) => to.Done()
     })
+    const process = [Durable.layer(pay), Testing.inMemory(slowRound)] as const
+    return expectPrinted(survives(Testing.crashes(reminder, undefined, { process })), /leaves 2 runs of workflow 'Pay'/)
+  })
+
+  it.effect.each([
+    ["durable", Durable.layer(round(true))],
+    ["in-memory", Testing.inMemory(round(true))]
+  ] as const)("is silent if a crash gives the %s child of an independent run time to start one", ([, child]) => {
     const process = [
-      Durable.group().add(reminder).add(round(true)).add(pay).layer(),
+      Durable.layer(pay),
+      child,
+      Durable.layer(reminder),
       Layer.effectDiscard(Durable.start(Reminder, undefined, { id: "r" }))
     ] as const
     class Nap extends Workflow.define("Nap").state("Sleep", Schema.Void, ["Done"]).exit("Done").start("Sleep") {}
