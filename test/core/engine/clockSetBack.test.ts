@@ -1,6 +1,6 @@
 /** In memory, a duration ignores a system clock that is set back, whereas a date waits for the clock. */
 import { afterEach, describe, expect, it, vi } from "@effect/vitest"
-import { Clock, Effect, Exit, Fiber, Schema, Scope } from "effect"
+import { Clock, Duration, Effect, Exit, Fiber, Schema, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import type { Handler } from "sluice/types"
@@ -129,6 +129,23 @@ it.live("a heartbeat keeps its pace", () =>
     )
     expect(yield* minutesUntilEnd(Link.implement(linkOf(Online)).fork(), 60, [5, 6])).toBe(20)
   })
+)
+
+it.effect.each(["a wait", "a task", "`stay.after`", "a delay before `.on`"] as const)(
+  "the deadline of %s does not come early if `setTimeout` does",
+  (kind) =>
+    Effect.gen(function* () {
+      const { clock } = yield* sleepyClock
+      const hastyClock: Clock.Clock = {
+        ...clock,
+        sleep: (duration) => clock.sleep(Duration.millis(Math.max(1, Duration.toMillis(duration) - 1)))
+      }
+      const run = yield* Effect.provideService(limited[kind](5 * minute).fork(), Clock.Clock, hastyClock)
+      yield* TestClock.adjust(5 * minute - 1)
+      expect(run.fiber.pollUnsafe()).toBeUndefined()
+      yield* TestClock.adjust(1)
+      expect(yield* Fiber.join(run.fiber)).toMatchObject({ _tag: "Closed" })
+    })
 )
 
 describe("under fake timers", () => {
