@@ -1,6 +1,6 @@
 /** A handle's `snapshot` keeps its identity until it differs, and `changes` emits exactly then. */
 import { describe, expect, it } from "@effect/vitest"
-import { DateTime, Effect, Fiber, Layer, Option, Schedule, Schema, Stream } from "effect"
+import { DateTime, Duration, Effect, Equal, Fiber, Hash, Layer, Option, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -125,6 +125,27 @@ class Money {
 
 class Progress extends Schema.Class<Progress>("Progress")({ percent: Schema.Int }) {}
 
+class Player implements Equal.Equal {
+  readonly id = 1
+  readonly score: number
+  constructor(score: number) {
+    this.score = score
+  }
+  [Equal.symbol](other: Equal.Equal) {
+    return other instanceof Player && other.id === this.id
+  }
+  [Hash.symbol]() {
+    return this.id
+  }
+}
+
+const ranking = (step: number) => [0, 1, 2].map((place) => `player ${(place + step) % 3}`)
+
+const circular = (step: number) => {
+  const node = { next: {}, step }
+  return Object.assign(node, { next: node })
+}
+
 const constant = { percent: 0 }
 
 describe("in memory", () => {
@@ -137,6 +158,7 @@ describe("in memory", () => {
     ["emits the same object", ({ emit }) => emit.Preview(constant)],
     ["emits equal data", ({ emit }) => emit.Preview({ tags: new Set(["a"]), at: new Date(0) })],
     ["emits an equal instance of a schema", ({ emit }) => emit.Preview(new Progress({ percent: 0 }))],
+    ["emits an equal duration", ({ emit }) => emit.Preview({ left: Duration.seconds(5) })],
     ["emits an equal Option of a time", ({ emit }) => emit.Preview(Option.some(DateTime.makeUnsafe(0)))]
   ])("a task that changes nothing has one snapshot (the task: $0)", ([, work]) =>
     Effect.map(watch(work), (shown) => expect(shown).toHaveLength(1))
@@ -147,6 +169,13 @@ describe("in memory", () => {
     ["private fields", (step) => new Money(step)],
     ["nested private fields", (step) => ({ price: Option.some(new Money(step)) })],
     ["instances of a schema", (percent) => new Progress({ percent })],
+    ["a Map in another order", (step) => new Map(ranking(step).map((name) => [name, 0]))],
+    ["a Set in another order", (step) => new Set(ranking(step))],
+    ["keys in another order", (step) => Object.fromEntries(ranking(step).map((name) => [name, 0]))],
+    ["entities with the same id", (score) => new Player(score)],
+    ["another nesting", (step) => [[[1], 2], [[1, 2]], [1, [2]]][step]],
+    ["a cycle", circular],
+    ["a long list with another end", (step) => [...Array(5000).keys(), step]],
     ["a getter that throws", () => Object.defineProperty({}, "a", { enumerable: true, get: expect.unreachable })]
   ])("every new kept event is emitted (payloads: $0)", ([, make]) =>
     Effect.gen(function* () {
@@ -163,6 +192,16 @@ describe("in memory", () => {
         kind === "store" ? store.set("thing", seen.add(step)) : emit.Preview({ seen: seen.add(step) })
       )
       expect(shown).toHaveLength(3)
+    })
+  )
+
+  it.effect("snapshots do not read the whole of a large kept event", () =>
+    Effect.gen(function* () {
+      let reads = 0
+      const row = () => Object.defineProperty({}, "id", { enumerable: true, get: () => reads++ })
+      const rows = Array.from({ length: 10_000 }, row)
+      expect(yield* watch(({ emit }, step) => emit.Preview({ step, rows }))).toHaveLength(3)
+      expect(reads).toBeLessThan(rows.length)
     })
   )
 
