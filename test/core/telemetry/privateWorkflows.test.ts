@@ -160,9 +160,11 @@ it.effect.each(["nobody", "a consumer", "a consumer that has left"])("payloads a
       return run.signal("Chunk", chunk)
     })
     for (const count of [1, 50]) yield* Effect.andThen(Effect.replicateEffect(send, count), TestClock.adjust(1))
-    // A WeakRef keeps its target until the current task ends.
-    yield* Effect.promise(() => new Promise(setImmediate))
-    heapInUse()
-    expect(sent.slice(0, -1).filter((chunk) => chunk.deref() !== undefined)).toHaveLength(0)
+    const keptChunks = () => {
+      heapInUse()
+      return sent.slice(0, -1).filter((chunk) => chunk.deref() !== undefined)
+    }
+    // A WeakRef keeps its target until the current task ends, and V8 keeps a closure while it optimizes it in the background.
+    yield* Effect.promise(() => expect.poll(keptChunks, { timeout: 10_000 }).toHaveLength(0))
   })
 )
