@@ -4,8 +4,23 @@
  */
 export const unsharedLists: WeakSet<Array<unknown>> = /* @__PURE__ */ new WeakSet()
 
+/** For an unshared list, where its pending lazy copies will read their items. */
+const copySources = /* @__PURE__ */ new WeakMap<Array<unknown>, { items: ReadonlyArray<unknown> }>()
+
+/** Returns a function that gives the items that an unshared list has now. The copy is made by its first call. */
+export const copyLazily = (list: Array<unknown>): (() => ReadonlyArray<unknown>) => {
+  const source = copySources.get(list) ?? { items: list }
+  copySources.set(list, source)
+  const { length } = list
+  let copy: ReadonlyArray<unknown> | undefined
+  return () => (copy ??= source.items.slice(0, length))
+}
+
 /** Call this before user code gets a stored value, so that `append` stops changing it. */
 export const handOut = (value: unknown): unknown => {
-  if (Array.isArray(value)) unsharedLists.delete(value)
+  if (!Array.isArray(value) || !unsharedLists.delete(value)) return value
+  const source = copySources.get(value)
+  // User code may now sort or shorten the list in place, which must not change the lazy copies.
+  if (source !== undefined) source.items = value.slice()
   return value
 }

@@ -131,7 +131,7 @@ class Player implements Equal.Equal {
   constructor(score: number) {
     this.score = score
   }
-  [Equal.symbol](other: Equal.Equal) {
+  [Equal.symbol](other: Equal.Equal): boolean {
     return other instanceof Player && other.id === this.id
   }
   [Hash.symbol]() {
@@ -217,6 +217,17 @@ describe("in memory", () => {
       const shown = yield* watch(({ store }) => Effect.forEach(Array(200).keys(), (n) => store.append("lines", n)))
       expect(shown.map(({ store }) => store.lines?.length)).toEqual([200, 400, 600])
       expect(structuredClone(shown[0]!.store).lines).toEqual([...Array(200).keys()])
+    })
+  )
+
+  it.effect("earlier snapshots keep their long lists if `update` later changes the list in place", () =>
+    Effect.gen(function* () {
+      const shown = yield* watch(({ store }, step) =>
+        step < 2
+          ? store.append("lines", ...Array(200).keys())
+          : store.update("lines", (lines) => (lines as Array<number>).fill(-1))
+      )
+      expect(shown.map(({ store }) => store.lines?.at(-1))).toEqual([199, 199, -1])
     })
   )
 

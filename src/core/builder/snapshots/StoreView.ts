@@ -5,7 +5,7 @@
  * object counts as a change. That includes the object that was already there, which `update` may have mutated.
  */
 import { Effect, Predicate } from "effect"
-import { handOut, unsharedLists } from "../../graph/growingLists.ts"
+import { copyLazily, handOut, unsharedLists } from "../../graph/growingLists.ts"
 import type { Values } from "../../graph/storeChanges.ts"
 
 interface Entry {
@@ -87,7 +87,5 @@ export class StoreView {
 const toProperty = (value: unknown): PropertyDescriptor => {
   if (!Array.isArray(value) || value.length <= maxShortListLength || !unsharedLists.has(value))
     return { value: handOut(value), enumerable: true, configurable: true, writable: true }
-  const { length } = value
-  let copy: ReadonlyArray<unknown> | undefined
-  return { get: () => (copy ??= value.slice(0, length)), enumerable: true, configurable: true }
+  return { get: copyLazily(value), enumerable: true, configurable: true }
 }
