@@ -2,15 +2,23 @@
  * Compares the recorded rules of a Zod schema with the current ones. A stricter pattern blocks stored runs, but leaves
  * the schema's published copy unchanged.
  */
-import { Array, Equal, Record, Result, type SchemaAST } from "effect"
+import { Array, Equal, Record, type SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { markAsValidated } from "../../durable/encoding/acceptedSignals.ts"
-import { textCodec } from "../../durable/encoding/codecs.ts"
 import { astOf } from "./astOf.ts"
 import { compareSchemas } from "./compareSchemas.ts"
 import { isWithin, listFields, mapFields, withoutMembers } from "./fieldPaths.ts"
-import { type FieldRules, functionsIn, keepsFunction, redefinedFormats, rulesOf, stringRulesIn } from "./fieldRules.ts"
+import {
+  type FieldRules,
+  functionsIn,
+  keepsFunction,
+  redefinedFormats,
+  rulesOf,
+  stringRulesIn,
+  withoutHashes
+} from "./fieldRules.ts"
+import { passesFunctions } from "./passesFunctions.ts"
 import { generateRuledSamples, matches, withRules } from "./ruledSamples.ts"
 import type { StoredElement } from "./syntheticRuns.ts"
 
@@ -25,7 +33,7 @@ export interface RejectedValue {
 export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredElement): RejectedValue | undefined => {
   if (rules === undefined || now === undefined) return undefined
   const newRules = rulesOf(now)
-  if (Equal.equals(rules, newRules)) return undefined
+  if (Equal.equals(withoutHashes(rules), withoutHashes(newRules))) return undefined
   const functions = functionsIn(rules)
   // Behind a `.catch`, a run may have stored a fallback that does not match the pattern.
   const fallbacks = functions.filter(([, kind]) => kind === "catch")
@@ -47,7 +55,7 @@ export const findRejectedValue = ({ at, before, now, rules, tryLoad }: StoredEle
     ({ example }) =>
       matches(astOf(now), example) &&
       (!matches(outsideFunctions, example) ||
-        (!matches(outsideUnknownFunctions, example) && passesRefinements(now, example)))
+        (!matches(outsideUnknownFunctions, example) && passesFunctions(now, example)))
   )
   const found = proof ?? rejected[0]
   return found && { ...found, isCertain: proof !== undefined }
@@ -60,13 +68,6 @@ const withEveryField = (root: SchemaAST.AST): SchemaAST.AST =>
 /** Keeps the rules of the fields that none of the functions can see. */
 const outside = (rules: FieldRules, functions: ReadonlyArray<readonly [path: string, kind: unknown]>): FieldRules =>
   Record.filter(rules, (_, path) => !functions.some(([outer]) => isWithin(withoutMembers(path), withoutMembers(outer))))
-
-/** Whether the refinements add nothing to the errors that the schema reports without them. */
-const passesRefinements = (schema: PayloadSchema, text: string): boolean => {
-  const { decode, decodeStrict } = textCodec(schema)
-  const errorOf = (read: typeof decode) => String(Result.merge(Result.try(() => void read(text))))
-  return errorOf(decode) === errorOf(decodeStrict)
-}
 
 /** Returns the named formats, such as `ulid`, that accept other strings since an upgrade of Zod. */
 export const redefinedFormatNames = ({ now, rules = {} }: StoredElement): ReadonlyArray<string> =>

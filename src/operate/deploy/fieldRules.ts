@@ -6,7 +6,6 @@
  * The table comes from the schema's declaration and never from calling it, so unchanged code always gives the same one.
  */
 import { Array, Equal, Function, type JsonSchema, Predicate, Record } from "effect"
-import { hash } from "../../core/base/hash.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
 import type { ForeignSchema } from "../../core/graph/standardSchema/safeCalls.ts"
@@ -18,6 +17,7 @@ import {
 import type { ZodDefinition } from "../../core/graph/standardSchema/zodRewriter.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { memberPaths, propertyPath } from "./fieldPaths.ts"
+import { sourceHash } from "./sourceHash.ts"
 
 /** A restriction on a string. Regular expressions are written as in source code, such as `/^ord_/i`. */
 export interface StringRule {
@@ -54,6 +54,10 @@ const countFunctions = (rules: ReadonlyArray<Rule> | undefined, kind: FunctionKi
 /** Whether the field at `path` still has this function, with the same source. */
 export const keepsFunction = (before: FieldRules, now: FieldRules, path: string, kind: FunctionKind): boolean =>
   kind.startsWith("source ") && countFunctions(now[path], kind) >= countFunctions(before[path], kind)
+
+/** Keeps each function's place, but not its hash, which only matters if a pattern changes too. */
+export const withoutHashes = (rules: FieldRules): FieldRules =>
+  Record.map(rules, (list) => list.map((rule) => (!isStringRule(rule) && rule.startsWith("source ") ? "other" : rule)))
 
 export const stringRulesIn = (rules: FieldRules): ReadonlyArray<StringRule> =>
   Object.values(rules).flat().filter(isStringRule)
@@ -203,11 +207,8 @@ const checkRules = (node: ZodNode): ReadonlyArray<Rule> => {
   return [{ ...(hasLibraryPattern(node) && { format: String(format), ...optionsOf(node) }), pattern: String(pattern) }]
 }
 
-/** Ignores whitespace, so that another formatter or line ending gives the same file. */
-const bySource = (fn: unknown): FunctionKind => {
-  const source = String(fn).replace(/\s/g, "")
-  return Predicate.isFunction(fn) && !source.endsWith("[nativecode]}") ? `source ${hash(source)}` : "other"
-}
+const bySource = (fn: unknown): FunctionKind =>
+  Predicate.isFunction(fn) && !/\[native code\]\s*\}$/.test(String(fn)) ? `source ${sourceHash(String(fn))}` : "other"
 
 /** Whether Zod chose the pattern, rather than the application, as in `z.email({ pattern })` or `z.stringFormat`. */
 const hasLibraryPattern = (node: ZodNode): boolean => {

@@ -118,6 +118,12 @@ describe("stricter patterns", () => {
     [`${strict}.catch("")`, strict, '""', "warns"],
     [`${loose}.refine((zip) => zip !== "0")`, `${strict}.refine((zip)=>zip!=="0")`, '"1010"', "fails"],
     [`${loose}.refine((zip) => zip !== "0")`, `${strict}.refine((zip) => zip !== "1")`, '"1010"', "warns"],
+    [
+      'z.uuid().refine((id) => id !== "")',
+      'z.uuidv4().refine((id) => id !== "")',
+      '"019535d9-3df7-79fb-b466-fa907fa17f9e"',
+      "fails"
+    ],
     [`${loose}.superRefine(() => {})`, `${strict}.superRefine(() => {})`, '"1010"', "warns"]
   ])("a run blocks if %s becomes %s", async (before, after, value, verdict) => {
     const beside = (field: string) => `id: z.ulid(), f: ${field}`
@@ -131,6 +137,24 @@ describe("stricter patterns", () => {
     const value = `${names.map((name) => `${name}: ""`)}, zip: "1010"`
     const { check, harms } = await deploySchemas(zod(fields(loose), fields(strict), value))
     expect([harms.length, check.code], check.stdout).toEqual([1, 1])
+  })
+
+  describe("beside many fields with conversions", () => {
+    const names = Array.from({ length: 8 }, (_, n) => `f${n}`)
+    const fields = (zip: string) =>
+      `${names.map((name) => `${name}: z.string().trim().min(1), ${name}mail: z.email().toLowerCase()`)}, zip: ${zip}`
+    const value = `${names.map((name) => `${name}: "a", ${name}mail: "a@example.com"`)}, zip: "1010"`
+
+    it("the check fails", async () => {
+      const { check, harms } = await deploySchemas(zod(fields(`${loose}.trim()`), fields(`${strict}.trim()`), value))
+      expect([harms.length, check.code], check.stdout).toEqual([1, 1])
+    })
+
+    it("the check is silent if only a refinement is edited", async () => {
+      const except = (zip: string) => fields(`${loose}.refine((zip) => zip !== "${zip}")`)
+      const { check, harms } = await deploySchemas(zod(except("0000"), except("00000"), value))
+      expect([harms.length, verdictOf(check)], check.stdout).toEqual([0, "silent"])
+    })
   })
 
   it("a stricter pattern of another library causes a warning", async () => {

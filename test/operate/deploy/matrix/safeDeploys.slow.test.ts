@@ -34,6 +34,10 @@ describe("schemas with patterns and functions", () => {
     ["a pattern that now ignores case", "f: z.string().regex(/^[a-z]{3}$/)", anyCase, '[{ f: "eur" }]', "store"],
     ["a refinement becomes a pattern", `f: z.string().${isDigits}`, `f: z.string().${digits}`, zip, "payload"],
     ["a refinement gets a pattern that it implies", `f: z.string().${isDigits}`, `f: z.string().${digits}.${isDigits}`, zip, "payload"],
+    ["a refinement gets a pattern that aborts", `f: z.string().${isDigits}`, `f: z.string().regex(/^\\d+$/, { abort: true }).${isDigits}`, zip, "payload"],
+    ["a refinement of keys gets a pattern", `f: z.record(z.string().${isDigits}, z.int())`, `f: z.record(z.string().${digits}.${isDigits}, z.int())`, "[{ f: { 1: 1 } }]", "store"],
+    ["a refinement gets a template", `f: z.string().${isDigits}`, `f: z.templateLiteral([z.string().${digits}]).${isDigits}`, zip, "payload"],
+    ...(["payload", "input", "signal", "store"] as const).map((slot) => [`a pattern demands what a conversion ensures (${slot})`, "f: z.string().regex(/^[a-z]+$/i).toLowerCase()", "f: z.string().regex(/^[a-z]+$/).toLowerCase()", '[{ f: "ada" }]', slot] as const),
     ["an object's refinement becomes a field's pattern", "f: z.object({ a: z.string() }).refine(({ a }) => /^\\d+$/.test(a))", `f: z.object({ a: z.string().${digits} })`, '[{ f: { a: "1" } }]', "store"],
     ["one of two refinements becomes a pattern", `f: z.string().${isDigits}.refine((text) => text !== "0")`, `f: z.string().${digits}.refine((text) => text !== "0")`, zip, "payload"],
     ["a rule moves out of a refinement that stays", 'f: z.string().refine((text) => /^\\d+$/.test(text) && text !== "0")', `f: z.string().${digits}.refine((text) => text !== "0")`, zip, "payload"],
@@ -232,6 +236,34 @@ describe("published files", () => {
     expect(readFileSync(deploy.publishedFile("v2"), "utf8")).toBe(readFileSync(deploy.publishedFile("v1"), "utf8"))
     const check = await deploy.check()
     expect(verdictOf(check), check.stdout).toBe("silent")
+  })
+
+  const refined = (refinement: string) => `
+    export class Order extends Workflow.durable("Order", { timeout: "7 days" })
+      .state("Pay", z.object({ zip: z.string().regex(/^\\d+$/).refine(${refinement}) }), ["Paid"]).exit("Paid").start("Pay") {}
+    export const order = Order.implement({ Pay: ({ to }) => to.Paid() })`
+
+  it("a reformatted refinement publishes the same file", async () => {
+    const deploy = await Deploy.of(
+      refined("zip=>{return zip!=='0'&&zip!==void 0&&!/^['/]/.test(zip)&&zip/2<1e6}"),
+      refined(`(zip) => {
+        // It's not a real place.
+        return (zip !== "0" && zip !== undefined && !/^['/]/.test(zip,) && zip / 2 < 1_000_000);
+      }`)
+    )
+    expect(readFileSync(deploy.publishedFile("v2"), "utf8")).toBe(readFileSync(deploy.publishedFile("v1"), "utf8"))
+  })
+
+  it.each([
+    ["/^[a-z]$/.test(zip)", "/^[a-z ]$/.test(zip)"],
+    ["/^https:\\/\\//.test(zip) || zip === 'a'", "/^https:\\/\\//.test(zip) || zip === 'b'"],
+    ["zip.includes('')", "zip.includes(' ')"]
+  ])("an edit from %s to %s is recorded, but need not be published", async (before, after) => {
+    const deploy = await Deploy.of(refined(`(zip) => ${before}`), refined(`(zip) => ${after}`))
+    const published = readFileSync(deploy.publishedFile("v1"), "utf8")
+    expect(readFileSync(deploy.publishedFile("v2"), "utf8")).not.toBe(published)
+    writeFileSync(deploy.publishedFile("v2"), published)
+    expect(await deploy.check()).toMatchObject({ code: 0, stderr: "" })
   })
 })
 
