@@ -17,6 +17,7 @@ import {
 import type { ZodDefinition } from "../../core/graph/standardSchema/zodRewriter.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { memberPaths, propertyPath } from "./fieldPaths.ts"
+import { isSelfContained } from "./purityCheck.ts"
 import { sourceHash } from "./sourceHash.ts"
 
 /** A restriction on a string. Regular expressions are written as in source code, such as `/^ord_/i`. */
@@ -30,8 +31,8 @@ export interface StringRule {
 
 /**
  * A function that the check cannot look into. A `codec` converts a value without changing its type. A refinement, or a
- * conversion such as `.trim()`, is recorded with the hash of its source. `other` is any other function, such as a
- * `superRefine`, whose source Zod hides.
+ * conversion such as `.trim()`, is recorded with the hash of its source, unless it uses outer variables, which can change
+ * while that source stays the same. `other` is any other function, such as a `superRefine`, whose source Zod hides.
  */
 export type FunctionKind = `source ${string}` | "catch" | "codec" | "other"
 
@@ -208,7 +209,7 @@ const checkRules = (node: ZodNode): ReadonlyArray<Rule> => {
 }
 
 const bySource = (fn: unknown): FunctionKind =>
-  Predicate.isFunction(fn) && !/\[native code\]\s*\}$/.test(String(fn)) ? `source ${sourceHash(String(fn))}` : "other"
+  Predicate.isFunction(fn) && isSelfContained(fn) ? `source ${sourceHash(String(fn))}` : "other"
 
 /** Whether Zod chose the pattern, rather than the application, as in `z.email({ pattern })` or `z.stringFormat`. */
 const hasLibraryPattern = (node: ZodNode): boolean => {

@@ -41,6 +41,9 @@ import { readCapturedVariables } from "./closures.ts"
 
 export const isHarmless = (fn: object): boolean => isInert(fn, new Set())
 
+/** Whether a function uses only its parameters and globals, so that its source alone decides what it does. */
+export const isSelfContained = (fn: object): boolean => readReferences(fn)?.captured.size === 0
+
 const pureGlobalNames = `Array BigInt Boolean Date Intl JSON Map Math Number Object RegExp Set String Symbol URL URLSearchParams console
   decodeURIComponent encodeURIComponent isFinite isNaN parseFloat parseInt structuredClone`
 
@@ -102,15 +105,27 @@ const objectKeyPattern = /(?<=[{,]\s*)[\w$]+\s*:/g
 /** Captures a function's parameter list, unless it contains default values. */
 const parameterPattern = /^(?:function\b)?[\w$\s]*\(([\w$\s,{}]*)\)\s*(?:=>|\{)/
 
-const hasInertSource = (fn: object, seen: Set<unknown>): boolean => {
+interface References {
+  readonly referencedPaths: ReadonlyArray<ReadonlyArray<string>>
+  readonly captured: ReadonlyMap<string, unknown>
+}
+
+/** Lists the variables that a function mentions, or returns `undefined` if it might reach others too. */
+const readReferences = (fn: object): References | undefined => {
   const source = stripInactiveCode(Function.prototype.toString.call(fn)).replace(objectKeyPattern, "")
-  if (unanalyzablePattern.test(source)) return false
+  if (unanalyzablePattern.test(source)) return undefined
   const parameterNames = new Set(parameterPattern.exec(source)?.[1]?.split(/[\s,{}]+/))
   const referencedPaths = Array.from(source.matchAll(pathPattern), ([path]) => path.split(/\??\./)).filter(
     ([name]) => !parameterNames.has(name!)
   )
   const captured = readCapturedVariables(fn, new Set(referencedPaths.map(([name]) => name!)))
-  if (captured === undefined) return false
+  return captured && { referencedPaths, captured }
+}
+
+const hasInertSource = (fn: object, seen: Set<unknown>): boolean => {
+  const references = readReferences(fn)
+  if (references === undefined) return false
+  const { captured, referencedPaths } = references
   // A name that is neither captured nor global must be a keyword or a local variable, so it resolves to a harmless
   // `undefined`.
   const resolveVariable = (name: string): unknown =>

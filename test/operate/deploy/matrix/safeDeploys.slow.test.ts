@@ -17,6 +17,7 @@ describe("schemas with patterns and functions", () => {
   const zip = '[{ f: "10115" }]'
   const digits = "regex(/^\\d+$/)"
   const isDigits = "refine((text) => /^\\d+$/.test(text))"
+  const like = "((pattern) => (text) => pattern.test(text))"
   const rejectIf = (condition: string) =>
     `superRefine((text, context) => { if (${condition}) context.addIssue("invalid") })`
   const soon = "f: z.int().refine((time) => time > Date.now() && time < Date.now() + 600_000)"
@@ -43,6 +44,7 @@ describe("schemas with patterns and functions", () => {
     ["a rule moves out of a refinement that stays", 'f: z.string().refine((text) => /^\\d+$/.test(text) && text !== "0")', `f: z.string().${digits}.refine((text) => text !== "0")`, zip, "payload"],
     ["a rule moves out of a superRefine that stays", `f: z.string().${rejectIf('!/^\\d+$/.test(text) || text === "0"')}`, `f: z.string().${digits}.${rejectIf('text === "0"')}`, zip, "input"],
     ["a rule moves from a refinement into an existing pattern", `f: z.string().${digits}.refine((text) => text.length === 5 && text !== "00000")`, 'f: z.string().regex(/^\\d{5}$/).refine((text) => text !== "00000")', zip, "store"],
+    ["a rule moves out of a refinement's outer variable", `f: z.string().refine(${like}(/^\\d+$/))`, `f: z.string().${digits}.refine(${like}(/./))`, zip, "payload"],
     ["a rule moves out of a bound refinement", "f: z.string().refine(RegExp.prototype.test.bind(/^[1-9]\\d*$/))", `f: z.string().${digits}.refine(RegExp.prototype.test.bind(/^[^0]/))`, zip, "payload"],
     ["a conversion becomes a pattern, and another is added", "f: z.string().regex(/^[a-z]+$/i).toLowerCase()", "f: z.string().regex(/^[a-z]+$/).trim()", '[{ f: "ada" }]', "store"],
     ["one of two conversions becomes a pattern", "f: z.string().regex(/^[a-z]+$/i).toLowerCase().trim()", "f: z.string().regex(/^[a-z]+$/).trim()", '[{ f: "ada" }]', "store"],
