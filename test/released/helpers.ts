@@ -89,3 +89,18 @@ export type ProblemOf<Name extends string> = SoundnessProblem<
   never,
   Name
 >
+
+export const amountOf = <D extends Workflow.AnyDefinition>(
+  context: Workflow.Context<D, "Charge"> | Workflow.Context<D, "Refund">,
+  charged: (context: Workflow.Context<D, "Charge">) => number,
+  refunded: (context: Workflow.Context<D, "Refund">) => number
+): number => {
+  switch (context.state) {
+    case "Charge":
+      return charged(context)
+    case "Refund":
+      return -refunded(context)
+    default:
+      return context satisfies never
+  }
+}
