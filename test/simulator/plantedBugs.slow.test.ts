@@ -106,6 +106,18 @@ const chargeAndRefundAgain = (business: Business) => {
   refund(business, -1)
 }
 
+/** The end of a call to `work` abandons the request, and the next call refunds it before it takes effect. */
+const chargeAfterRefund: Life = {
+  forward: "retry",
+  durable: "later",
+  work: 10_000,
+  slots: 1,
+  orders: 3,
+  steps: [{ ...charge, async: true, sharedRate: true, back: "S0" }],
+  faults: [{ step: "S0", how: "late" }],
+  events: [{ act: "cancel", step: "S0" }]
+}
+
 const slowFirstBranch: Partial<Life> = { faults: [{ step: "S0", how: "slow" }] }
 
 it.each<[string, Life, () => unknown, string]>([
@@ -414,6 +426,38 @@ it.each<[string, Life, () => unknown, string]>([
     },
     dropWarnings,
     "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a late parent that refunds the winner of a race without a warning",
+    activities(
+      { child, join: "any" },
+      {
+        events: [
+          { act: "kill", step: "S0z", on: "written", nth: 3, down: 20_000 },
+          { act: "halt", step: "S0z", after: 3000 }
+        ]
+      }
+    ),
+    dropWarnings,
+    "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a refund for a finished child before its parent's running timer is due",
+    activities({ child, join: "allSettled", overall: "refuse" }, { faults: [{ step: "S0" }] }),
+    after("o-1/S0:/1/S0z:", 30_000, (business) => refund(business, 0, `${business.bank.payments[0]!.key}/refund`)),
+    "a customer gets both the parcel and a refund"
+  ],
+  [
+    "a charge that follows its refund without a warning",
+    chargeAfterRefund,
+    dropWarnings,
+    "ended, and a payment is still owed"
+  ],
+  [
+    "a lost refund of an abandoned charge that had already reached the bank",
+    { ...chargeAfterRefund, faults: [{ step: "S0", how: "slow" }] },
+    dropRefunds,
+    "ended, and a payment is still owed"
   ],
   [
     "a second voucher without a warning",

@@ -8,11 +8,12 @@
 import { callsChild, hasBranches, isShipment, type Step } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
+import { dateOf } from "../program/route.ts"
 import { partsOf } from "../program/Table.ts"
-import { branchTimeoutOf, slowJoinMillis, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
+import { branchTimeoutOf, overallMillis, slowJoinMillis, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
-import type { Network } from "../world/Network.ts"
+import { endedStatuses, type Network } from "../world/Network.ts"
 import { lineOf, type StoredRun } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
 import type { Money } from "./Money.ts"
@@ -98,10 +99,12 @@ export class Customers {
 
   /** Whether a `Halt` found the order in the calling state only because no process had seen that the step had ended. */
   private missedEnd(root: StoredRun, child: StoredRun, haltedAt: number): boolean {
-    const { diary, world } = this.business
+    const { diary, runs, world } = this.business
     const { settledAt, succeededAt } = this.branchesBeside(child, haltedAt)
     const step = callerOf(world.life, child.path)!
-    const endedAt = decisionTime(step, succeededAt, settledAt) + (step.slowJoin ? slowJoinMillis : 0)
+    const decidedAt = decisionTime(step, succeededAt, settledAt)
+    if (runs.calledWith(child).some((one) => isLoserBeingUndone(one, decidedAt, haltedAt))) return false
+    const endedAt = decidedAt + (step.slowJoin ? slowJoinMillis : 0)
     const loadedAt = root.reloadTimes.find((at) => at >= endedAt) ?? 0
     const hasMovedOn = diary.decisions.some(({ visit }) => visit === framesOf(child.path)[0]!.visit)
     return endedAt < haltedAt && loadedAt >= Math.max(haltedAt, endedAt + minLateMillis) && !hasMovedOn
@@ -120,6 +123,7 @@ export class Customers {
     const parentId = run.parent!.id
     const stateDeadline = run.calledSince + stateLimitOf(step)
     if (canFail(step) && decidedAt >= Math.min(refundedAt, stateDeadline)) return "a sibling failed or was late"
+    if (this.lapsesAt(run, step) <= Math.min(decidedAt, refundedAt)) return "a sibling outlasted the running timer"
     if (hasLosers && this.hasRival(run, refundedAt, settledAt)) return "the child lost a race"
     const warned =
       (step.join && warnedLimit(world, parentId, "discardedWinner")) || warnedLimit(world, parentId, "lateParent")
@@ -131,6 +135,16 @@ export class Customers {
       ({ change = "", of }) => of === step.id && /remove|Branch/.test(change)
     )
     return isChanged && "a deploy removed the call"
+  }
+
+  /** Returns when an `overall` timer ends the calling step, or Infinity. It counts from the step's first round. */
+  private lapsesAt(run: StoredRun, step: Step): number {
+    const { runs, world } = this.business
+    if (step.overall !== "refuse") return Infinity
+    const first = runs.all.find(
+      ({ parent, path }) => parent === run.parent && callerOf(world.life, path)?.id === step.id
+    )!
+    return Math.max(first.calledSince, step.date ? dateOf(step) : 0) + overallMillis
   }
 
   /** Whether another branch may have won the race, because it had ended and was not undone before this child was. */
@@ -166,6 +180,11 @@ export class Customers {
     }
   }
 }
+
+/** Whether the parent has stopped this child since its join was decided, and still waits for its end at `time`. */
+const isLoserBeingUndone = (run: StoredRun, decidedAt: number, time: number): boolean =>
+  commandsTo(run).some(({ at }) => decidedAt <= at && at < time) &&
+  !run.statuses.some(({ at, status }) => at <= time && endedStatuses.has(status))
 
 const partOf = ({ path }: StoredRun): string => framesOf(path).at(-1)!.part
 

@@ -17,12 +17,18 @@ export const whyStillOwed = (
   report: Report,
   payment: Payment
 ): string | undefined => {
+  if (cameAfterUndo(business, payment)) return "a slow charge reached the bank after its refund, with a warning"
   if (report.run.status === "failed") return whyByHand(business, wishes, report, payment)
   if (isAtOutdatedExit(business.world, report)) return outdatedExit
   return hasMovedBranches(business, wishes, report)
     ? "stored branches that a migration's new state cannot read"
     : undefined
 }
+
+/** Whether the bank got the refund before the charge, whose Promise a shutdown or the end of `work` had abandoned. */
+const cameAfterUndo = ({ bank, world }: Business, { key }: Payment): boolean =>
+  bank.cancelled.has(key) &&
+  world.warnings.some(({ text }) => text.includes(`after the step was undone. Check the work '${key}'`))
 
 const whyByHand = ({ runs, world }: Business, wishes: Wishes, report: Report, payment: Payment): string | undefined => {
   const { id, undo } = payment

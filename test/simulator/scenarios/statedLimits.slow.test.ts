@@ -117,6 +117,19 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a slow charge reached the bank after its refund, with a warning",
+    {
+      steps: [{ id: "S1", undo: true, back: "S0", async: true, byKey: true, sharedRate: true }],
+      work: 10000,
+      slots: 1,
+      orders: 3,
+      faults: [{ step: "S1", how: "late" }],
+      events: [{ act: "cancel", step: "S1" }],
+      forward: "retry",
+      durable: "later"
+    }
+  ],
+  [
     "an undo by hand, for an invalid result",
     {
       steps: [{ id: "S2", undo: true, refused: true }, { id: "S3" }],

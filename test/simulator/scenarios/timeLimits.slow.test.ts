@@ -197,3 +197,21 @@ it("a quorum that a slow journal holds up counts, although a loser answers after
   })
   expect(trace.join("\n")).toContain("o-1 is done")
 })
+
+it("a running timer that ends a join refunds the children that finished beside a blocked one", async () => {
+  const { trace } = await played({
+    steps: [{ id: "S0", kind: "split", child, join: "allSettled", overall: "refuse" }],
+    faults: [{ step: "S0" }]
+  })
+  expect(trace.join("\n")).toContain("o-1 is undone in Refused")
+})
+
+it("a signal that ends a join while its losers are being undone refunds the winners too", async () => {
+  const { trace } = await played({
+    work: 10_000,
+    steps: [{ id: "S0", kind: "forEach", name: true, child, join: "allSettled", until: "second" }],
+    faults: [{ step: "S0", refund: true, times: 99 }],
+    events: [{ act: "halt", step: "S0z", on: "answer", after: 50 }]
+  })
+  expect(trace.join("\n")).toContain("o-1 is undone in Refused")
+})
