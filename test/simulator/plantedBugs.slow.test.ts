@@ -118,6 +118,21 @@ const chargeAfterRefund: Life = {
   events: [{ act: "cancel", step: "S0" }]
 }
 
+const raceBlockedByRefund = activities(
+  { child, join: "any", concurrency: 1, eachTimeout: "all" },
+  {
+    faults: [
+      { step: "S0", part: 0, how: "after", times: 99 },
+      { step: "S0", part: 0, refund: true, times: 99 }
+    ]
+  }
+)
+
+const forgetLosers = () =>
+  vi.spyOn(UndoReasons.prototype, "dropExceptLosers").mockImplementation(function (this: UndoReasons) {
+    this.drop()
+  })
+
 const slowFirstBranch: Partial<Life> = { faults: [{ step: "S0", how: "slow" }] }
 
 it.each<[string, Life, () => unknown, string]>([
@@ -349,19 +364,14 @@ it.each<[string, Life, () => unknown, string]>([
   ],
   [
     "a race that forgets its losers when a refund blocks it",
-    activities(
-      { child, join: "any", concurrency: 1, eachTimeout: "all" },
-      {
-        faults: [
-          { step: "S0", part: 0, how: "after", times: 99 },
-          { step: "S0", part: 0, refund: true, times: 99 }
-        ]
-      }
-    ),
-    () =>
-      vi.spyOn(UndoReasons.prototype, "dropExceptLosers").mockImplementation(function (this: UndoReasons) {
-        this.drop()
-      }),
+    raceBlockedByRefund,
+    forgetLosers,
+    "a retry calls the loser of a race again"
+  ],
+  [
+    "such a race that has turned down a signal long before",
+    { ...raceBlockedByRefund, work: 10_000, events: [{ act: "halt", step: "S0z", on: "answer", after: 50 }] },
+    forgetLosers,
     "a retry calls the loser of a race again"
   ],
   [

@@ -318,6 +318,25 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a retry restarts work that a signal had ended",
+    {
+      forward: "retry",
+      durable: true,
+      work: 2000,
+      steps: [
+        {
+          id: "S0",
+          kind: "split",
+          child: { steps: [{ id: "S0a", undo: true, undoRetry: "long" }, { id: "S0z" }] },
+          join: "allSettled",
+          until: "second"
+        }
+      ],
+      faults: [{ step: "S0", refund: true, times: 99 }],
+      events: [{ act: "halt", step: "S0z", after: 50 }]
+    }
+  ],
+  [
     "a signal between the calls of a guarded poll",
     {
       steps: [{ id: "S0" }, { id: "S1", kind: "poll", guard: "delay" }],
