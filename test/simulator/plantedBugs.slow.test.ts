@@ -470,6 +470,16 @@ it.each<[string, Life, () => unknown, string]>([
     "ended, and a payment is still owed"
   ],
   [
+    "a child's running timer that is late, although nothing has stopped the child",
+    activities(
+      { child: { steps: [{ ...charge, id: "S0a", back: "S0a", slowLoop: true, overall: "refuse" }] } },
+      { events: [{ act: "lock", step: "S0a", after: 30_000, down: 50_000 }] }
+    ),
+    // The oracle does not learn of the lock that delays the timer.
+    after("o-1/S0:/0/S0a:", 35_000, ({ world }) => Object.assign(world.life, { events: [] })),
+    "a running timer waited for a delay"
+  ],
+  [
     "a second voucher without a warning",
     {
       forward: "cancel",

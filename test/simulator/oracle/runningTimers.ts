@@ -1,6 +1,9 @@
 /** Checks that a timer with `since: "first"` does not wait for the end of a delay in which it is due. */
 import { needsApproval, type Step } from "../life/Life.ts"
+import { callerOf, framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
+import { branchTimeoutOf } from "../program/timeLimits.ts"
+import { lineOf, type StoredRun, wasBlockedOrEnded } from "../world/StoredRuns.ts"
 import type { World } from "../world/World.ts"
 
 /** Covers a slow journal, a signal handler that is still running, and the gap between two calls of `Durable.work`. */
@@ -11,8 +14,19 @@ const mayKeepRunsWaiting = ({ life }: World): boolean =>
   (life.events ?? []).some(({ act }) => act !== "tip" && act !== "move") ||
   (life.faults ?? []).some(({ by }) => by === "tip" || by === "reminder")
 
+/** A child whose branch has timed out waits to be undone. It goes on if the parent blocks before that. */
+const wasStoppedUntilBlock = ({ life, now }: World, { createdAt, parent, path }: StoredRun, dueAt: number): boolean =>
+  parent !== undefined &&
+  createdAt + branchTimeoutOf(callerOf(life, path)!, framesOf(path).at(-1)!.part) <= dueAt &&
+  wasBlockedOrEnded(parent, now - toleranceMillis, now)
+
 /** Call this when the timer's handler starts in `visit`. */
-export const judgeRunningTimer = ({ diary, world }: Business, step: Step, visit: string, timerId: string): void => {
+export const judgeRunningTimer = (
+  { diary, runs, world }: Business,
+  step: Step,
+  visit: string,
+  timerId: string
+): void => {
   const dueAt = diary.overallTimers.get(timerId) ?? Infinity
   // An operator's retry calls the handler again, at any later time.
   diary.overallTimers.delete(timerId)
@@ -21,7 +35,9 @@ export const judgeRunningTimer = ({ diary, world }: Business, step: Step, visit:
   if (delayEndsAt === undefined || dueAt < decision!.at + toleranceMillis || dueAt > delayEndsAt) return
   const excuse =
     (needsApproval(step) && "an approval may come first") ||
-    (mayKeepRunsWaiting(world) && "the run may not be executing")
+    (mayKeepRunsWaiting(world) && "the run may not be executing") ||
+    (lineOf(runs.executing(decision!.runId)).some((run) => wasStoppedUntilBlock(world, run, dueAt)) &&
+      "the child's branch had timed out")
   if (world.cases.admit("Running timers", excuse) && world.now > dueAt + toleranceMillis)
     world.violate("a running timer waited for a delay", visit)
 }
