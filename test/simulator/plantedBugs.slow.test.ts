@@ -2,6 +2,7 @@
 import { Effect } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
 import { UndoReasons } from "../../src/durable/worker/writing/UndoReasons.ts"
+import { RateNote } from "../../src/guard/RateNote.ts"
 import { Auditor } from "./Auditor.ts"
 import type { Life, Step } from "./life/Life.ts"
 import { Timeouts } from "./oracle/Timeouts.ts"
@@ -478,6 +479,18 @@ it.each<[string, Life, () => unknown, string]>([
     // The oracle does not learn of the lock that delays the timer.
     after("o-1/S0:/0/S0a:", 35_000, ({ world }) => Object.assign(world.life, { events: [] })),
     "a running timer waited for a delay"
+  ],
+  [
+    "a call that ignores a 429 which came during a slow write",
+    {
+      backsOff: true,
+      steps: [{ id: "S0", kind: "forEach", name: true, fallback: true, sharedRate: true }],
+      faults: [{ step: "S0" }],
+      orders: 2,
+      events: [{ act: "lock", down: 1000, step: "S0" }]
+    },
+    () => vi.spyOn(RateNote.prototype, "close").mockImplementation(() => Effect.void),
+    "a call ignores `retryAfter`"
   ],
   [
     "a second voucher without a warning",

@@ -21,8 +21,18 @@ export const judgeRates = ({ diary: { closings, turns }, world }: Business, netw
   for (const [before, { at }] of Array.zip(punctual, punctual.slice(1)))
     if (at - before.at < windowMillis - toleranceMillis)
       world.violate("calls exceed a shared rate", `at ${before.at} and ${at}`)
+  // A call that has had its turn slips through if the 429 comes while its undo record waits for the journal.
+  const catchUpMillis = maxLagMillis + 3 * (world.life.lag ?? 0)
+  const wasHeldUp = (closedAt: number, calledAt: number): boolean =>
+    network.slowWrites.some(
+      ({ from, to }) => from < closedAt && closedAt <= to && to <= calledAt && calledAt <= to + catchUpMillis
+    )
   for (const closing of closings)
     for (const { at, by } of turns)
       if (by === closing.by && at > closing.at && at < closing.at + backOffMillis)
-        world.violate("a call ignores `retryAfter`", `closed at ${closing.at}, called at ${at}`)
+        world.violateUnlessLimit(
+          wasHeldUp(closing.at, at) && "a call slips through just after a 429",
+          "a call ignores `retryAfter`",
+          `closed at ${closing.at}, called at ${at}`
+        )
 }

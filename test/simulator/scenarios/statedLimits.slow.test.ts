@@ -337,6 +337,20 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a call slips through just after a 429",
+    {
+      steps: [{ id: "S0", kind: "forEach", undo: true, fallback: true, name: true, byKey: true, sharedRate: true }],
+      faults: [{ step: "S0" }],
+      events: [
+        { act: "slowWrite", down: 12000, step: "", on: "write" },
+        { act: "lock", down: 12000, step: "S0" }
+      ],
+      forward: "retry",
+      durable: "later",
+      backsOff: true
+    }
+  ],
+  [
     "a signal between the calls of a guarded poll",
     {
       steps: [{ id: "S0" }, { id: "S1", kind: "poll", guard: "delay" }],
