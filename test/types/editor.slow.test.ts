@@ -266,7 +266,7 @@ describe("Sluice installed from its npm tarball", () => {
       [
         "the options of a workflow",
         "Import.implement(handlers, { | })",
-        ["check", "except", "hold", "onFailure", "policy", "rollback"]
+        ["check", "except", "hold", "onFailure", "policy", "rollback", "telemetry"]
       ],
       [
         "a tag of the shared policy",
