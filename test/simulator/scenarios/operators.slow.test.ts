@@ -92,6 +92,13 @@ itHoldsWithPayments({
 })
 
 itHoldsOnceSettled({
+  "`undoAgain` does not continue a parent that skipped its rollback, if its child's refund failed at an exit": {
+    steps: [
+      { id: "S0", child: { steps: [{ id: "S0a", undo: true, back: "S0a", slowLoop: true, overall: "refuse" }] } }
+    ],
+    rollback: "unlessTyped",
+    faults: [{ step: "S0", refund: true }]
+  },
   "`resume` repeats the failed step of a blocked run that has paused at its deadline": {
     steps: [
       {
