@@ -30,6 +30,40 @@ it.each<[seed: number, cause: string, violation: string, shrunk: Life]>([
       faults: [{ step: "S1" }],
       acts: [{ act: "retryChild" }]
     }
+  ],
+  [
+    // A process is cut off for longer than its lease. Just after it is back, `retry` with `now` makes it take a run that
+    // it is still executing. The old execution parks the run, so the journal rejects the new execution's transition. The
+    // step is repeated under the same key, with the warning `run-taken`. The seed is one of `--forward`.
+    6117087368,
+    "a process that has lost its lease executes a run twice",
+    "work starts again after its catch",
+    {
+      steps: [
+        {
+          id: "S0",
+          child: {
+            steps: [
+              { id: "S0a", retry: "long", catch: "next" },
+              { id: "S0b", child: { steps: [{ id: "S0bb" }] } }
+            ]
+          }
+        }
+      ],
+      lag: 5,
+      twoWorkers: true,
+      faults: [
+        { step: "S0", times: 2 },
+        { step: "S0", how: "after", times: 99 }
+      ],
+      events: [
+        { act: "cutOff", step: "S0", on: "written", after: 8000 },
+        { act: "tip", step: "S0", after: 500 },
+        { act: "retryNow", step: "S0", on: "pay" }
+      ],
+      slowReads: 7,
+      forward: "cancel"
+    }
   ]
 ])("seed %i: %s", async (_seed, _cause, violation, life) => {
   const { trace } = await withStorages((storages) => play(life, storages, { settles: true }))
