@@ -60,3 +60,13 @@ it("a child's timer may be late if its branch has timed out, and the parent bloc
   expect(violation).toBeUndefined()
   expect(trace.join("\n")).toMatch(/Run 'o-1' .* is blocked.*\n.*S0a lapses/)
 })
+
+it("a running timer fires after a retry, if its run had timed out before the timer was due", async () => {
+  const { trace, violation } = await outcomeOf({
+    steps: [{ id: "S0", back: "S0", slowLoop: true, overall: "refuse" }],
+    runTimeout: 30_000,
+    acts: [{ act: "retryFrom" }]
+  })
+  expect(violation).toBeUndefined()
+  expect(trace.join("\n")).toMatch(/retryFrom o-1: accepted.*\n.*S0 lapses/)
+})

@@ -481,6 +481,17 @@ it.each<[string, Life, () => unknown, string]>([
     "a running timer waited for a delay"
   ],
   [
+    "a running timer that is late, although its run timed out only after it was due",
+    {
+      steps: [{ id: "S0", back: "S0", slowLoop: true, overall: "refuse" }],
+      runTimeout: 70_000,
+      events: [{ act: "lock", step: "S0", after: 30_000, down: 50_000 }],
+      acts: [{ act: "retryFrom" }]
+    },
+    after("o-1/S0:", 35_000, ({ world }) => Object.assign(world.life, { events: [] })),
+    "a running timer waited for a delay"
+  ],
+  [
     "a call that ignores a 429 which came during a slow write",
     {
       backsOff: true,

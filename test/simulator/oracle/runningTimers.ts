@@ -3,6 +3,7 @@ import { needsApproval, type Step } from "../life/Life.ts"
 import { callerOf, framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import { branchTimeoutOf } from "../program/timeLimits.ts"
+import { endedStatuses } from "../world/Network.ts"
 import { lineOf, type StoredRun, wasBlockedOrEnded } from "../world/StoredRuns.ts"
 import type { World } from "../world/World.ts"
 
@@ -20,6 +21,12 @@ const wasStoppedUntilBlock = ({ life, now }: World, { createdAt, parent, path }:
   createdAt + branchTimeoutOf(callerOf(life, path)!, framesOf(path).at(-1)!.part) <= dueAt &&
   wasBlockedOrEnded(parent, now - toleranceMillis, now)
 
+/** The timer of a run that has ended cannot fire. It has expired by the time an operator retries the run. */
+const endedWithin = (run: StoredRun | undefined, from: number, to: number): boolean =>
+  (run?.statuses ?? []).some(
+    ({ at, status }) => from <= at && at <= to && (status === "undoing" || endedStatuses.has(status))
+  )
+
 /** Call this when the timer's handler starts in `visit`. */
 export const judgeRunningTimer = (
   { diary, runs, world }: Business,
@@ -33,11 +40,12 @@ export const judgeRunningTimer = (
   const decision = diary.decisions.findLast(({ next }) => next?.visit === visit)
   const delayEndsAt = decision?.next?.notBefore
   if (delayEndsAt === undefined || dueAt < decision!.at + toleranceMillis || dueAt > delayEndsAt) return
+  const run = runs.executing(decision!.runId)
   const excuse =
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||
-    (lineOf(runs.executing(decision!.runId)).some((run) => wasStoppedUntilBlock(world, run, dueAt)) &&
-      "the child's branch had timed out")
+    (endedWithin(run, decision!.at, dueAt) && "the run had ended before the timer was due") ||
+    (lineOf(run).some((one) => wasStoppedUntilBlock(world, one, dueAt)) && "the child's branch had timed out")
   if (world.cases.admit("Running timers", excuse) && world.now > dueAt + toleranceMillis)
     world.violate("a running timer waited for a delay", visit)
 }
