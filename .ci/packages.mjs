@@ -22,11 +22,16 @@ const command = `npm install ${scope} --include=dev --no-save --no-audit --no-fu
 
 // On Windows, only a shell can start npm. Output goes to stderr, because during `npm pack`, stdout must contain only
 // the archive's name.
-const install = () => {
-  const { signal, status } = spawnSync(command, { shell: true, stdio: ["ignore", 2, 2] })
+const run = (line) => {
+  const { signal, status } = spawnSync(line, { shell: true, stdio: ["ignore", 2, 2] })
   if (signal !== null) process.exit(1)
   return status === 0
 }
+
+// The tools include older compilers. If they are installed after the newest one, npm gives the name `tsc` to one of them.
+const linkCompiler = "npm rebuild ./node_modules/typescript --ignore-scripts --silent"
+
+const install = () => run(command) && (!withTools || run(linkCompiler))
 
 const removeUrls = () => rmSync("npm-shrinkwrap.json", { force: true })
 process.on("exit", removeUrls)

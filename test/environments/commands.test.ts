@@ -22,6 +22,13 @@ it.each(["prepare", "build", "setup", "playground", "docs", ...examples])(
   }
 )
 
+// A shell remembers where it first found `node`, so it would not notice the newer one.
+it("a script that installs a newer Node leaves that as its last command", () => {
+  const installing = Object.values(scripts).filter((script) => script.includes(".ci/node.mjs"))
+  expect(installing).not.toEqual([])
+  for (const script of installing) expect(script).toMatch(/node \.ci\/node\.mjs$/)
+})
+
 it("the docs, examples and source never suggest plain `npx sluice`, because without `--no` npx could download an unrelated package", () => {
   const files = globSync("{docs,examples,src}/**/*.{md,ts}", { cwd: root, exclude: ["**/node_modules", "**/dist"] })
   const downloads = (file: string) => /npx\s+((-y|--yes)\s+)?sluice/.test(readFileSync(join(root, file), "utf8"))
