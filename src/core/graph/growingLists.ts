@@ -4,7 +4,7 @@
  */
 export const unsharedLists: WeakSet<Array<unknown>> = /* @__PURE__ */ new WeakSet()
 
-/** For an unshared list, where its pending lazy copies will read their items. */
+/** Maps an unshared list to the array from which its lazy copies will read. `handOut` replaces that array. */
 const copySources = /* @__PURE__ */ new WeakMap<Array<unknown>, { items: ReadonlyArray<unknown> }>()
 
 /** Returns a function that gives the items that an unshared list has now. The copy is made by its first call. */
