@@ -10,6 +10,7 @@ const stored = { name: "format-7-0.6.0-activities", written: "2026-12-31T12:46:0
 const storedBy070 = { name: "format-7-0.7.0-activities", written: "2027-01-01T07:50:02Z" }
 const storedBy080 = { name: "format-7-0.8.0-activities", written: "2027-01-01T21:35:33Z" }
 const storedBy090 = { name: "format-7-0.9.0-activities", written: "2027-01-02T12:14:56Z" }
+const storedBy0100 = { name: "format-7-0.10.0-activities", written: "2027-01-03T06:05:40Z" }
 const server = serverOfTests()
 
 it.live.each([
@@ -20,7 +21,9 @@ it.live.each([
   ["SQLite, from 0.8.0", "s/buf2dfd6", inFile(storedBy080, "25 days")],
   ["PostgreSQL, from 0.8.0", "s/g9c6uq4s", Effect.suspend(() => inServer(storedBy080, "25 days", server().url))],
   ["SQLite, from 0.9.0", "s/nq7u1ckd", inFile(storedBy090, "25 days")],
-  ["PostgreSQL, from 0.9.0", "s/u47l9qzn", Effect.suspend(() => inServer(storedBy090, "25 days", server().url))]
+  ["PostgreSQL, from 0.9.0", "s/u47l9qzn", Effect.suspend(() => inServer(storedBy090, "25 days", server().url))],
+  ["SQLite, from 0.10.0", "s/hqjhgokk", inFile(storedBy0100, "25 days")],
+  ["PostgreSQL, from 0.10.0", "s/vx9q3x48", Effect.suspend(() => inServer(storedBy0100, "25 days", server().url))]
 ] as const)(
   "a saved run repeats only its item's catch, and then undoes its activity, with unchanged keys (database: %s)",
   ([, origin, copy]) =>

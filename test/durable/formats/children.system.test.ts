@@ -8,13 +8,16 @@ import { inFile, inServer } from "./copies.ts"
 
 const stored = { name: "format-7-0.8.0-children", written: "2027-01-01T21:35:19Z" }
 const storedBy090 = { name: "format-7-0.9.0-children", written: "2027-01-02T12:15:44Z" }
+const storedBy0100 = { name: "format-7-0.10.0-children", written: "2027-01-03T06:06:12Z" }
 const server = serverOfTests()
 
 it.live.each([
   ["SQLite", inFile(stored, "25 days")],
   ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))],
   ["SQLite, from 0.9.0", inFile(storedBy090, "25 days")],
-  ["PostgreSQL, from 0.9.0", Effect.suspend(() => inServer(storedBy090, "25 days", server().url))]
+  ["PostgreSQL, from 0.9.0", Effect.suspend(() => inServer(storedBy090, "25 days", server().url))],
+  ["SQLite, from 0.10.0", inFile(storedBy0100, "25 days")],
+  ["PostgreSQL, from 0.10.0", Effect.suspend(() => inServer(storedBy0100, "25 days", server().url))]
 ] as const)(
   "a saved child delivers the exit of its repaired rollback, and a timed-out one is refunded early (database: %s)",
   ([, copy]) =>

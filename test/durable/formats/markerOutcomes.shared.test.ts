@@ -16,7 +16,18 @@ const storedBy060: Stored = { name: "format-7-0.6.0-situations", written: "2026-
 const storedBy070: Stored = { name: "format-7-0.7.0-situations", written: "2027-01-01T07:52:07Z" }
 const storedBy080: Stored = { name: "format-7-0.8.0-situations", written: "2027-01-01T21:36:55Z" }
 const storedBy090: Stored = { name: "format-7-0.9.0-situations", written: "2027-01-02T12:17:17Z" }
-const fixtures = [stored, storedBy030, storedBy040, storedBy050, storedBy060, storedBy070, storedBy080, storedBy090]
+const storedBy0100: Stored = { name: "format-7-0.10.0-situations", written: "2027-01-03T06:09:01Z" }
+const fixtures = [
+  stored,
+  storedBy030,
+  storedBy040,
+  storedBy050,
+  storedBy060,
+  storedBy070,
+  storedBy080,
+  storedBy090,
+  storedBy0100
+]
 const age = "25 days"
 
 const expectOutcomes = Effect.gen(function* () {
@@ -24,10 +35,10 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 // `npm test` runs only the newest fixture.
-describe.each(hasSystem ? fixtures : [storedBy090])(
+describe.each(hasSystem ? fixtures : [storedBy0100])(
   "runs from an earlier Sluice release (fixture: $name)",
   (stored) => {
-    const share = stored === storedBy090 ? local : system
+    const share = stored === storedBy0100 ? local : system
 
     share.it.live(
       "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",

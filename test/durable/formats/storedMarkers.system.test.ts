@@ -20,6 +20,7 @@ const storedBy060: Stored = { name: "format-7-0.6.0-marks", written: "2026-12-31
 const storedBy070: Stored = { name: "format-7-0.7.0-marks", written: "2027-01-01T07:50:47Z" }
 const storedBy080: Stored = { name: "format-7-0.8.0-marks", written: "2027-01-01T21:36:02Z" }
 const storedBy090: Stored = { name: "format-7-0.9.0-marks", written: "2027-01-02T12:15:52Z" }
+const storedBy0100: Stored = { name: "format-7-0.10.0-marks", written: "2027-01-03T06:07:02Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -36,7 +37,8 @@ describe.each([
   { stored: storedBy060, asTexts: storedBy060 },
   { stored: storedBy070, asTexts: storedBy070 },
   { stored: storedBy080, asTexts: storedBy080 },
-  { stored: storedBy090, asTexts: storedBy090 }
+  { stored: storedBy090, asTexts: storedBy090 },
+  { stored: storedBy0100, asTexts: storedBy0100 }
 ])("unfinished runs from an earlier release (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
