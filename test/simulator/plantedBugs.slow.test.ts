@@ -136,6 +136,14 @@ const forgetLosers = () =>
 
 const slowFirstBranch: Partial<Life> = { faults: [{ step: "S0", how: "slow" }] }
 
+const hedgeBeforeFinal: Life = {
+  steps: [
+    { ...charge, guard: "hedge" },
+    { id: "S1", final: true }
+  ],
+  faults: [{ step: "S0", refund: true, times: 99 }]
+}
+
 it.each<[string, Life, () => unknown, string]>([
   [
     "a refund for a child that shipped in time",
@@ -173,6 +181,16 @@ it.each<[string, Life, () => unknown, string]>([
       }),
     "rolled back, and a payment stays"
   ],
+  [
+    "a `toUndo` that lists only one payment of a hedge that chose a final state",
+    hedgeBeforeFinal,
+    () =>
+      vi.spyOn(Auditor.prototype, "report").mockImplementation(function (this: Auditor, order) {
+        return Effect.map(report.call(this, order), (whole) => whole && { ...whole, toUndo: whole.toUndo.slice(0, 1) })
+      }),
+    "paid twice"
+  ],
+  ["lost refunds of a hedge that chose a final state", hedgeBeforeFinal, dropRefunds, "paid twice"],
   [
     "a refund that `undoAgain` loses",
     { steps: [charge, { id: "S1" }], faults: [{ step: "S1" }, { step: "S0", refund: true, times: 99 }] },

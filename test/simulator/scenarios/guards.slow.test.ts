@@ -37,6 +37,27 @@ itHolds({
 })
 
 itHoldsOnceSettled({
+  "a hedge that chose a final state still owes both payments if the refund of its losing attempt fails": {
+    steps: [
+      {
+        id: "S1",
+        child: {
+          steps: [
+            {
+              id: "S1a",
+              child: {
+                steps: [
+                  { id: "S1aa", final: true },
+                  { id: "S1ab", undo: true, back: "S1aa", guard: "hedge", byKey: true }
+                ]
+              }
+            }
+          ]
+        }
+      }
+    ],
+    faults: [{ step: "S1", refund: true, times: 99 }]
+  },
   "a hedged item keeps its undo record across a crash": {
     steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
     lag: 5,
