@@ -32,6 +32,36 @@ it.each<[seed: number, cause: string, violation: string, shrunk: Life]>([
     }
   ],
   [
+    // An operator retries a failed child, which completes, and then its parent. The new child repeats the calls of its
+    // predecessor under their keys, although they had ended in a `final` exit. The parent's timeout interrupts one of
+    // those calls, whose `unfinished` compensation refunds the permanent payment.
+    6353394969,
+    "a timeout undoes a repeated call that a retried predecessor had ended in a final exit",
+    "final payment refunded",
+    {
+      steps: [
+        {
+          id: "S1",
+          child: {
+            steps: [
+              {
+                id: "S1a",
+                kind: "split",
+                child: {
+                  steps: [{ id: "S1aa", undo: true, unfinished: true, refused: true, sharedRate: true }],
+                  finalExit: true
+                },
+                back: "S1a"
+              }
+            ]
+          },
+          timeout: "all"
+        }
+      ],
+      acts: [{ act: "retryChild", down: 100000 }]
+    }
+  ],
+  [
     // A process is cut off for longer than its lease. Just after it is back, `retry` with `now` makes it take a run that
     // it is still executing. The old execution parks the run, so the journal rejects the new execution's transition. The
     // step is repeated under the same key, with the warning `run-taken`. The seed is one of `--forward`.
