@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from "vitest"
 import { UndoReasons } from "../../src/durable/worker/writing/UndoReasons.ts"
 import { RateNote } from "../../src/guard/RateNote.ts"
 import { Auditor } from "./Auditor.ts"
-import type { Life, Step } from "./life/Life.ts"
+import type { Change, Child, Life, Step } from "./life/Life.ts"
 import { Timeouts } from "./oracle/Timeouts.ts"
 import { Unloading } from "./oracle/Unloading.ts"
 import { play } from "./play.ts"
@@ -17,6 +17,7 @@ afterEach(() => void vi.restoreAllMocks())
 
 const { begin, limit } = Program.prototype
 const { judgeJoin } = Timeouts.prototype
+const { pay } = Bank.prototype
 const { log } = World.prototype
 const { report } = Auditor.prototype
 const { judgeAttempt, judgeWinner } = Unloading.prototype
@@ -143,6 +144,20 @@ const hedgeBeforeFinal: Life = {
   ],
   faults: [{ step: "S0", refund: true, times: 99 }]
 }
+
+const itemsKilledByDeploy = (
+  items: Partial<Step>,
+  change: Change,
+  child: Partial<Child> = { inMemory: true }
+): Life => ({
+  steps: [{ id: "S0", child: { ...child, steps: [{ id: "S0a", kind: "forEach", ...items }] } }],
+  events: [{ act: "deploy", change, hard: true, step: "S0", on: "pay" }]
+})
+
+const renameItemsAfterRestart = () =>
+  vi.spyOn(Bank.prototype, "pay").mockImplementation(function (this: Bank, request) {
+    return pay.call(this, request.by.startedAt > 0 ? { ...request, key: `${request.key}x` } : request)
+  })
 
 it.each<[string, Life, () => unknown, string]>([
   [
@@ -520,6 +535,30 @@ it.each<[string, Life, () => unknown, string]>([
     },
     () => vi.spyOn(RateNote.prototype, "close").mockImplementation(() => Effect.void),
     "a call ignores `retryAfter`"
+  ],
+  [
+    "a new key for a named item of an in-memory child whose rows have changed",
+    itemsKilledByDeploy({ name: true }, "rowField"),
+    renameItemsAfterRestart,
+    "paid twice"
+  ],
+  [
+    "a new key for an unnamed item of an in-memory child whose rows have not changed",
+    itemsKilledByDeploy({}, "stamp"),
+    renameItemsAfterRestart,
+    "paid twice"
+  ],
+  [
+    "a new key for an unnamed item of a durable child whose rows have changed",
+    itemsKilledByDeploy({}, "rowField", {}),
+    renameItemsAfterRestart,
+    "paid twice"
+  ],
+  [
+    "a third payment for an unnamed item of an in-memory child whose rows have changed",
+    itemsKilledByDeploy({}, "rowField"),
+    after("o-1/S0:/x/S0a:", 5000, ({ bank }) => bank.book({ ...bank.payments[1]!, key: `${bank.payments[1]!.key}x` })),
+    "paid twice"
   ],
   [
     "a second voucher without a warning",

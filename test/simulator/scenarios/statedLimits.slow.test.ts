@@ -62,6 +62,20 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a deploy changed the unnamed items of a restarted in-memory child",
+    {
+      steps: [{ id: "S1", child: { steps: [{ id: "S1a", kind: "forEach", undo: true }], inMemory: true } }],
+      events: [{ act: "deploy", change: "rowField", of: "S0", hard: true, step: "S1", on: "pay" }]
+    }
+  ],
+  [
+    "a deploy changed the unnamed items of a restarted in-memory child",
+    {
+      steps: [{ id: "S1", child: { steps: [{ id: "S1a", kind: "forEach" }], inMemory: true } }],
+      events: [{ act: "deploy", change: "rowField", of: "S0", hard: true, step: "S1", on: "pay" }]
+    }
+  ],
+  [
     "a shutdown after a branch's failed refund",
     {
       steps: [
