@@ -43,11 +43,5 @@ export const differences: Readonly<Record<string, ReadonlyArray<Difference>>> = 
     },
     ...forAsyncFunctions
   ],
-  "0.1.0b": forAsyncFunctions,
-  "0.9.0": ["CatchCases", "SignalCases"].map((name) => ({
-    file: "type-parameters.json",
-    from: String.raw`${name}":[{"constraint":"AnyDefinition"},{"constraint":"StateName<$0> | \"*\""}`,
-    to: `${name}":[{"constraint":"AnyDefinition"},{"constraint":"AnyState<$0>"}`,
-    reason: "The constraint is wider: it also accepts the name of a phase"
-  }))
+  "0.1.0b": forAsyncFunctions
 }
