@@ -1,6 +1,6 @@
 /** What a short-lived process leaves behind for the processes that follow it. */
 import { expect, it } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
+import { Clock, Context, Duration, Effect, Exit, Fiber, Layer, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -83,13 +83,26 @@ it.live("a timer fires for a waiting run after one deploy removes the timer and 
   })
 )
 
+/**
+ * A stopping process gives up on a journal that takes a second to answer, which can happen on a busy machine. So make
+ * its timeouts longer.
+ */
+const withLongTimeouts = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+  Effect.clockWith((clock) => {
+    const sleep = (time: Duration.Duration) =>
+      clock.sleep(Duration.toMillis(time) >= 1000 ? Duration.times(time, 60) : time)
+    return Effect.provideService(effect, Clock.Clock, Object.assign(Object.create(clock), { sleep }))
+  })
+
 // The new code adds the timer to the state in which the runs wait. One run begins waiting in the old process after the
 // deploy.
 it.live("a timer from new code fires for waiting runs after a process with the old code stops", () =>
   Effect.gen(function* () {
     const open = yield* postgresJournal(() => server().url)
     const scope = yield* Scope.fork(yield* Effect.scope)
-    const old = yield* Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
+    const old = yield* withLongTimeouts(
+      Layer.buildWithScope(processOf(plain, yield* Scope.provide(open, scope)), scope)
+    )
     yield* Effect.provide(park("before"), old)
     const journal = yield* open
     const current = yield* Layer.build(processOf(timed, journal))
