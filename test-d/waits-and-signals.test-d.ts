@@ -201,6 +201,18 @@ expectError(Sale.signal("run-1", "Aprove"))
 expectError(shop.signal("run-1", "Approve"))
 expectError(Shop.signal("run-1", "Approve", {}))
 
+// A payload must fit every signal in a union of names.
+class Forms extends Workflow.define("Forms")
+  .signal("Note", Schema.String)
+  .signal("Mark", Schema.Number)
+  .state("Fill", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Fill") {}
+declare const form: Workflow.RunHandle<typeof Forms, never>
+declare const noteOrMark: "Note" | "Mark"
+form.signal("Note", "a")
+expectError(form.signal(noteOrMark, "a"))
+
 // A pause takes a duration or a function that returns one, and then its handler must return a transition.
 expectType<true>(hasTypes<"Gone", never, never>()(Sale.pause("Cool", "10 minutes", ({ to }) => to.Gone())))
 expectType<true>(

@@ -109,3 +109,30 @@ it('Mermaid and DOT diagrams add the label "final" to states that are declared w
   assert.strictEqual(marks(Diagram.dot(Payment)), 2)
   assert.strictEqual(marks(Diagram.mermaid(payment(() => {}))), 2)
 })
+
+it.effect("a delayed `final` state makes a step irreversible before an expired timer leads to a rollback", () =>
+  Effect.gen(function* () {
+    class Order extends Workflow.define("Order")
+      .state("Seal", Schema.Boolean, ["Pay", "Done", "Cancelled"], { final: true })
+      .state("Pay", Schema.Void, ["Seal"])
+      .exit("Done")
+      .exit("Cancelled", Schema.Void, { rollback: true })
+      .start("Seal") {}
+    const log: Array<string> = []
+    // When the delay begins, the first timer has expired, and waits for the delay's end. The second is still running.
+    const order = Order.implement({
+      Seal: Order.task("Seal", ({ payload: isPaid, to }) =>
+        isPaid ? Effect.delay(Effect.succeed(to.Done()), 5000) : Effect.succeed(to.Pay())
+      )
+        .after(500, ({ to }) => to.Cancelled(), { since: "first" })
+        .after(5000, ({ stay }) => Effect.sync(() => log.push("remind")).pipe(Effect.as(stay())), { since: "first" }),
+      Pay: Order.task("Pay", ({ to }) => Effect.delay(Effect.succeed(to.Seal.after(10_000, true)), 1000)).compensate({
+        Seal: () => Effect.sync(() => log.push("refund"))
+      })
+    })
+    const handle = yield* order.fork(false)
+    yield* TestClock.adjust("1 minute")
+    assert.strictEqual((yield* Fiber.join(handle.fiber))._tag, "Cancelled")
+    assert.deepStrictEqual(log, ["remind"])
+  })
+)
