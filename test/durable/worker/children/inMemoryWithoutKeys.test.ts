@@ -108,3 +108,27 @@ it.effect("a `forEach` does not read the properties of its items if no idempoten
     assert.strictEqual(reads, 0)
   })
 )
+
+it.effect("an ambiguous item that uses no key does not block a later state's branch of the same name", () =>
+  Effect.gen(function* () {
+    const office = new Office()
+    office.hanging.add("rate")
+    let itemName = "old"
+    const quote = Quote.implement({
+      Rate: Quote.forEach(
+        "Rate",
+        () => [{ country: "NO" }],
+        (c) => (itemName === "old" ? office.pay("rate", c) : Effect.succeed("cached")),
+        { name: () => itemName }
+      ).join(Join.all, ({ to }) => to.AddTax(1)),
+      AddTax: Quote.split("AddTax", { tax: (c) => office.pay("tax", c) }).join(Join.all, ({ to }) => to.Ok())
+    })
+    const order = Order.implement({ Price: Workflow.call(Quote, () => 1, { Ok: ({ to }) => to.Ok() }) })
+    const layer = Layer.provide(Durable.layer(order, options), Workflow.layer(quote))
+    yield* office.process(layer, Durable.start(Order, undefined, { id: "o" }))
+    itemName = "tax"
+    const run = yield* office.process(layer, Effect.andThen(minute, Durable.get(Order, "o")))
+    assert.strictEqual(run.status, "done")
+    office.bank.check("rate", "tax")
+  })
+)

@@ -1,0 +1,90 @@
+/** Which branches run again when a join with `within` continues in another process. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Unknown)
+  .state("Book", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Book") {}
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(Schema.Unknown)
+  .state("Pay", Schema.String, ["Booked"])
+  .exit("Booked", Schema.Void, { final: true })
+  .start("Pay") {}
+
+const hotelOf = (bank: Bank) =>
+  Hotel.implement({ Pay: ({ payload, run, to }) => Effect.as(bank.pay(payload, run), to.Booked()) })
+
+/** Stops the first process after five seconds, and returns how many branches have succeeded in the end. */
+const successesAfterRestart = <E>(workers: Layer.Layer<Trip, E, Durable.Journal>, downtime: Effect.Effect<void>) =>
+  Effect.gen(function* () {
+    const stop = yield* boot(workers)
+    yield* Durable.start(Trip, undefined, { id: "t" })
+    yield* Effect.andThen(Effect.delay(stop, "5 seconds"), downtime)
+    yield* boot(workers)
+    return (yield* Durable.wait(Trip, "t")).payload
+  }).pipe(Effect.provide(Durable.client(Trip)))
+
+it.live("a join with `within` counts its stored results before it repeats an interrupted branch", () =>
+  play(function* ({ bank }) {
+    bank.slow.set("far", 60_000)
+    const trip = Trip.implement({
+      Book: Trip.forEach(
+        "Book",
+        () => ["far", "near"],
+        ({ item, run }) => bank.pay(item, run),
+        { concurrency: 2 }
+      )
+        .journal(Schema.String)
+        .compensate(bank.refund)
+        .join(
+          Join.allSettled({ within: "1 hour", until: ({ successes }) => successes.length > 0 }),
+          ({ results, to }) => Effect.delay(Effect.succeed(to.Done(results.successes.length)), "10 seconds")
+        )
+    })
+    expect(yield* successesAfterRestart(Durable.layer(trip, abruptly), Effect.void)).toBe(1)
+    expect(bank.calls.map(({ to }) => to)).toEqual(["far", "near"])
+  })
+)
+
+it.live("a join that has missed its deadline calls no child for the slot that a punctual child has freed", () =>
+  play(function* ({ bank }) {
+    bank.slow.set("first", 10_000)
+    const trip = Trip.implement({
+      Book: Trip.forEach(
+        "Book",
+        () => ["first", "second"],
+        Workflow.call(Hotel, ({ item }) => item),
+        { concurrency: 1 }
+      ).join(Join.allSettled({ within: "30 seconds" }), ({ results, to }) => to.Done(results.successes.length))
+    })
+    yield* boot(Durable.layer(hotelOf(bank)))
+    const workers = Layer.provide(Durable.layer(trip, abruptly), Durable.client(Hotel))
+    expect(yield* successesAfterRestart(workers, Effect.sleep("1 minute"))).toBe(1)
+    yield* Effect.sleep("1 minute")
+    expect(bank.calls.map(({ to }) => to)).toEqual(["first"])
+  })
+)
+
+it.live("a join that has missed its deadline still repeats an interrupted child that has a `final` exit", () =>
+  play(function* ({ bank }) {
+    let calls = 0
+    const hotel = Hotel.implement({ Pay: ({ to }) => (calls++ === 0 ? Effect.never : Effect.succeed(to.Booked())) })
+    const trip = Trip.implement({
+      Book: Trip.split("Book", {
+        flight: ({ run }) => bank.pay("flight", run),
+        hotel: Workflow.call(Hotel, () => "inn")
+      })
+        .journal({ flight: Schema.String })
+        .join(Join.allSettled({ within: "30 seconds" }), ({ results, to }) => to.Done(results.successes.length))
+    })
+    const workers = Layer.provide(Durable.layer(trip, abruptly), Workflow.layer(hotel))
+    expect(yield* successesAfterRestart(workers, Effect.sleep("1 minute"))).toBe(2)
+    expect(calls).toBe(2)
+  })
+)
