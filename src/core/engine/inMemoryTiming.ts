@@ -8,9 +8,15 @@ import type { Hooks, Timing } from "./model.ts"
 export const inMemoryTiming: Timing = {
   retry: ({ runtime: { hooks } }, { branch }, attempts, options) =>
     Effect.retry(attempts, hooks === undefined || branch ? options : withWaitReporting(hooks, options)),
-  withTimeout: ({ runtime: run }, _position, { duration, isDate }, work, orElse) =>
-    (isDate ? undefined : run.settings?.undoLog?.withWorkTimeout?.(duration, work(), orElse)) ??
-    Effect.timeoutOrElse(work(), { duration, orElse }),
+  withTimeout: ({ node, runtime: { hooks, settings } }, { branch }, { duration, isDate }, work, orElse) => {
+    // Branches leave a run waiting only if they wait for signals.
+    const mayEndWait = hooks !== undefined && (branch === undefined || node.waitsFor.size > 0)
+    const limited = mayEndWait ? hooks.limited(work(), Duration.toMillis(duration)) : work()
+    return (
+      (isDate ? undefined : settings?.undoLog?.withWorkTimeout?.(duration, limited, orElse)) ??
+      Effect.timeoutOrElse(limited, { duration, orElse })
+    )
+  },
   repeatPoll: (_visit, pollOnce, schedule) => Effect.repeat(pollOnce, schedule),
   pollProgress: undefined,
   recordBranchFailure: () => {},

@@ -1,4 +1,5 @@
 /** A handle's `snapshot` keeps its identity until it differs, and `changes` emits exactly then. */
+import { inspect } from "node:util"
 import { describe, expect, it } from "@effect/vitest"
 import { DateTime, Duration, Effect, Equal, Fiber, Hash, Layer, Option, Schedule, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -217,6 +218,16 @@ describe("in memory", () => {
       const shown = yield* watch(({ store }) => Effect.forEach(Array(200).keys(), (n) => store.append("lines", n)))
       expect(shown.map(({ store }) => store.lines?.length)).toEqual([200, 400, 600])
       expect(structuredClone(shown[0]!.store).lines).toEqual([...Array(200).keys()])
+    })
+  )
+
+  it.effect("a store with a long list prints and compares like a plain object", () =>
+    Effect.gen(function* () {
+      const [first] = yield* watch(({ store }) => store.append("lines", ...Array(200).keys()))
+      const printed = [inspect(first!.store), inspect(first)]
+      const plain = { ...structuredClone(first!.store), lines: [...Array(200).keys()] }
+      expect(printed).toEqual([inspect(plain), inspect({ ...first, store: plain })])
+      expect(first!.store).toStrictEqual(plain)
     })
   )
 

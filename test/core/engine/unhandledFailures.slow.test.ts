@@ -114,6 +114,45 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
+  /** Forks a run in a scope that closes as soon as `use` ends. Its rollback takes a while. */
+  const loggedInScope = (input: number, use: (run: Handle) => Effect.Effect<unknown, unknown>) =>
+    Effect.flatMap(booking(Effect.fail(boom), Effect.sleep(5)).fork(input, { id: "b-1" }), use).pipe(
+      Effect.scoped,
+      settle,
+      logged
+    )
+  const untilUndoing = ({ changes }: Handle) =>
+    Stream.runDrain(Stream.takeUntil(changes, ({ status }) => status === "undoing"))
+
+  it.effect.each<readonly [string, (run: Handle) => Effect.Effect<unknown, unknown>]>([
+    ["the last snapshot", ({ changes }) => Stream.runDrain(changes)],
+    ["the last event", ({ events }) => Stream.runDrain(events)],
+    ["the start of the rollback", untilUndoing],
+    ["interrupting the rollback", (run) => Effect.andThen(untilUndoing(run), run.interrupt)]
+  ])("a failure is logged once if its watcher closes the scope (after: %s)", ([_, watch]) =>
+    Effect.gen(function* () {
+      for (const input of [0, 10]) {
+        const lines = yield* loggedInScope(input, watch)
+        expect(lines.map(summarize)).toEqual([unawaited])
+        expect(Cause.squash(lines[0]!.cause)).toBe(boom)
+      }
+    })
+  )
+
+  it.effect.each<readonly [string, (run: Handle) => Effect.Effect<unknown, unknown>]>([
+    ["after its snapshots", (run) => Effect.andThen(Stream.runDrain(run.changes), run.await)],
+    ["after its events", (run) => Effect.andThen(Stream.runDrain(run.events), run.await)],
+    ["beside its snapshots", (run) => Effect.all([run.await, Stream.runDrain(run.changes)], { concurrency: 2 })],
+    [
+      "in a fiber that outlives the scope",
+      (run) => Effect.andThen(Effect.forkDetach(run.await, { startImmediately: true }), untilUndoing(run))
+    ]
+  ])("a failure is not logged if its watcher also awaits it (when: %s)", ([_, watch]) =>
+    Effect.gen(function* () {
+      for (const input of [0, 10]) expect(yield* loggedInScope(input, watch)).toEqual([])
+    })
+  )
+
   it.effect("a failure is not logged if another fiber joins or awaits the run's fiber", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))

@@ -4,7 +4,7 @@
  * Stored objects are never inspected, because they may be large, or be resources such as sockets. So every write of an
  * object counts as a change. That includes the object that was already there, which `update` may have mutated.
  */
-import { Effect, Predicate } from "effect"
+import { Effect, Inspectable, Predicate } from "effect"
 import { copyLazily, handOut, unsharedLists } from "../../graph/growingLists.ts"
 import type { Values } from "../../graph/storeChanges.ts"
 
@@ -50,6 +50,8 @@ export class StoreView {
       this.entries = entries
       this.record = {}
       for (const { key, property } of entries) Object.defineProperty(this.record, key, property)
+      if (entries.some(({ property }) => property.get !== undefined))
+        Object.defineProperty(this.record, Inspectable.NodeInspectSymbol, { value: withGettersRead })
     }
     return this.record
   }
@@ -78,6 +80,11 @@ export class StoreView {
     this.reusableEntries.set(key, entry)
     return entry
   }
+}
+
+/** What `console.log` prints instead of the record, whose long lists it would show as `[Getter]`. */
+function withGettersRead(this: object): object {
+  return { ...this }
 }
 
 /**
