@@ -1,5 +1,5 @@
 /** The manual's chapters in reading order, for the sidebar and `llms.txt`. */
-import { findFiles, linksOf, siteFileOf } from "./repository.ts"
+import { findFiles, linksOf, read, siteFileOf } from "./repository.ts"
 
 export interface Chapter {
   readonly title: string
@@ -23,16 +23,27 @@ export const backMatter: ReadonlyArray<Chapter> = [
   }
 ]
 
-/** Lists pages in the order of the table of contents in `index`, which begins at `heading`. */
+/** Lists the pages in the row of the README's table that has `title` in bold. */
+const readmeRow = (title: string): Chapter => {
+  const row = read("README.md").split(`**${title}:**`)[1]!.split("\n")[0]!
+  return { title, pages: Array.from(row.matchAll(/\]\((.+?)\)/g), ([, page]) => page!) }
+}
+
+/** The guide. Its first part ends with two pages from `docs/production`, after which a reader may stop. */
+export const guide: ReadonlyArray<Chapter> = [readmeRow("Read first"), readmeRow("When you need it")]
+
+/** Lists the remaining pages in the order of the table of contents in `index`, which begins at `heading`. */
 const chapter = (title: string, pattern: string, index: string, heading?: string): Chapter => {
   const links = [index, ...linksOf(index, heading)].map(siteFileOf)
   const rankOf = (page: string): number => links.indexOf(siteFileOf(page)) + 1 || links.length + 1
-  const pages = findFiles(pattern).filter((page) => !backMatter.some(({ pages }) => pages.includes(page)))
+  const pages = findFiles(pattern).filter(
+    (page) => ![...guide, ...backMatter].some(({ pages }) => pages.includes(page))
+  )
   return { title, pages: pages.sort((one, other) => rankOf(one) - rankOf(other)) }
 }
 
 export const chapters: ReadonlyArray<Chapter> = [
-  chapter("Guide", "docs/guide/*.md", "README.md", "## Documentation"),
+  ...guide,
   chapter("Production", "docs/production/*.md", "README.md", "## Documentation"),
   chapter("Patterns", "docs/{cheat-sheet,recipes}.md", "README.md", "## Documentation"),
   chapter("Examples", "examples/**/*.md", "examples/README.md"),

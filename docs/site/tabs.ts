@@ -1,7 +1,7 @@
 /**
- * Turns "With Effect" folds into tabs. On GitHub, a fold follows a whole program. On the site, each of its files moves
- * up beside the file of the same name, so that the text between the files suits both versions. A block without a file
- * name goes beside the last block before the fold.
+ * Turns "With Effect" folds into tabs. On GitHub, a fold follows a whole program, or ends a page of the guide. On the
+ * site, each of its files moves up beside the file of the same name, so that the text between the files suits both
+ * versions. A block without a file name goes beside the last block before the fold.
  */
 
 /** Matches a fold, a code block or a paragraph. */
@@ -45,9 +45,10 @@ export const foldsToTabs = (markdown: string): string => {
 
   const addFold = (folded: ReadonlyArray<string>): void => {
     const blocks = folded.filter(isCode)
-    // A fold that replaces nothing is an addition, which everybody sees.
+    // A fold that replaces nothing is an addition, which everybody sees. It belongs above the links to other pages.
     if (blocks.every((code) => counterpartOf(code) === -1)) {
-      parts.push("**With Effect**", ...folded)
+      const links = parts.indexOf("## Next")
+      parts.splice(links === -1 ? parts.length : links, 0, "**With Effect**", ...folded)
       return
     }
     for (const [position, part] of folded.entries()) {

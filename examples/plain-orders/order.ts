@@ -16,10 +16,11 @@ export class Order extends Workflow.durable("PlainOrder", { timeout: "7 days" })
 
 export const makeOrder = (bank: Bank) =>
   Order.implement({
-    Charge: Order.task("Charge", async ({ payload, run, to }) =>
-      to.Decide({ receipt: await bank.charge(run.idempotencyKey, payload.cents) })
+    Charge: Order.task("Charge", async ({ abortSignal, payload, run, to }) =>
+      to.Decide({ receipt: await bank.charge(run.idempotencyKey, payload.cents, abortSignal) })
     )
-      .retry({ times: 10, delay: "1 second", maxDelay: "1 minute" })
+      .timeout("10 seconds")
+      .retry({ times: 10, delay: "1 second", maxDelay: "1 minute" }) // the delay doubles
       // `undo` also runs if the charge never got a response, because the bank may still have taken the money.
       .undo(({ run }) => bank.refund(run.workKey)),
 

@@ -317,6 +317,14 @@ describe("the built search index", () => {
     expect(index.search(query)[0]!.id).toBe(`/sub/path/${section}`)
   })
 
+  it.each(["singleton", "signal-with-start"])(
+    "the first three hits for another engine's term include the recipe for one run for each key (query: %s)",
+    (query) => {
+      const hits = index.search(query).map(({ id }) => id)
+      expect(hits.slice(0, 3)).toContain("/sub/path/docs/recipes.html#one-run-for-each-key")
+    }
+  )
+
   it.each([
     ["implement", "definitionimplement"],
     [".state", "builderstate"],

@@ -1,54 +1,18 @@
 /**
- * Extracts the programs from `docs/recipes.md` and runs them in virtual time. `documentation.slow.test.ts` checks their
- * types.
+ * Runs the programs of `docs/recipes.md` in virtual time. `asyncRecipes.slow.test.ts` has those that call `open`, and
+ * `documentation.slow.test.ts` checks the types of all.
  */
-import { readFileSync } from "node:fs"
-import { stripTypeScriptTypes } from "node:module"
 import { describe, expect, it } from "@effect/vitest"
-import {
-  Clock,
-  Context,
-  DateTime,
-  type Duration,
-  Effect,
-  Fiber,
-  Layer,
-  Logger,
-  Option,
-  Redacted,
-  Result,
-  Schema
-} from "effect"
+import { Clock, Context, DateTime, type Duration, Effect, Fiber, Layer, Logger, Option, Result, Schema } from "effect"
 import * as TestClock from "effect/testing/TestClock"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
-import { blocksOf } from "../support/blocks.ts"
 import { peakOf } from "../support/rates.ts"
+import { evaluateRecipe, recipesPage, type Untyped } from "./recipes.ts"
 
-// biome-ignore lint/suspicious/noExplicitAny: the compiler cannot see a program that is evaluated from a string
-type Untyped = any
-
-const page = readFileSync(new URL("../../docs/recipes.md", import.meta.url), "utf8")
-
-/**
- * Evaluates the code block below a heading, using `declared` as the values of its `declare` statements. Returns the
- * block's classes and constants. `edit` makes a change that the recipe's text suggests.
- */
-const recipe = (heading: string, declared: object, edit = (section: string) => section): Effect.Effect<Untyped> =>
-  Effect.promise(async () => {
-    const { code } = blocksOf(heading, edit(page.split(`\n## ${heading}\n`)[1]!))[0]!
-    const isImport = (line: string) => line.startsWith("import ")
-    const imports = code
-      .filter(isImport)
-      .map((line) => line.replace(/"(.+)"$/, (_, name) => `"${import.meta.resolve(name)}"`))
-    const names = code.flatMap((line) => /^(?:const|class) (\w+)/.exec(line)?.[1] ?? [])
-    const body = code.filter((line) => !isImport(line) && !line.startsWith("declare "))
-    const source = [...imports, `export default ({ ${Object.keys(declared)} }) => {`, ...body, `return { ${names} } }`]
-    const module = await import(`data:text/javascript,${encodeURIComponent(stripTypeScriptTypes(source.join("\n")))}`)
-    return module.default(declared)
-  })
+const recipe = (...args: Parameters<typeof evaluateRecipe>) => Effect.promise(() => evaluateRecipe(...args))
 
 /** Untyped aliases of the library, because the evaluated programs have no types. */
 const [durable, testing]: [Untyped, Untyped] = [Durable, Testing]
@@ -152,6 +116,7 @@ describe("the long step recipe", () => {
         section
           .replace('"pg_dump", ["--dbname"', 'process.execPath, ["-e"')
           .replace('"5 minutes"', `"${stall}"`)
+          .replace("times: 3", "times: 1")
           .replace(/"(5|10) seconds"/g, '"50 millis"')
       )
       const until = (isDone: (run: Untyped) => unknown) =>
@@ -179,7 +144,7 @@ describe("the long step recipe", () => {
   it.live.each([
     ["fails", "process.exitCode = 1", "5 minutes", "pg_dump has failed"],
     ["stalls", hang, "1 second", "TimeoutError"]
-  ] as const)("blocks the run if the program %s", ([, script, stall, reason]) =>
+  ] as const)("blocks the run if the program %s in every attempt", ([, script, stall, reason]) =>
     dump(
       script,
       function* ({ workUntil }) {
@@ -291,116 +256,6 @@ describe("the subscription recipe", () => {
   })
 })
 
-describe("the payment webhook recipe", () => {
-  const heading = "A webhook with the provider's id"
-  const createPayment = (cents: number) => Effect.as(Effect.sleep("5 seconds"), `p-${cents}`)
-
-  test("a webhook reaches the order's run once, even if it arrives twice before the run starts", function* () {
-    const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
-    yield* inProcess(live, function* () {
-      yield* receive("p-1", true)
-      yield* receive("p-1", true)
-      yield* pass(10, "1 second")
-    })
-    yield* inProcess(live, function* () {
-      const id = yield* durable.start(Order, 1)
-      yield* pass(30, "1 second")
-      expect((yield* durable.get(Order, id)).state).toBe("Paid")
-      yield* receive("p-1", true)
-      expect(yield* durable.list(Payment)).toMatchObject([{ state: "Delivered" }])
-    })
-  })
-
-  test("a payment's run ends in the `Unclaimed` state when no order is waiting for that payment", function* () {
-    const { live, Order, Payment, receive } = yield* recipe(heading, { createPayment })
-    yield* inProcess(live, function* () {
-      const [paid, unpaid] = [yield* durable.start(Order, 1), yield* durable.start(Order, 2)]
-      yield* pass(10, "1 second")
-      yield* receive("p-1", true)
-      yield* pass(2, "1 second")
-      yield* receive("p-9", true)
-      yield* pass(4, "1 day")
-      yield* receive("p-2", true)
-      yield* pass(4, "1 day")
-      expect((yield* durable.get(Order, paid)).state).toBe("Paid")
-      expect((yield* durable.get(Order, unpaid)).state).toBe("Unpaid")
-      for (const id of ["p-2", "p-9"])
-        expect(yield* durable.get(Payment, id)).toMatchObject({ state: "Unclaimed", payload: true })
-    })
-  })
-})
-
-test("the debounce recipe mails a batch of edits a minute after the last, or ten minutes after the first", function* () {
-  const sent: Array<unknown> = []
-  const mail = (_: string, changes: ReadonlyArray<string>) =>
-    Effect.flatMap(Clock.currentTimeMillis, (now) =>
-      Effect.as(Effect.sleep("40 seconds"), sent.push([now / 1000, changes.join("")]))
-    )
-  const { change, live } = yield* recipe("A debounce", { mail })
-  yield* inProcess(live, function* () {
-    for (const letter of "abcdefghijklmnop") {
-      yield* change("d-1", letter)
-      yield* pass(9, "5 seconds")
-    }
-    yield* pass(30, "5 seconds")
-  })
-  expect(sent).toEqual([
-    [600, "abcdefghijklmn"],
-    [735, "op"]
-  ])
-})
-
-test("the batch recipe saves each key's events once and in order, when it has 100 or after five seconds", function* () {
-  const saved = new Map<string, unknown>()
-  const save = (events: ReadonlyArray<string>, key: string) =>
-    Effect.map(Clock.currentTimeMillis, (now) => void saved.set(key, [now / 1000, events]))
-  const { add, live } = yield* recipe("Batches of events", { save })
-  const events = Array.from({ length: 250 }, (_, index) => `${index}`)
-  yield* inProcess(live, function* () {
-    for (const event of events) yield* add("a", event)
-    yield* pass(2, "1 second")
-    yield* add("b", "other")
-  })
-  yield* inProcess(live, function* () {
-    yield* pass(10, "1 second")
-  })
-  expect([...saved.values()]).toEqual([
-    [0, events.slice(0, 100)],
-    [0, events.slice(100, 200)],
-    [5, events.slice(200)],
-    [7, ["other"]]
-  ])
-})
-
-describe("the recipe for one run for each key", () => {
-  /** Pushes two versions of a site during one build, one of another site, and a third when both are idle. */
-  function* finishedBuilds(edit?: (section: string) => string): Generator<Untyped, Array<string>, Untyped> {
-    const built: Array<string> = []
-    const build = (site: string, version: string) =>
-      Effect.map(Effect.sleep("10 seconds"), () => void built.push(site + version))
-    const { live, push } = yield* recipe("One run for each key", { build }, edit)
-    yield* inProcess(live, function* () {
-      for (const [site, version] of ["a1", "b1", "a2"]) {
-        yield* push(site, version)
-        yield* pass(2, "1 second")
-      }
-      yield* pass(15, "1 second")
-      yield* push("a", "3")
-      yield* pass(15, "1 second")
-    })
-    return built
-  }
-
-  test("a new version replaces only its own site's build", function* () {
-    expect(yield* finishedBuilds()).toEqual(["b1", "a2", "a3"])
-  })
-
-  test("a new version is skipped during a build if `.on` returns `stay()`", function* () {
-    const skip = (section: string) => section.replace(/\.on\(.*/, ".on({ Push: ({ stay }) => stay() })")
-    expect(yield* finishedBuilds(skip)).toEqual(["a1", "b1", "a3"])
-  })
-})
-
 // Covers downtime, a pause and a change of schedule.
 test("the example of per-customer schedules sends each email at the right time", function* () {
   const hours: Array<number> = []
@@ -435,68 +290,6 @@ test("in the per-customer schedule recipe, a schedule works even if created whil
     yield* pass(2, "1 hour")
   })
   expect(mails).toBe(1)
-})
-
-describe("the recipe for approval by email link", () => {
-  function* approval(sending: Effect.Effect<void> = Effect.void): Generator<Untyped, Untyped, Untyped> {
-    const signatures = new Map<string | null, string | null>()
-    const mail = (_: string, link: string) => {
-      const { searchParams } = new URL(link)
-      signatures.set(searchParams.get("id"), searchParams.get("signature"))
-      return sending
-    }
-    return { signatures, ...(yield* recipe("An approval by link", { mail, secret: Redacted.make("secret") })) }
-  }
-
-  test("the first click on a valid link decides the approval, and forged links are rejected", function* () {
-    const { click, Expense, live, signatures } = yield* approval(Effect.sleep("1 second"))
-    yield* inProcess(live, function* () {
-      for (const id of ["a", "b"]) yield* durable.start(Expense, "ada@example.com", { id })
-      yield* pass(2, "100 millis")
-      for (const wrong of ["", "é".repeat(43), signatures.get("b")])
-        expect(yield* click("a", wrong, "rejected")).toBe("forged")
-      const both = ["approved", "rejected"].map((decision) => click("a", signatures.get("a"), decision))
-      const early = yield* Effect.forkChild(Effect.all(both, { concurrency: 2 }))
-      yield* pass(5, "1 second")
-      expect(yield* Fiber.join(early)).toEqual(["approved", "approved"])
-    })
-    yield* inProcess(live, function* () {
-      expect(yield* click("a", signatures.get("a"), "rejected")).toBe("approved")
-      expect(yield* durable.wait(Expense, "a")).toMatchObject({ _tag: "Decided", payload: "approved" })
-    })
-  })
-
-  test("an approval link expires after three days, even if no process was running at the deadline", function* () {
-    const { click, Expense, live, signatures } = yield* approval()
-    yield* inProcess(live, function* () {
-      yield* durable.start(Expense, "ada@example.com", { id: "a" })
-      yield* pass(5, "1 second")
-    })
-    yield* TestClock.adjust("3 days")
-    yield* inProcess(live, function* () {
-      for (const _ of [1, 2]) expect(yield* click("a", signatures.get("a"), "approved")).toBe("expired")
-      expect((yield* durable.wait(Expense, "a"))._tag).toBe("Expired")
-    })
-  })
-})
-
-test("the concurrency limit recipe counts only executing runs, not runs that are waiting or have failed", function* () {
-  const minutes: Array<number> = []
-  const draw = Effect.fn(function* () {
-    const count = minutes.push(Math.floor((yield* Clock.currentTimeMillis) / 60_000))
-    yield* Effect.sleep("1 minute")
-    return count === 1 ? yield* Effect.fail("broken") : "file"
-  })
-  const { Export, live } = yield* recipe("A limit that waiting runs do not use up", { draw })
-  yield* inProcess(live, function* () {
-    const ids = ["a", "b", "c", "d", "e"]
-    for (const id of ids) yield* durable.start(Export, { customer: "Ada" }, { id })
-    yield* pass(40, "5 seconds")
-    expect(minutes).toEqual([0, 0, 1, 1, 2])
-    expect(yield* durable.counts(Export, { state: "Review" })).toMatchObject({ waiting: 4 })
-    yield* Export.signal("e", "Accept")
-    expect((yield* durable.wait(Export, "e"))._tag).toBe("Accepted")
-  })
 })
 
 describe("the recipe for adding a state", () => {
@@ -780,7 +573,7 @@ describe.each([
 })
 
 it("the table of problems links to every recipe", () => {
-  const [table, ...sections] = page.split(/\n###? /)
+  const [table, ...sections] = recipesPage.split(/\n###? /)
   expect(sections.map((section) => section.split("\n")[0]).filter((title) => !table!.includes(`[${title}](#`))).toEqual(
     []
   )

@@ -1,7 +1,7 @@
 /** Checks how the site arranges the manual. `test/examples/manual.system.test.ts` tests the built site. */
 import { describe, expect, it } from "vitest"
-import { allPages, backMatter, chapters } from "../../docs/site/contents.ts"
-import { linksOf, read } from "../../docs/site/repository.ts"
+import { allPages, backMatter, chapters, guide } from "../../docs/site/contents.ts"
+import { findFiles, linksOf, read } from "../../docs/site/repository.ts"
 import { miniSearch, synonyms } from "../../docs/site/search.ts"
 import { foldsToTabs } from "../../docs/site/tabs.ts"
 
@@ -10,13 +10,34 @@ const pagesOf = (title: string) => chapters.find((chapter) => chapter.title === 
 describe("the order of pages", () => {
   it("the README gives every guide and production page its place, with Effect second", () => {
     const listed = linksOf("README.md", "## Documentation")
-    expect([...pagesOf("Guide"), ...pagesOf("Production")].filter((page) => !listed.includes(page))).toEqual([])
-    expect(pagesOf("Guide")[1]).toBe("docs/guide/effect.md")
+    expect(findFiles("docs/{guide,production}/*.md").filter((page) => !listed.includes(page))).toEqual([])
+    expect(pagesOf("Read first")[1]).toBe("docs/guide/effect.md")
   })
 
-  it("the first link under each guide page's 'Next' leads to the next page in the sidebar", () => {
-    const guide = pagesOf("Guide")
-    expect(guide.slice(0, -1).map((page) => linksOf(page, "## Next")[0])).toEqual(guide.slice(1))
+  it("the sidebar begins with the guide's two parts, and has every page once", () => {
+    expect(chapters.slice(0, 2).map(({ title }) => title)).toEqual(["Read first", "When you need it"])
+    expect([...allPages].sort()).toEqual(findFiles("README.md", "{docs,examples}/**/*.md"))
+  })
+
+  it.each(guide)(
+    "the first link under a page's 'Next' leads to the next page in the sidebar (part: $title)",
+    ({ pages }) => {
+      expect(pages.slice(0, -1).map((page) => linksOf(page, "## Next")[0])).toEqual(pages.slice(1))
+    }
+  )
+
+  it("someone with async functions has about 8,000 words to read first, counting code and diagrams", () => {
+    const optional = ["docs/guide/effect.md", "docs/guide/sagas.md"]
+    const text = pagesOf("Read first")
+      .filter((page) => !optional.includes(page))
+      .map((page) => read(page).replace(/^<details>.*?^<\/details>/gms, ""))
+    expect(text.join("").match(/\S+/g)!.length).toBeLessThan(8000)
+  })
+
+  it.each(findFiles("docs/guide/*.md"))("a guide page's Effect version follows everything else (page: %s)", (page) => {
+    const [, links] = read(page).split("\n## Next\n")
+    expect(read(page).split("<details>").length).toBe(links!.split("<details>").length)
+    expect(links!.replace(/^<details>.*?^<\/details>|^- .*?$/gms, "").trim()).toBe("")
   })
 
   it("the search ranks the appendix and the contributors' pages below the examples", () => {
@@ -45,6 +66,10 @@ describe("turning folds into tabs", () => {
       expect(linesOf(converted)).toEqual(linesOf(read(page)))
     }
   )
+
+  it.each(findFiles("docs/guide/*.md"))("no code is left below a guide page's last links (page: %s)", (page) => {
+    expect(foldsToTabs(read(page)).split("\n## Next\n")[1]).not.toContain("```")
+  })
 
   it("a file that both versions share stays outside the tabs", () => {
     const converted = foldsToTabs(read("docs/guide/retries.md"))

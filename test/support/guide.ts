@@ -46,7 +46,7 @@ export const programs = globSync(
   .flatMap(programsOf)
 
 /** Writes a program's files to a new temporary folder, which links to the repository's `node_modules`. */
-export const paste = ({ files }: Program): string => {
+export const paste = ({ files }: Pick<Program, "files">): string => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "sluice-guide-")))
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "dir")
   writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }))

@@ -14,21 +14,27 @@ class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .exit("Cancelled", z.string(), { rollback: true })
   .start("Reserve") {}
 
-const call = async (action: string) => {
+// A real request would pass `signal` on to `fetch`.
+const call = async (action: string, signal?: AbortSignal) => {
+  signal?.throwIfAborted()
   console.log(action)
   await new Promise((resolve) => setTimeout(resolve, 250))
 }
 
 export const workflow = Order.implement({
-  Reserve: Order.task("Reserve", async ({ payload, to }) => {
-    await call(`Reserve the ${payload.item}`)
+  Reserve: Order.task("Reserve", async ({ abortSignal, payload, to }) => {
+    await call(`Reserve the ${payload.item}`, abortSignal)
     return to.Charge(payload)
-  }).undo(({ input }) => call(`Release the ${input.item}`)),
+  })
+    .timeout("10 seconds")
+    .undo(({ input }) => call(`Release the ${input.item}`)),
 
-  Charge: Order.task("Charge", async ({ payload, to }) => {
-    await call(`Charge ${payload.cents} cents`)
+  Charge: Order.task("Charge", async ({ abortSignal, payload, to }) => {
+    await call(`Charge ${payload.cents} cents`, abortSignal)
     return to.Ship(payload)
-  }).undo(({ input }) => call(`Refund ${input.cents} cents`)),
+  })
+    .timeout("10 seconds")
+    .undo(({ input }) => call(`Refund ${input.cents} cents`)),
 
   Ship: ({ payload, to }) =>
     payload.item === "piano" ? to.Cancelled("too heavy") : to.Shipped()

@@ -1,5 +1,5 @@
 import { defineConfig, type Plugin } from "vitepress"
-import { backMatter, chapters } from "../contents.ts"
+import { backMatter, chapters, guide } from "../contents.ts"
 import { read, siteFileOf, titleOf } from "../repository.ts"
 import { miniSearch, searchableText } from "../search.ts"
 import { slugify } from "../slugify.ts"
@@ -61,7 +61,7 @@ export default defineConfig({
     sidebar: [...chapters, ...backMatter].map(({ pages, title }) => ({
       text: title,
       items: pages.map((page) => ({ text: titleOf(page), link: `/${siteFileOf(page)}` })),
-      collapsed: title !== "Guide"
+      collapsed: !guide.some((part) => part.title === title)
     }))
   }
 })

@@ -66,11 +66,14 @@ type IfUndoable<Branch, Then> =
  * import { Schema } from "effect"
  * import { Join, Workflow } from "sluice"
  *
- * declare const hold: (item: string, key: string) => Promise<string>
+ * declare const hold: (item: string, key: string, signal: AbortSignal) => Promise<string>
  * declare const release: (key: string) => Promise<void>
  *
- * const reserve = Workflow.activity((item: string, { run }) => hold(item, run.idempotencyKey), Schema.String)
- *   .policy((work) => work.retry({ times: 3, delay: "1 second" }))
+ * const reserve = Workflow.activity(
+ *   (item: string, { abortSignal, run }) => hold(item, run.idempotencyKey, abortSignal),
+ *   Schema.String
+ * )
+ *   .policy((work) => work.timeout("10 seconds").retry({ times: 3, delay: "1 second" })) // the delay doubles
  *   .undo(({ run }) => release(run.workKey))
  *
  * class Order extends Workflow.durable("Order", { timeout: "7 days" })
