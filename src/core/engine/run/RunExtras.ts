@@ -17,4 +17,6 @@ export interface RunExtras {
   unclaimed?: Map<{ stop(): Effect.Effect<void, never, unknown> }, Frame | undefined>
   /** The visit of the last warning about an overdue function. We warn once per visit, even if a thousand items hang. */
   lastWarnedSeq?: number
+  /** What `Workflow.now` shows while a phase's date function is called before its state begins. */
+  assumedTime?: number | undefined
 }

@@ -9,6 +9,7 @@
  * This class also records which of the run's children have steps that can no longer be undone.
  */
 import { Effect } from "effect"
+import { waitDeadlineName } from "../../../core/engine/storedNames.ts"
 import { startLayer } from "../../journal/checkpointData.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
 import { readLastFinalVisit } from "../../records/entries.ts"
@@ -64,7 +65,18 @@ export class FinalStates {
   get overdueSteps(): Effect.Effect<FinalizedSteps> | undefined {
     const { firstUndoableSeq, host, loaded, seq } = this.owned
     const wasLoadedAtFinal = seq === loaded.visit.seq && host.code.machine.nodes.get(loaded.visit.place)!.isFinal
-    return wasLoadedAtFinal && firstUndoableSeq < seq ? this.readSteps(seq, !this.hasEntered) : undefined
+    const isOverdue = wasLoadedAtFinal && firstUndoableSeq < seq && !this.hasBegunForPhaseDeadline
+    return isOverdue ? this.readSteps(seq, !this.hasEntered) : undefined
+  }
+
+  /**
+   * A wait starts during its delay in order to handle a phase's deadline. If that handler is retried, the checkpoint
+   * shows an attempt instead of the delay, but the run has still not entered the state.
+   */
+  private get hasBegunForPhaseDeadline(): boolean {
+    const { run, visit } = this.owned
+    const { firstCall } = visit.loaded
+    return run.node.phaseTimers.has(waitDeadlineName) && firstCall !== undefined && firstCall.signal === undefined
   }
 
   /**
