@@ -10,17 +10,20 @@ interface Property<A> {
   readonly seed: number
   /** The number of cases if `SLUICE_CASES` is not set. */
   readonly usual: number
+  /** The fraction of that number to run, if a case is costly. Default: 1. */
+  readonly share?: number
   readonly cases: fc.Arbitrary<A>
   /** Returns the differences from the prediction, which are empty if the property holds. */
   readonly compare: (given: A) => Promise<ReadonlyArray<string>>
   readonly describe: (given: A) => string
 }
 
-export const check = async <A>({ cases, compare, describe, seed, usual }: Property<A>): Promise<void> => {
-  const count = numberOf("SLUICE_CASES") ?? usual
+export const check = async <A>({ cases, compare, describe, seed, share = 1, usual }: Property<A>): Promise<void> => {
+  const requested = numberOf("SLUICE_CASES") ?? usual
+  const count = Math.ceil(requested * share)
   const property = fc.asyncProperty(cases, async (given) => (await compare(given)).length === 0)
   const { counterexample, failed, numRuns, numSkips } = await fc.check(property, { numRuns: count, seed })
-  const repeating = `SLUICE_SEED=${seed} SLUICE_CASES=${count} npx vitest run test/core/property`
+  const repeating = `SLUICE_SEED=${seed} SLUICE_CASES=${requested} npx vitest run test/core/property`
   console.log(`${numRuns} random workflows, ${numSkips} ambiguous ones left out; to repeat them: ${repeating}`)
   if (counterexample !== null) {
     const [smallest] = counterexample

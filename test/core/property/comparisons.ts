@@ -16,8 +16,13 @@ export const compare = async (scenario: Scenario): Promise<ReadonlyArray<string>
   // A run's handle buffers a limited number of events, so longer runs need an observer to capture them all.
   const watched = predicted.told > keptEvents ? { ...scenario, observed: true } : scenario
   const observed = await Effect.runPromise(Effect.provide(observe(watched), patientClock))
-  // A failure in a child workflow reports a location in the child, which the interpreter does not predict.
-  return differences(predicted, scenario.calls ? { ...observed, failedIn: predicted.failedIn } : observed)
+  return differences(predicted, {
+    ...observed,
+    // A failure in a child workflow reports a location in the child, which the interpreter does not predict.
+    ...(scenario.calls && { failedIn: predicted.failedIn }),
+    // Only a handle shows the store of a run that has ended.
+    ...(!scenario.forked && { store: predicted.store })
+  })
 }
 
 /** A scenario, and a repeating pattern that says at which crash points its process dies. */

@@ -4,7 +4,7 @@ import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { type DiesAt, keepUp } from "../../support/processes.ts"
-import { called, makeWorkflow } from "./machine.ts"
+import { called, makeWorkflow, type WithStore } from "./machine.ts"
 import { endOfTime, runId, type Scenario } from "./model.ts"
 import { type Observation, showEvent } from "./observation.ts"
 import { describeExit, Recorder } from "./recorder.ts"
@@ -15,10 +15,11 @@ interface Untyped {
   client(definition: unknown): Layer.Layer<never, never, Durable.Journal>
   start(definition: unknown, input: unknown, options: object): Effect.Effect<string>
   cancel(definition: unknown, id: string): Effect.Effect<void, unknown>
+  get(definition: unknown, id: string): Effect.Effect<WithStore>
   wait(definition: unknown, id: string): Effect.Effect<unknown, unknown>
 }
 
-const { cancel, client, layer, start, wait } = Durable as unknown as Untyped
+const { cancel, client, get, layer, start, wait } = Durable as unknown as Untyped
 
 /** Infinite retention, so that no run is deleted and no cleanup is scheduled. */
 const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
@@ -52,7 +53,7 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
         }
         yield* Effect.sleep(2 * endOfTime)
         const ended = yield* Effect.forkChild(wait(definition, runId), { startImmediately: true })
-        return ended.pollUnsafe()
+        return { exit: ended.pollUnsafe(), ...(yield* get(definition, runId)).store }
       })
       const fiber = yield* Effect.delay(run, begin).pipe(
         Effect.scoped,
@@ -61,12 +62,12 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
         Effect.forkDetach({ startImmediately: true })
       )
       yield* clock.adjust(3 * endOfTime)
-      const exit = yield* Fiber.join(fiber)
+      const { calls, exit } = yield* Fiber.join(fiber)
       const [kept] = memory.runs.values()
       const outcome = exit === undefined ? `is ${kept!.standing.status}` : describeExit(exit)
       const events = kept!.visits.map(({ payload, place }) =>
         showEvent("StateEntered", place, { payload: JSON.parse(payload) })
       )
-      return { ...recorder.observation(outcome, "", []), endedAt: kept!.standing.since - begin, events }
+      return { ...recorder.observation(outcome, "", [], calls), endedAt: kept!.standing.since - begin, events }
     })
   )

@@ -13,6 +13,8 @@ export interface Observation {
   readonly trace: ReadonlyArray<string>
   /** The replies that the senders of requests received, with their times. */
   readonly answers: ReadonlyArray<string>
+  /** The calls of signal and timer handlers whose changes are in the store when the run has ended, sorted. */
+  readonly store: ReadonlyArray<string>
   /** Leaked fibers, sleeps and spans, and inconsistencies in the events. Always expected to be empty. */
   readonly leftBehind: ReadonlyArray<string>
 }
@@ -56,7 +58,7 @@ export class Trace {
 
 /** The first lines in which two observations differ: `-` is predicted, `+` is observed. */
 export const differences = (predicted: Observation, observed: Observation): ReadonlyArray<string> =>
-  (["outcome", "endedAt", "failedIn", "events", "trace", "answers", "leftBehind"] as const).flatMap((part) => {
+  (["outcome", "endedAt", "failedIn", "events", "trace", "answers", "store", "leftBehind"] as const).flatMap((part) => {
     const [was, is] = [lines(predicted[part]), lines(observed[part])]
     if (show(was) === show(is)) return []
     const [missing, added] = [without(was, is), without(is, was)]

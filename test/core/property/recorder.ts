@@ -68,9 +68,15 @@ export class Recorder {
     else this.events.push(`${time - begin} ${text}`)
   }
 
-  observation(outcome: string, failedIn: string, leftBehind: ReadonlyArray<string>): Observation {
+  observation(
+    outcome: string,
+    failedIn: string,
+    leftBehind: ReadonlyArray<string>,
+    calls: ReadonlyArray<string> = []
+  ): Observation {
     const { answers, endedAt, events, trace } = this
-    return { outcome, endedAt, failedIn, events, trace: trace.sorted(), answers: answers.sorted(), leftBehind }
+    const store = calls.toSorted()
+    return { outcome, endedAt, failedIn, events, trace: trace.sorted(), answers: answers.sorted(), store, leftBehind }
   }
 }
 

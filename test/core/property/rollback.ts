@@ -32,6 +32,8 @@ export class Rollback {
   private readonly limit: number | undefined
   private readonly kinds: ReadonlyArray<string> | undefined
   private spared: { readonly kept: number; readonly why: Result; readonly at: number } | undefined
+  /** How many of the steps can no longer be undone. */
+  private finalCount = 0
   /** The cause of the first rollback in which a compensation failed. */
   reason: Result | undefined
 
@@ -51,6 +53,10 @@ export class Rollback {
 
   complete(step: Completed): void {
     this.steps.push(step)
+  }
+
+  makeFinal(): void {
+    this.finalCount = this.size
   }
 
   /** Returns a function that counts how many of the present steps are left, because a catch may undo spared ones. */
@@ -113,8 +119,9 @@ export class Rollback {
     return this.kinds === undefined || this.kinds.includes(kindOf(why))
   }
 
-  /** Undoes the steps after the first `kept` in reverse order, within `compensationTimeout`. Returns the end time. */
-  unwind(kept: number, why: Result, start: number): number {
+  /** Undoes the steps after the first `from` in reverse order, within `compensationTimeout`. Returns the end time. */
+  unwind(from: number, why: Result, start: number): number {
+    const kept = Math.max(from, this.finalCount)
     if (this.steps.length <= kept) return start
     const { limit, timeline } = this
     const up = limit === undefined ? Number.POSITIVE_INFINITY : timeline.due(start, start + limit)
