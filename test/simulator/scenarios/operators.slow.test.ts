@@ -137,3 +137,44 @@ itHoldsOnceSettled({
     forward: "retry"
   }
 })
+
+itHoldsOnceSettled({
+  "a new child undoes no step that its retried predecessor has made permanent": {
+    steps: [
+      {
+        id: "S1",
+        kind: "forEach",
+        child: {
+          steps: [
+            { id: "S1a", undo: true, back: "S1a" },
+            { id: "S1b", child: { steps: [{ id: "S1bb", kind: "once", undo: true }], inMemory: true }, final: true }
+          ]
+        }
+      }
+    ],
+    faults: [{ step: "S1" }],
+    acts: [{ act: "retryChild" }]
+  },
+  "a timeout undoes no call that a retried predecessor has ended in a final exit": {
+    steps: [
+      {
+        id: "S1",
+        child: {
+          steps: [
+            {
+              id: "S1a",
+              kind: "split",
+              child: {
+                steps: [{ id: "S1aa", undo: true, unfinished: true, refused: true, sharedRate: true }],
+                finalExit: true
+              },
+              back: "S1a"
+            }
+          ]
+        },
+        timeout: "all"
+      }
+    ],
+    acts: [{ act: "retryChild", down: 100000 }]
+  }
+})
