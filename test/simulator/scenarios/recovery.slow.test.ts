@@ -167,3 +167,32 @@ it("a process drops a pending journal write once it no longer owns the run", asy
   }
   expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
 })
+
+itHoldsOnceSettled({
+  "a process does not begin a child that it claimed before it was cut off for longer than its lease": {
+    steps: [
+      {
+        id: "S0",
+        child: {
+          steps: [
+            { id: "S0a", retry: "long", catch: "next" },
+            { id: "S0b", child: { steps: [{ id: "S0bb" }] } }
+          ]
+        }
+      }
+    ],
+    lag: 5,
+    twoWorkers: true,
+    faults: [
+      { step: "S0", times: 2 },
+      { step: "S0", how: "after", times: 99 }
+    ],
+    events: [
+      { act: "cutOff", step: "S0", on: "written", after: 8000 },
+      { act: "tip", step: "S0", after: 500 },
+      { act: "retryNow", step: "S0", on: "pay" }
+    ],
+    slowReads: 7,
+    forward: "cancel"
+  }
+})
