@@ -22,6 +22,8 @@ const orderWith = (bank: Bank, work: Work, grace: Duration.Input = "30 seconds")
   return { attempts, live }
 }
 
+const leftWork = expect.stringMatching(/^Run 'o' .* is left to the next process, although an Effect of state 'Charge'/)
+
 const cleanUps: Record<string, (cleanUp: Effect.Effect<void>) => Work> = {
   "a finalizer": (cleanUp) => Effect.ensuring(Effect.never, cleanUp),
   "a finalizer of the step's scope": (cleanUp) =>
@@ -54,7 +56,8 @@ describe.each(Object.entries(cleanUps))("a shutdown during %s", (_, withCleanUp)
         const { attempts, live } = orderWith(bank, withCleanUp(Effect.sleep("10 seconds")), grace)
         yield* Durable.start(Order, "ada", { id: "o" })
         expect(yield* secondsUntilHandover(live, memory)).toSatisfy((seconds) => seconds >= 9 && seconds < 11)
-        expect(warnings).toEqual([expect.stringContaining("cannot stop yet: run 'o'")])
+        const cutOff = grace === 0 ? [] : [leftWork]
+        expect(warnings).toEqual([...cutOff, expect.stringContaining("cannot stop yet: run 'o'")])
 
         yield* boot(live)
         expect(yield* orderAfter("2 minutes")).toMatchObject({ status: "done" })
@@ -68,6 +71,7 @@ describe.each(Object.entries(cleanUps))("a shutdown during %s", (_, withCleanUp)
       yield* Durable.start(Order, "ada", { id: "o" })
       expect(yield* secondsUntilHandover(live, memory)).toBeCloseTo(30, 0)
       expect(warnings.at(-1)).toContain("Run 'o' of workflow 'Order' is left to the next process")
+      expect(warnings.at(-1)).toContain("has not ended")
     })
   )
 })
@@ -132,8 +136,8 @@ it.live("after a shutdown, an undo waits for the grace, and the step stays in `t
     expect(yield* orderAfter("1 minute")).toMatchObject({ status: "cancelled" })
     expect(bank.timesOf("refund")[0]! - attempts[0]!.at).toBeGreaterThan(30_000)
     expect(yield* Durable.toUndo(Order, "o")).toHaveLength(1)
-    expect(warnings).toEqual([expect.stringContaining(`Check the work '${attempts[0]!.key}'`)])
-    expect(warnings[0]).not.toContain("Promise")
+    expect(warnings).toEqual([leftWork, expect.stringContaining(`Check the work '${attempts[0]!.key}'`)])
+    expect(warnings.join()).not.toContain("Promise")
   })
 )
 
