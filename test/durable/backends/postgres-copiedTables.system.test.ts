@@ -112,6 +112,21 @@ describe("an error advises no upgrade if", () => {
     })
   )
 
+  it.live("row-level security hides the rows, which it names before it advises dropping anything", () =>
+    Effect.gen(function* () {
+      const { client, prefix, schema } = yield* filled
+      yield* client.unsafe("create role guarded login")
+      yield* client.unsafe(`grant usage on schema ${quoteIdentifier(schema)} to guarded`)
+      yield* client.unsafe(
+        `grant select, insert, update, delete on all tables in schema ${quoteIdentifier(schema)} to guarded`
+      )
+      yield* client.unsafe(`alter table ${prefix}migration enable row level security`)
+      const reason = yield* reasonOf(openIn(server().url.replace("//postgres", "//guarded"), { schema }))
+      expect(reason).toMatch(/row-level security.*drop/)
+      expect(reason).not.toContain("upgrade")
+    })
+  )
+
   it.live("a table was dropped", () =>
     Effect.gen(function* () {
       const { client, journal, prefix } = yield* filled
