@@ -7,7 +7,7 @@ import { Array, Predicate, Record, Schema, type SchemaAST, SchemaRepresentation 
 import { withChanges } from "../../core/base/withChanges.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { astOf } from "./astOf.ts"
-import type { PublishedFormat } from "./PublishedFormat.ts"
+import { currentFormat, type PublishedFormat } from "./PublishedFormat.ts"
 import { makeStoredForm } from "./storedForm.ts"
 
 /**
@@ -49,6 +49,10 @@ export const describeSchema = (
   const { constants, isApproximate, write } = writeSchemas([{ schema, format }], false)
   return { text: [...constants, write(schema, format)].join("\n"), isApproximate }
 }
+
+/** Whether all that is known of a schema is that it rejects some JSON, as when its library provides no JSON Schema. */
+export const isUndescribed = (schema: PayloadSchema): boolean =>
+  writeSchemas([{ schema, format: currentFormat }], false).write(schema, currentFormat) === "Schema.Json.check(own)"
 
 export const writeSchemas = (
   schemas: ReadonlyArray<{ readonly schema: PayloadSchema; readonly format: PublishedFormat }>,

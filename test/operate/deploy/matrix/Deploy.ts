@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
-import { type Duration, Effect, Layer, Logger, type Scope } from "effect"
+import { type DateTime, type Duration, Effect, Layer, Logger, type Scope } from "effect"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { expect, onTestFinished } from "vitest"
@@ -43,7 +43,7 @@ export class Release {
   }
 
   /** Executes runs until none is due, which also works in real time. */
-  workUntilIdle(): Effect.Effect<unknown, unknown, Durable.Journal> {
+  workUntilIdle(): Effect.Effect<DateTime.Utc | undefined, unknown, Durable.Journal> {
     return Durable.work(this.workers(), { timeout: "5 minutes" })
   }
 
@@ -63,8 +63,12 @@ export class Release {
     return this.asClient(Durable.cancel(this.module.Order, id))
   }
 
+  get(id: string) {
+    return this.asClient(Durable.get(this.module.Order, id))
+  }
+
   statusOf(id: string): Effect.Effect<string, never, Durable.Journal> {
-    return this.asClient(Durable.get(this.module.Order, id)).pipe(
+    return this.get(id).pipe(
       Effect.map(({ status }) => status),
       Effect.catchCause(() => Effect.succeed("unreadable"))
     )

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
 import { describe, expect, it, vi } from "vitest"
 import { withoutPlaceholders } from "../../../../src/operate/deploy/schemaCode.ts"
+import { deployApplication } from "./applicationDeploys.ts"
 import { Deploy, type Outcome, verdictOf } from "./Deploy.ts"
 import { approve, deployGraphs, prepareGraphs, type Shop, task } from "./graphDeploys.ts"
 import { toCase } from "./schemaChanges.ts"
@@ -171,6 +172,20 @@ describe("transitions", () => {
     })
     expect([statuses, (await deploy.check()).code]).toEqual([["done", "done"], 0])
   })
+})
+
+describe("whole applications", () => {
+  it.each([
+    "phase | copies with a dated reminder and then a deadline, to a phase",
+    "phase | copies with a deadline and then a reminder after a day, to a phase",
+    "phase | copies with the deadline first, to a phase with the signal first",
+    "phase | both dates beside each other move",
+    "phase | a grace period: the reminder takes the deadline's date",
+    "phase | rename a phase",
+    "phase | two providers in a phase that can start again trade places",
+    "booking | a new store key without an initial value is set and read late",
+    "expense | the manager's wait becomes an automatic approval"
+  ])("%s", async (name) => expectHarmlessAndPassed(await deployApplication(name)))
 })
 
 describe("published files", () => {
