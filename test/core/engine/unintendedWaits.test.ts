@@ -74,23 +74,19 @@ describe("a retry whose delay doubles", () => {
   )
 })
 
-const places = {
-  "a wait's deadline": (Job: Job, limit: number) =>
-    Job.implement({ Work: Job.wait("Work", {}).after(() => limit, done) }),
-  "a timer": (Job: Job, limit: number) =>
-    Job.implement({ Work: hanging(Job).after(() => Duration.millis(limit), done) }),
-  "a timeout": (Job: Job, limit: number) => Job.implement({ Work: hanging(Job).timeout(() => limit) }),
-  "`stay.after`": (Job: Job, limit: number) =>
-    Job.implement({ Work: hanging(Job).after(1, ({ stay }) => stay.after(limit)) }),
-  "a delayed transition": (Job: Job, limit: number) => Job.implement({ Work: ({ to }) => to.Done.after(limit) }),
-  "a delayed transition of an async handler": (Job: Job, limit: number) =>
+const places: Record<string, (Job: Job, limit: number) => Workflow.Workflow<Job, unknown, never>> = {
+  "a wait's deadline": (Job, limit) => Job.implement({ Work: Job.wait("Work", {}).after(() => limit, done) }),
+  "a timer": (Job, limit) => Job.implement({ Work: hanging(Job).after(() => Duration.millis(limit), done) }),
+  "a timeout": (Job, limit) => Job.implement({ Work: hanging(Job).timeout(() => limit) }),
+  "`stay.after`": (Job, limit) => Job.implement({ Work: hanging(Job).after(1, ({ stay }) => stay.after(limit)) }),
+  "a delayed transition": (Job, limit) => Job.implement({ Work: ({ to }) => to.Done.after(limit) }),
+  "a delayed transition of an async handler": (Job, limit) =>
     Job.implement({ Work: async ({ to }) => to.Done.after(await Promise.resolve(limit)) }),
-  "`within`": (Job: Job, limit: number) =>
+  "`within`": (Job, limit) =>
     Job.implement({
       Work: Job.split("Work", { only: () => Effect.never }).join(Join.allSettled({ within: () => limit }), done)
     }),
-  "a retry's delay": (Job: Job, limit: number) =>
-    Job.implement({ Work: failing(Job).retry({ times: 1, delay: () => limit }) })
+  "a retry's delay": (Job, limit) => Job.implement({ Work: failing(Job).retry({ times: 1, delay: () => limit }) })
 }
 
 describe.each(Object.entries(places))("%s", (_, implement) => {

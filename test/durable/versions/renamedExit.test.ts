@@ -25,6 +25,7 @@ it.live.each([1, 2])(
         Charge: Old.task("Charge", ({ run, to }) => Effect.as(bank.pay("ada", run), to.Aborted())).undo(bank.refund)
       })
       const next = New.implement({ Charge: New.task("Charge", ({ to }) => to.Dropped()).undo(bank.refund) })
+      // @ts-expect-error The compiler cannot compare versions that come from a parameter.
       const migrations = version === 1 ? [] : [Durable.migrate(Old, New, {})]
       const later = Effect.delay(Durable.get(Old, "s"), "20 minutes")
       yield* Effect.gen(function* () {

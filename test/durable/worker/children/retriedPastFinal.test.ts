@@ -257,6 +257,7 @@ describe("if a deploy comes between the two retries", () => {
   it.live("a migration converts the payload and the store, and the step keeps its key", () =>
     play(function* ({ bank, warnings }) {
       const Next = defineSale(2)
+      // @ts-expect-error The compiler cannot compare versions that come from a parameter.
       const migration = Durable.migrate(Sale, Next, {
         states: { Ship: ({ payload, to }) => to.Ship(payload.toUpperCase()) },
         cells: { log: ({ value }) => value.map((line) => line.toUpperCase()) }
