@@ -22,6 +22,22 @@ class Order extends Workflow.define("Order")
   .fallback(["Cancelled"])
   .start("Pack") {}
 
+// A signal that is dropped in its turn has the types of any other, in both forms of declaration.
+class Call extends Workflow.define("Call")
+  .signal("Bye", Schema.String, { early: "dropInTurn" })
+  .signals({ Who: { reply: Schema.Int, early: "dropInTurn" } })
+  .state("Talking", Schema.Void, ["Ended"])
+  .exit("Ended", Schema.String)
+  .start("Talking") {}
+
+Call.wait("Talking", {
+  Bye: ({ signal, to }) => {
+    expectType<string>(signal)
+    return to.Ended(signal)
+  },
+  Who: ({ stay }) => stay(1)
+})
+
 // A signal handler receives both the state's payload and the signal's. It can stay in the state or leave it.
 const Pack = Order.task("Pack", ({ payload, to }) => Effect.map(pack(payload), to.Sent))
   .on({

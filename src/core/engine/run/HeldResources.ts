@@ -7,7 +7,7 @@
  */
 import { Cause, Context, Effect, Exit, Function, Scope } from "effect"
 import type { AnyEffect, HoldEnds } from "../../graph/HandlerSpec.ts"
-import type { AnyExit, AnyFiber } from "../effectInternals.ts"
+import { type AnyExit, type AnyFiber, isUnused } from "../effectInternals.ts"
 
 /** What finalizers get if their work succeeded but does not count, so that a transaction does not commit. */
 const discarded: AnyExit = /* @__PURE__ */ Exit.interrupt()
@@ -40,6 +40,10 @@ export class HeldResources {
     if (this.current === undefined) return work
     this.open.push(this.current)
     return Effect.tap(Scope.provide(work, this.current.scope), () => this.withDefects(Exit.void))
+  }
+
+  hasFinalizersBefore(target: Target): boolean {
+    return this.open.some(({ endsAt, scope }) => endsAt.has(target.name) && !isUnused(scope))
   }
 
   /** Ends the holds that don't continue in `target`. If a finalizer dies, the older holds are left to the rollback. */

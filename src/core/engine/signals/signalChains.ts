@@ -1,0 +1,27 @@
+/**
+ * Keeps a chain of signals from overflowing the stack. A signal resumes its run on the sender's stack, and that run's
+ * handler may signal the next run. Replies return along such a chain in the same way.
+ */
+import { Fiber } from "effect"
+import { getDispatcher } from "../effectInternals.ts"
+
+/** How many signals and replies are resuming a fiber on the current stack. */
+let depth = 0
+
+/** Shorter chains stay synchronous, as tests with fake timers may expect. Realistic handlers overflow at about 230. */
+const maxDepth = 128
+
+/** Calls `wakeUp` now, or from the scheduler if the chain is too long already. */
+export const wakeInChain = (wakeUp: () => void): void => {
+  const sender = depth > maxDepth ? Fiber.getCurrent() : undefined
+  if (sender !== undefined) {
+    getDispatcher(sender).scheduleTask(() => wakeInChain(wakeUp), 0)
+    return
+  }
+  depth++
+  try {
+    wakeUp()
+  } finally {
+    depth--
+  }
+}

@@ -1,0 +1,70 @@
+/** Runs that signal each other from their handlers must not overflow the stack, however long the chain is. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+
+class Link extends Workflow.define("Link")
+  .signals({ Token: {}, Count: { reply: Schema.Int } })
+  .state("Idle", Schema.Int, ["Done"])
+  .exit("Done")
+  .start("Idle") {}
+
+const waiting = Link.task("Idle", () => Effect.never)
+
+type Pass = (index: number) => Effect.Effect<unknown>
+
+const links = {
+  waits: (pass: Pass) => Link.wait("Idle", { Token: ({ payload, to }) => Effect.as(pass(payload), to.Done()) }),
+  "waits with a deadline": (pass: Pass) => links.waits(pass).after("1 hour", ({ to }) => to.Done()),
+  "`.on` handlers": (pass: Pass) => waiting.on({ Token: ({ payload, to }) => Effect.as(pass(payload), to.Done()) }),
+  branches: (pass: Pass) =>
+    Link.split("Idle", { token: Workflow.signal("Token") }).join(Join.all, ({ payload, to }) =>
+      Effect.as(pass(payload), to.Done())
+    )
+}
+
+const forkAll = (link: Pick<ReturnType<typeof Link.implement>, "fork">, length: number) =>
+  Effect.tap(
+    Effect.forEach(Array(length).keys(), (index) => link.fork(index, { id: String(index), telemetry: false })),
+    Effect.yieldNow
+  )
+
+describe.each(Object.entries(links))("a chain of %s", (_, makeIdle) => {
+  const startChain = Effect.fnUntraced(function* (length: number) {
+    const passed: Array<number> = []
+    const pass: Pass = (index) =>
+      Effect.suspend(() =>
+        passed.push(index) < length ? Effect.orDie(link.signal(String(index + 1), "Token")) : Effect.void
+      )
+    const link = Link.implement({ Idle: makeIdle(pass) })
+    const runs = yield* forkAll(link, length)
+    yield* link.signal("0", "Token")
+    return { passed, runs }
+  })
+
+  it.live("passes a token through 1,500 runs", () =>
+    Effect.gen(function* () {
+      const { passed, runs } = yield* startChain(1500)
+      yield* Fiber.joinAll(runs.map(({ fiber }) => fiber))
+      expect(passed).toEqual([...Array(1500).keys()])
+    })
+  )
+
+  it.live("passes a token through 128 runs before `signal` returns", () =>
+    Effect.map(startChain(128), ({ passed }) => expect(passed).toHaveLength(128))
+  )
+})
+
+it.live("the replies return along a chain of 1,500 requests", () =>
+  Effect.gen(function* () {
+    const countFrom = (index: number): Effect.Effect<number> =>
+      index < 1500 ? Effect.orDie(link.signal(String(index), "Count")) : Effect.succeed(0)
+    const link = Link.implement({
+      Idle: Link.wait("Idle", {
+        Count: ({ payload, to }) => Effect.map(countFrom(payload + 1), (count) => to.Done().reply(count + 1))
+      })
+    })
+    yield* forkAll(link, 1500)
+    expect(yield* countFrom(0)).toBe(1500)
+  })
+)

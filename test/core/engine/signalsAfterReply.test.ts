@@ -1,0 +1,99 @@
+/** A signal that is dropped if it is early is judged by the state in which it arrives, unless that state has replied. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { NotWaiting, Workflow } from "sluice"
+
+class Session extends Workflow.define("Session")
+  .signals({ Login: { reply: Schema.String }, Who: { reply: Schema.String }, Knock: {}, Logout: { early: "drop" } })
+  .state("Anonymous", Schema.Void, ["Known"])
+  .state("Known", Schema.Void, ["Closed"])
+  .exit("Closed")
+  .start("Anonymous") {}
+
+const Known = Session.wait("Known", { Who: ({ stay }) => stay("Ada"), Logout: ({ to }) => to.Closed() })
+const Anonymous = Session.wait("Anonymous", { Login: async ({ to }) => to.Known().reply("welcome") })
+const idle = Session.task("Anonymous", () => Effect.never)
+
+const replying = {
+  "a plain handler": Session.wait("Anonymous", { Login: ({ to }) => to.Known().reply("welcome") }),
+  "an async handler": Anonymous,
+  "an async handler with `abortSignal`": Session.wait("Anonymous", {
+    Login: async ({ abortSignal, to }) => to.Known().reply(abortSignal.aborted ? "late" : "welcome")
+  }),
+  "a handler with a retry": Anonymous.timeout("1 hour").retry({ times: 1 }),
+  "an async `.on` handler": idle.on({ Login: async ({ to }) => to.Known().reply("welcome") })
+}
+
+const targets = {
+  "a wait": Known,
+  "a wait for new signals": Session.wait(
+    "Known",
+    { Who: ({ stay }) => stay("Ada"), Logout: ({ to }) => to.Closed() },
+    { early: "drop" }
+  ),
+  "a task with `.on`": Session.task("Known", () => Effect.never).on({
+    Who: ({ stay }) => stay("Ada"),
+    Logout: ({ to }) => to.Closed()
+  })
+}
+
+describe.each(Object.entries(replying))("after the reply of %s", (_, Anonymous) => {
+  it.live.each(Object.entries(targets))("%s gets the sender's next request", ([, Known]) =>
+    Effect.gen(function* () {
+      const run = yield* Session.implement({ Anonymous, Known }).fork()
+      expect([yield* run.signal("Login"), yield* run.signal("Who")]).toEqual(["welcome", "Ada"])
+    })
+  )
+
+  it.live("a run without telemetry gets the sender's next plain signal", () =>
+    Effect.gen(function* () {
+      const run = yield* Session.implement({ Anonymous, Known }).fork(undefined, { telemetry: false })
+      yield* Effect.andThen(run.signal("Login"), run.signal("Logout"))
+      expect((yield* yield* run.await)._tag).toBe("Closed")
+    })
+  )
+})
+
+it.live("a delayed target accepts only the requests for its `.on` handlers after the reply", () =>
+  Effect.gen(function* () {
+    const Anonymous = Session.wait("Anonymous", { Login: async ({ to }) => to.Known.after("1 hour").reply("welcome") })
+    const ask = Effect.fnUntraced(function* (Known: (typeof targets)[keyof typeof targets]) {
+      const run = yield* Session.implement({ Anonymous, Known }).fork()
+      yield* run.signal("Login")
+      return yield* Effect.catch(run.signal("Who"), ({ _tag }) => Effect.succeed(_tag))
+    })
+    expect(yield* Effect.forEach(Object.values(targets), ask)).toEqual(["NotWaiting", "NotWaiting", "Ada"])
+  })
+)
+
+it.live("a finalizer that awaits a request to its own run is refused, instead of waiting for itself", () =>
+  Effect.gen(function* () {
+    const refusals: Array<unknown> = []
+    const drain = Effect.addFinalizer(
+      (): Effect.Effect<unknown> =>
+        Effect.catch(session.signal("s", "Who"), (error) => Effect.sync(() => refusals.push(error)))
+    )
+    const Anonymous = Session.task("Anonymous", () => Effect.andThen(drain, Effect.never)).on({
+      Login: ({ to }) => to.Known().reply("welcome")
+    })
+    const session = Session.implement({ Anonymous, Known })
+    const run = yield* session.fork(undefined, { id: "s" })
+    yield* run.signal("Login")
+    yield* Effect.repeat(Effect.delay(run.state, 1), { until: (state) => state === "Known" })
+    expect(refusals).toEqual([expect.any(NotWaiting)])
+  })
+)
+
+it.effect("a false start is dropped, and a request is refused immediately, while an earlier handler is running", () =>
+  Effect.gen(function* () {
+    const Anonymous = Session.wait("Anonymous", {
+      Knock: ({ to }) => Effect.as(Effect.sleep("10 seconds"), to.Known())
+    })
+    const run = yield* Session.implement({ Anonymous, Known }).fork()
+    yield* Effect.all([run.signal("Knock"), TestClock.adjust("2 seconds"), run.signal("Logout")])
+    expect(yield* Effect.flip(run.signal("Who"))).toBeInstanceOf(NotWaiting)
+    yield* TestClock.adjust("9 seconds")
+    expect(yield* run.state).toBe("Known")
+  })
+)

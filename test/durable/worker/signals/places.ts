@@ -1,0 +1,119 @@
+/** Plays one script of signals against a workflow, in memory or in a journal. */
+import { Effect, Fiber, Latch, Layer, Logger, Schema, type Scope } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, boot } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
+import { passing } from "../../../support/processes.ts"
+import { memoryJournal, type Open, storedJournal } from "../../kinds.ts"
+
+/** Stands in for the type of any definition whose first state has no payload. */
+class Some extends Workflow.define("Some")
+  .signal("Some", Schema.Int, { reply: Schema.String })
+  .state("First", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("First") {}
+const some = Some.implement({ First: ({ to }) => to.Done() })
+
+export interface Program {
+  readonly Definition: unknown
+  readonly workflow: unknown
+}
+
+export interface Player {
+  /** Returns once each signal is stored. Its payload is its index, and its reply or error appears in `replies`. */
+  send(...signals: ReadonlyArray<string>): Effect.Effect<void, never, Scope.Scope>
+  readonly replies: ReadonlyArray<unknown>
+  readonly state: Effect.Effect<string, unknown>
+  /** Runs an Effect while no worker is running. In memory, it only runs the Effect. */
+  whileDown(effect: Effect.Effect<unknown, never, Scope.Scope>): Effect.Effect<void, unknown, Scope.Scope>
+}
+
+type Script<A> = (player: Player) => Effect.fn.Return<A, unknown, Scope.Scope>
+type Send = (name: "Some", payload: number) => Effect.Effect<unknown, { readonly _tag: string }>
+
+/** `stored` opens when a signal is on its way to the run, so that the next one cannot overtake it. */
+const makePlayer = (signal: Send, stored: Latch.Latch | undefined): Pick<Player, "send" | "replies"> => {
+  const replies: Array<unknown> = []
+  const sendOne = Effect.fnUntraced(function* (name: string) {
+    const index = replies.push("pending") - 1
+    const sending = Effect.match(signal(untyped(name), index), {
+      onSuccess: (reply) => (replies[index] = reply),
+      onFailure: ({ _tag }) => (replies[index] = _tag)
+    })
+    stored?.closeUnsafe()
+    const sender = yield* Effect.forkScoped(sending, { startImmediately: true })
+    if (stored !== undefined) yield* Effect.raceFirst(stored.await, Fiber.await(sender))
+  })
+  return { replies, send: (...names) => Effect.forEach(names, sendOne, { discard: true }) }
+}
+
+const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, script: Script<A>) {
+  const { signal, state } = yield* untyped<typeof some>(workflow).fork()
+  return yield* Effect.gen(() => script({ ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid }))
+})
+
+const parentOf = (Child: typeof Some) => {
+  class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+  const Call = Parent.split("Call", { child: Workflow.call(Child, () => undefined) })
+  return { Parent, parent: Parent.implement({ Call: Call.join(Join.all, ({ to }) => to.Done()) }) }
+}
+
+export const playInJournal = Effect.fnUntraced(function* <A>(
+  open: Open,
+  { Definition, workflow }: Program,
+  script: Script<A>,
+  isChild = false
+) {
+  const D = untyped<typeof Some>(Definition)
+  const stored = Latch.makeUnsafe()
+  const journal = yield* open
+  const { send } = journal
+  Object.assign(journal, { send: ((...args) => Effect.tap(send(...args), stored.open)) satisfies typeof send })
+  const inJournal = Layer.succeed(Durable.Journal, journal)
+  const { Parent, parent } = parentOf(D)
+  const own = Durable.layer(untyped<typeof some>(workflow), abruptly)
+  const workers = boot(Layer.provide(isChild ? Layer.provideMerge(Durable.layer(parent), own) : own, inJournal))
+  let stop = yield* workers
+  const clients = Layer.provideMerge(Layer.merge(Durable.client(D), Durable.client(Parent)), inJournal)
+  const asClient = Effect.provide(yield* Layer.build(clients))
+  yield* asClient(isChild ? Durable.start(Parent, undefined) : Durable.start(D, undefined))
+  const listed = Effect.delay(asClient(Durable.list(D)), 20)
+  const { id } = (yield* Effect.repeat(listed, { until: ({ length }) => length > 0 }))[0]!
+  const whileDown: Player["whileDown"] = Effect.fnUntraced(function* (effect) {
+    yield* stop
+    yield* effect
+    stop = yield* workers
+  })
+  const state = Effect.map(asClient(Durable.get(D, id)), ({ state }) => state)
+  const player = makePlayer((name, payload) => asClient(D.signal(id, name, payload)), stored)
+  return yield* Effect.gen(() => script({ ...player, state, whileDown }))
+})
+
+/** Each read and write takes a millisecond, so that the run is often between two steps when a signal arrives. */
+const slowed = (journal: Durable.Journal): Durable.Journal => {
+  const { commit, find, inbox } = journal
+  return Object.assign(journal, {
+    commit: (...args) => Effect.delay(commit(...args), 1),
+    find: (...args) => Effect.delay(find(...args), 1),
+    inbox: (...args) => Effect.delay(inbox(...args), 1)
+  } satisfies Partial<Durable.Journal>)
+}
+
+const slowJournal = Effect.map(memoryJournal, Effect.map(slowed))
+
+const journals = {
+  "a journal": memoryJournal,
+  "a slow journal": slowJournal,
+  "a child in a slow journal": slowJournal,
+  "browser storage": storedJournal
+}
+
+export type Place = "memory" | keyof typeof journals
+
+/** Plays in virtual time. */
+export const playIn = <A>(place: Place, program: Program, script: Script<A>): Promise<A> =>
+  Effect.gen(function* () {
+    if (place === "memory") return yield* playInMemory(program, script)
+    return yield* playInJournal(yield* journals[place], program, script, place === "a child in a slow journal")
+  }).pipe(Effect.scoped, Effect.provide(Logger.layer([])), passing, Effect.runPromise)

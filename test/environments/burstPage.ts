@@ -1,0 +1,45 @@
+/** The script of a page that sends a form's signals without waiting, bundled by `bursts.system.test.ts`. */
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+
+class Form extends Workflow.define("Form")
+  .signals({ Open: {}, Submit: { early: "dropInTurn", reply: Schema.String } })
+  .state("Closed", Schema.Void, ["Loading"])
+  .state("Loading", Schema.Void, ["Editing"])
+  .state("Editing", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Closed") {}
+
+const formWith = (load: () => Promise<unknown>) =>
+  Form.implement({
+    Closed: Form.wait("Closed", { Open: async ({ to }) => to.Loading() }),
+    Loading: ({ to }) => load().then(() => to.Editing()),
+    Editing: Form.wait("Editing", { Submit: ({ to }) => to.Done().reply("saved") })
+  })
+
+const submit = Effect.fnUntraced(function* (opens: boolean) {
+  const run = yield* Form.fork()
+  if (opens) yield* run.signal("Open")
+  return yield* Effect.catch(run.signal("Submit"), ({ _tag }) => Effect.succeed(_tag))
+}, Effect.scoped)
+
+// The page has this global.
+const { localStorage } = globalThis as unknown as { readonly localStorage: MemoryJournal.TextStorage }
+
+/** Submits a closed form, one that loads immediately, and one that never finishes loading. */
+const submitAll = (isDurable: boolean): Promise<ReadonlyArray<string>> => {
+  const play = (opens: boolean, load: () => Promise<unknown>, name: string) => {
+    const form = formWith(load)
+    const stored = Layer.provide(
+      Durable.layer(form, { shutdownTimeout: 0 }),
+      MemoryJournal.inStorage(localStorage, name)
+    )
+    return Effect.provide(submit(opens), isDurable ? stored : Workflow.layer(form))
+  }
+  const [ready, never] = [async () => {}, () => new Promise(() => {})]
+  return Effect.runPromise(Effect.all([play(false, ready, "a"), play(true, ready, "b"), play(true, never, "c")]))
+}
+
+Object.assign(globalThis, { submitAll })
