@@ -1,4 +1,7 @@
-/** A phase's policy means what it would mean if it were chained onto each member by hand, even to the journal. */
+/**
+ * A phase's policy means what it would mean if it were chained onto each member by hand, even to the journal. These charts
+ * have no delayed transitions, during which only a phase's deadline fires (see `deadlineDuringDelay.slow.test.ts`).
+ */
 import { Clock, Effect, Layer, Logger } from "effect"
 import * as fc from "fast-check"
 import * as Durable from "sluice/durable"
@@ -51,7 +54,14 @@ it("a workflow with phases has the same keys and writes as its copy by hand, eve
     { numRuns: 15 }
   ))
 
-it("the deploy check reports the same for phases as for their copy by hand, and allows swapping the two", () =>
+/** In these charts, every computed timer is the deadline of a phase, and follows the state's own timer. */
+const onlyAddsDeadlines = (problem: string): boolean => {
+  const [, before, now] = /timers change from \[(.*)\] to \[(.*)\]/.exec(problem) ?? []
+  if (before === undefined || now === undefined) return false
+  return now.startsWith(`${before}, `) || (before.startsWith("computed") && now.includes(`${before}, computed`))
+}
+
+it("the deploy check allows swapping phases and their copy by hand, and reports the same for both, except for added deadlines", () =>
   fc.assert(
     fc.property(anyChart, anyChart, (before, after) => {
       const workflowOf = (chart: Chart, form: Form) => build(chart, form, () => {}).workflow
@@ -60,7 +70,9 @@ it("the deploy check reports the same for phases as for their copy by hand, and 
         compare(byHand, byHand),
         compare(byHand, byHand)
       ])
-      expect(compare(phases, workflowOf(after, "phases"))).toEqual(compare(byHand, workflowOf(after, "by hand")))
+      const report = compare(byHand, workflowOf(after, "by hand"))
+      const unsafe = report.unsafe.filter(({ problem }) => !onlyAddsDeadlines(problem))
+      expect(compare(phases, workflowOf(after, "phases"))).toEqual({ ...report, unsafe })
     }),
     { numRuns: 8 }
   ))

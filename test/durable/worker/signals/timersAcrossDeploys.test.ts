@@ -84,6 +84,7 @@ const continued: ReadonlyArray<readonly [Array<Timer>, Array<Timer>, string]> = 
   [["fee 10", "fee 20", "drop 300"], ["fee 20", "drop 300"], "fee 10, fee 20, drop 300"],
   [["fee 10 computed", "drop 300 computed"], ["fee 10 computed", "drop 300 computed"], "fee 10, drop 300"],
   [["fee 100 computed", "drop 300 computed"], ["drop 300 computed"], "drop 300"],
+  [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"], "fee 10, drop 300"],
   [["fee 400", "drop 300", "fee 10"], ["fee 400", "drop 200", "fee 20"], "fee 10, drop 200"]
 ]
 
@@ -145,7 +146,7 @@ describe.each([...ends, "a stop of an earlier release"] as const)(
       ],
       [["fee 10", "drop 300"], ["drop 200"]],
       ...(isEarlier ? [longer] : []),
-      [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"]]
+      [["fee 10 computed", "drop 300 computed"], ["drop 200 computed"]]
     ])(
       "a run is marked as blocked if new code moves or replaces a fired timer and cannot identify it (original timers: %j)",
       ([before, after]) =>

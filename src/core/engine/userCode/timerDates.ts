@@ -1,9 +1,21 @@
-/** Calls the date functions of a state's phases while the delayed transition into the state has not ended. */
+/**
+ * Calls a timer's function only to learn its date, without starting the timer. A failure is ignored here, because the
+ * call that starts the timer reports it.
+ */
 import { limitProblems, toLimit } from "../../base/numericValidation.ts"
+import { tryOr } from "../../base/tryOr.ts"
 import { StateVisit, withInput } from "../contexts.ts"
 import type { Node, Run } from "../model.ts"
 import { type Delay, PhaseDeadlines } from "../PhaseDeadlines.ts"
 import { instantOf } from "../time.ts"
+
+/** Returns epoch milliseconds, or `undefined` if the function fails. A duration counts from `startMillis`. */
+export const askDate = (node: Node, name: string, context: () => object, startMillis: number): number | undefined =>
+  tryOr(() => {
+    // The cast only hides the type of the context, which depends on the definition.
+    const limit = node.computedLimits.get(name)!(context() as never)
+    return limitProblems("", limit).length > 0 ? undefined : instantOf(toLimit(limit), startMillis)
+  }, undefined)
 
 /** The visit that begins when the delay ends. */
 interface DelayedVisit {
@@ -16,23 +28,17 @@ interface DelayedVisit {
 export const phaseDeadlinesOf = (run: Run, visit: DelayedVisit, delay: Delay): PhaseDeadlines | undefined =>
   visit.node.phaseTimers.size === 0
     ? undefined
-    : new PhaseDeadlines(visit.node.phaseTimers, delay, (name) => askDate(run, visit, name, delay.endsAt))
+    : new PhaseDeadlines(visit.node.phaseTimers, delay, (name) => askDuringDelay(run, visit, name, delay.endsAt))
 
 /**
  * `Workflow.now` shows the delay's end during the call. Otherwise a phase that ends "today at 17:00" would cut off a job
  * that sleeps until tomorrow morning.
  */
-const askDate = (run: Run, visit: DelayedVisit, name: string, endsAt: number): number | undefined => {
+const askDuringDelay = (run: Run, visit: DelayedVisit, name: string, endsAt: number): number | undefined => {
   run.extras.assumedTime = endsAt
-  try {
-    // The cast only hides the type of the context, which depends on the definition.
-    const limit = visit.node.computedLimits.get(name)!(contextOf(run, visit) as never)
-    return limitProblems("", limit).length > 0 ? undefined : instantOf(toLimit(limit), endsAt)
-  } catch {
-    return undefined
-  } finally {
-    run.extras.assumedTime = undefined
-  }
+  const date = askDate(visit.node, name, () => contextOf(run, visit), endsAt)
+  run.extras.assumedTime = undefined
+  return date
 }
 
 /** The visit's own `context` would give the key of the state that the run may still be in, and record it as used. */

@@ -1,0 +1,190 @@
+/**
+ * Deploys other timers while a run waits. In "r|DO", the letters before the bar are the state's own timers, and each one
+ * after it is the deadline of a phase. A small letter is a reminder, and a capital ends the run.
+ */
+import { Effect, Schema } from "effect"
+import { describe, expect, it } from "vitest"
+import { compare } from "../../operate/deploy/compare.ts"
+import { define, type LooseHandler, phase, untyped } from "../../support/loose.ts"
+import { type Context, dateAt, drive, minute, minutesOf, type Program, type Script } from "./driver.ts"
+
+/** The payload and the input are 30. */
+const limits: Record<string, number | ((context: Context) => unknown)> = {
+  q: ({ payload }) => dateAt(payload - 25),
+  r: ({ payload }) => dateAt(payload - 20),
+  s: ({ payload }) => dateAt(payload - 5),
+  d: ({ payload }) => dateAt(payload),
+  D: ({ payload }) => dateAt(payload),
+  E: ({ payload }) => dateAt(payload + 10),
+  O: ({ input }) => dateAt(input + 20),
+  // A computed duration, a date from the clock, and a constant.
+  m: ({ payload }) => (payload - 20) * minute,
+  c: (context) => dateAt(minutesOf(context) + 10),
+  k: 10 * minute
+}
+
+const isReminder = (letter: string): boolean => letter === letter.toLowerCase()
+
+const offerOf = (timers: string, log: Array<string> = [], limitOf = (letter: string) => limits[letter]): Program => {
+  const [own = [], phases = []] = timers.split("|").map((letters) => [...letters])
+  const states = define("Offer")
+    .signals({ Accept: {}, Fail: {}, Ping: {} })
+    .state("Open", Schema.Finite, ["Over"])
+    .exit("Over", Schema.Void)
+  const Offer = phases.reduce((builder, letter) => builder.phase(letter, ["Open"], ["Over"]), states).start("Open")
+  const withTimer = (step: LooseHandler, letter: string) =>
+    step.after(limitOf(letter), (context: Context) => {
+      // A handler that has read its key may have had an effect, so the run blocks rather than risk repeating it.
+      expect(context.run.idempotencyKey).toContain("run")
+      log.push(`${letter} ${minutesOf(context)}`)
+      return isReminder(letter) ? context.stay() : context.to.Over!()
+    })
+  const wait = Offer.wait("Open", {
+    Accept: ({ to }: Context) => to.Over!(),
+    Ping: ({ stay }: Context) => stay(),
+    Fail: (context: Context) => (minutesOf(context) < 9 ? Effect.fail("down") : context.stay())
+  })
+  const handlers = phases.reduce((inner, letter) => phase(Offer, letter, inner, (step) => withTimer(step, letter)), {
+    Open: own.reduce(withTimer, wait)
+  } as Record<string, LooseHandler>)
+  const policy = (step: LooseHandler) => step.retry({ times: 1, delay: "5 minutes" })
+  return { definition: Offer, workflow: Offer.implement(handlers, { policy }) }
+}
+
+const deploy = async (before: string, after: string, minutes: number, earlier: Script = []): Promise<string> => {
+  const log: Array<string> = []
+  const script: Script = [...earlier, [minutes, offerOf(after, log)], [minutes + 1, "Ping"]]
+  return (await drive("a journal", offerOf(before, log), log, { input: 30, script })).join(", ")
+}
+
+const timerProblems = (before: Program, after: Program) =>
+  JSON.stringify(compare(untyped(before.workflow), untyped(after.workflow))).includes("mistake one timer for another")
+
+describe("a waiting run", () => {
+  it.each([
+    ["r|D", "r|DO", "r 10, D 30"],
+    ["r|", "r|D", "r 10, D 30"],
+    ["m|", "m|D", "m 10, D 30"],
+    ["k|D", "k|DO", "k 10, D 30"],
+    ["Dr|", "r|D", "r 10, D 30"],
+    ["Dm|", "m|D", "m 10, D 30"],
+    ["rD|", "r|D", "r 10, D 30"],
+    ["Dqr|", "qr|D", "q 5, r 10, D 30"],
+    ["Dr|", "r|DO", "r 10, D 30"],
+    ["r|OD", "r|DO", "r 10, D 30"],
+    ["|D", "s|D", "s 25, D 30"]
+  ])("keeps each timer with its handler from %s to %s, and the check passes", async (before, after, expected) => {
+    for (const minutes of [7, 20]) expect(await deploy(before, after, minutes)).toBe(expected)
+    expect(timerProblems(offerOf(before), offerOf(after))).toBe(false)
+  })
+
+  it.each([
+    ["c|", "c|D", "c 10, D 30"],
+    ["r|D", "|D", "r 10, D 30"],
+    ["r|DO", "r|O", "r 10, O 50"],
+    ["r|D", "rs|D", "r 10, s 25, D 30"],
+    ["r|", "|DO", "r 10, D 30"],
+    ["k|", "|D", "k 10, D 30"]
+  ])("neither blocks nor repeats a reminder that it has sent, from %s to %s", async (before, after, expected) => {
+    expect(await deploy(before, after, 20)).toBe(expected)
+  })
+
+  it("recognizes a wait's own deadline between two attempts, when it has no date", async () => {
+    expect(await deploy("Dr|", "r|D", 7, [[5, "Fail"]])).toBe("r 10, D 30")
+  })
+
+  it("blocks if either of two reminders may be the one that it has sent, and the check fails", async () => {
+    expect(await deploy("r|D", "qr|D", 20)).toBe("r 10")
+    expect(timerProblems(offerOf("r|D"), offerOf("qr|D"))).toBe(true)
+  })
+
+  it.each([
+    ["r|D", "d|E", "d 10, E 30", "r 10, E 30"],
+    ["rD|", "dE|", "d 10, E 30", "r 10, E 30"],
+    ["r|D", "r|E", "r 10, E 30", "r 10, E 30"],
+    ["r|D", "s|D", "s 10, D 30", "r 10, D 30"],
+    ["r|D", "q|D", "q 10, D 30", "r 10, D 30"],
+    ["c|D", "c|D", "c 10, D 30", "c 10, D 30"]
+  ])("keeps its dates by position if only the functions change, from %s to %s", async (before, after, early, late) => {
+    expect([await deploy(before, after, 7), await deploy(before, after, 20)]).toEqual([early, late])
+  })
+})
+
+describe.each(["cF|", "cF|O"])("without a deploy, the timers of %s", (timers) => {
+  const play = async (limit: (context: Context) => unknown, script: Script) => {
+    const log: Array<string> = []
+    const own = { c: (context: Context) => dateAt((Math.floor(minutesOf(context) / 10) + 1) * 10), F: limit }
+    const offer = offerOf(timers, log, (letter) => ({ ...limits, ...own })[letter])
+    return drive("a journal", offer, log, { input: 30, script })
+  }
+
+  it("keep their places if a pause moves one to the date that the other's function returns", async () => {
+    const script: Script = [
+      [15, "pause"],
+      [25, "resume"],
+      [35, "Ping"]
+    ]
+    expect(await play(() => "30 minutes", script)).toEqual(["c 10", "F 40"])
+  })
+
+  it("keep their places if a setting changes", async () => {
+    const closingTimes = [30]
+    const script: Script = [
+      [25, () => void closingTimes.unshift(20)],
+      [25, "Ping"]
+    ]
+    expect(await play(() => dateAt(closingTimes[0]!), script)).toEqual(["c 10", "F 30"])
+  })
+})
+
+it("a state without a phase calls each timer's function once, however often the run is loaded", async () => {
+  const log: Array<string> = []
+  const asking = (letter: string) => () => {
+    log.push("asked")
+    return dateAt(letter === "r" ? 10 : 30)
+  }
+  const script: Script = [
+    [1, "Ping"],
+    [20, "restart"],
+    [21, "Ping"]
+  ]
+  expect(await drive("a journal", offerOf("rD|", log, asking), log, { script })).toEqual([
+    "asked",
+    "asked",
+    "r 10",
+    "D 30"
+  ])
+})
+
+describe("the deploy check", () => {
+  it.each([
+    ["r|", "rs|"],
+    ["rs|", "rs|D"],
+    ["r|DO", "r|D"],
+    ["kr|", "r|DO"]
+  ])("fails from %s to %s", (before, after) => {
+    expect(timerProblems(offerOf(before), offerOf(after))).toBe(true)
+  })
+
+  const withDays = (days: ReadonlyArray<number | "computed">) =>
+    offerOf(`${"abc".slice(0, days.length)}|`, [], (letter) => {
+      const limit = days["abc".indexOf(letter)]!
+      return limit === "computed" ? limits.r : limit * 1440 * minute
+    })
+
+  it.each<readonly [Array<number>, Array<number | "computed">, boolean]>([
+    [[3, 7], [8, 2], true],
+    [[3, 7], [9, 8], true],
+    [[1, 3, 7], [1, 8, 2], true],
+    [[3, 7], [4, 8], false],
+    [[3, 7], [9, 9], false],
+    [[3, 7], [9, 7], false],
+    [[3, 7], [4, "computed"], false],
+    [[3, 7], ["computed", "computed"], false]
+  ])(
+    "fails if several durations change, and another timer becomes the longest: %j to %j days is %s",
+    (before, after, fails) => {
+      expect(timerProblems(withDays(before), withDays(after))).toBe(fails)
+    }
+  )
+})
