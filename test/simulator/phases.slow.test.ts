@@ -1,7 +1,7 @@
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { firstSeedWithPhases, generate } from "./life/generate.ts"
-import type { Life } from "./life/Life.ts"
+import { firstSeedWithPhaseDelays, firstSeedWithPhases, generate } from "./life/generate.ts"
+import { allSteps, type Life } from "./life/Life.ts"
 import { play } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
@@ -33,6 +33,32 @@ it("the simulator finds no violation in ten scenarios with phases", async () => 
     generate(firstSeedWithPhases + n, { durable: true, journal: "memory", without: ["job", "letters"] })
   )
     .filter(({ phases }) => phases !== undefined)
+    .slice(0, 10)
+  expect(lives).toHaveLength(10)
+  for (const life of lives) expect((await outcomeOf(life)).violation, JSON.stringify(life)).toBeUndefined()
+})
+
+it("a simulated phase's deadline refunds a charge during the delay before a final state", async () => {
+  const { ledger, violation } = await outcomeOf({
+    steps: [
+      { id: "S0", undo: true, byKey: true },
+      { id: "S1", date: true, final: true, giveUp: "refuse" }
+    ],
+    phases: 30_000,
+    forward: "retry",
+    durable: true
+  })
+  expect(violation).toBeUndefined()
+  expect(ledger.toSorted()).toEqual(["o-1 is undone", "o-1/S0:/x to first is refunded"])
+})
+
+it("the simulator finds no violation in ten scenarios with a delay before a phase's member", async () => {
+  const lives = Array.makeBy(100, (n) =>
+    generate(firstSeedWithPhaseDelays + n, { durable: true, journal: "memory", without: ["job", "letters"] })
+  )
+    .filter(
+      ({ phases, steps }) => phases && allSteps(steps).some((step) => step.giveUp && (step.date || step.slowLoop))
+    )
     .slice(0, 10)
   expect(lives).toHaveLength(10)
   for (const life of lives) expect((await outcomeOf(life)).violation, JSON.stringify(life)).toBeUndefined()

@@ -1,6 +1,7 @@
 /** Plants bugs in scenarios that otherwise pass, to show that no excuse of an oracle hides them. */
 import { Effect } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
+import { PhaseDeadlines } from "../../src/core/engine/PhaseDeadlines.ts"
 import { UndoReasons } from "../../src/durable/worker/writing/UndoReasons.ts"
 import { RateNote } from "../../src/guard/RateNote.ts"
 import { Auditor } from "./Auditor.ts"
@@ -43,6 +44,8 @@ const dropRefunds = () => vi.spyOn(Bank.prototype, "reverse").mockImplementation
 
 /** Ignores the simulator's attempt to let the bank recover at the end of the scenario. */
 const keepBankDown = ({ world }: Business) => Object.defineProperty(world, "isMended", { get: () => false, set() {} })
+
+const overlookPhaseDeadlines = () => vi.spyOn(PhaseDeadlines.prototype, "first", "get").mockReturnValue(undefined)
 
 const charge: Step = { id: "S0", undo: true, byKey: true }
 
@@ -523,6 +526,18 @@ it.each<[string, Life, () => unknown, string]>([
     },
     after("o-1/S0:", 35_000, ({ world }) => Object.assign(world.life, { events: [] })),
     "a running timer waited for a delay"
+  ],
+  [
+    "a phase's deadline that waits for the end of a step's delayed loop",
+    activities({ ...charge, back: "S0", slowLoop: true, giveUp: "refuse" }, { phases: 40_000 }),
+    overlookPhaseDeadlines,
+    "a phase's deadline waited for a delay"
+  ],
+  [
+    "a phase's deadline that waits for the date of a child's step",
+    activities({ child: { steps: [{ id: "S0a" }, { id: "S0b", date: true, giveUp: "refuse" }] } }, { phases: 29_000 }),
+    overlookPhaseDeadlines,
+    "a phase's deadline waited for a delay"
   ],
   [
     "a call that ignores a 429 which came during a slow write",

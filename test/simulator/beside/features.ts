@@ -16,6 +16,17 @@ const newer: Record<string, readonly [Life, string]> = {
   activity: [{ steps: [{ id: "S0", kind: "split", activity: true }] }, done],
   group: [{ ...plain, group: true }, done],
   phases: [{ steps: [{ id: "S0", catch: "refuse" }], phases: 1000 }, done],
+  // An older release meets the deadline when the delay ends, and by then has made the payment permanent.
+  phaseDelays: [
+    {
+      steps: [
+        { id: "S0", undo: true },
+        { id: "S1", date: true, final: true, giveUp: "refuse" }
+      ],
+      phases: 30_000
+    },
+    "o-1/S0:/x to first is refunded"
+  ],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
   // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [

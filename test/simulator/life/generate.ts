@@ -11,6 +11,7 @@ import { withJoinConditions } from "./joinConditions.ts"
 import { withKillsInUndos } from "./killsInUndos.ts"
 import type { Job, Life } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
+import { withoutPhaseDelays, withPhaseDelay } from "./phaseDelays.ts"
 import { withPhases } from "./phases.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
@@ -116,10 +117,23 @@ export const firstSeedWithRefundOutages = 4_700_000_000
  */
 export const firstSeedWithDelayedLoops = 5_300_000_000
 
-/** Seeds from here on give some `--durable` scenarios phases. `--without phases` leaves them out. Random seeds begin here. */
+/** Seeds from here on give some `--durable` scenarios phases. `--without phases` leaves them out. */
 export const firstSeedWithPhases = 5_900_000_000
 
+/**
+ * Seeds from here on let a phase's deadline pass during a delayed transition, in some `--durable` scenarios.
+ * `--without phaseDelays` leaves that out. Random seeds begin here.
+ */
+export const firstSeedWithPhaseDelays = 6_500_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithPhases(seed, choices)
+  const dice = new Dice(seed ^ 0x47474747, choices.without ?? [])
+  if (!dice.allows("phaseDelays")) return withoutPhaseDelays(life)
+  return seed < firstSeedWithPhaseDelays || !dice.allows("phases") ? life : withPhaseDelay(life, dice)
+}
+
+const generateWithPhases = (seed: number, choices: Choices): Life => {
   const life = generateWithDelayedLoops(seed, choices)
   return seed < firstSeedWithPhases ? life : withPhases(life, new Dice(seed ^ 0x0f0f0f0f, choices.without ?? []))
 }

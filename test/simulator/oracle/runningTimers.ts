@@ -1,7 +1,9 @@
-/** Checks that a timer with `since: "first"` does not wait for the end of a delay in which it is due. */
+/** Checks that neither a timer with `since: "first"` nor a phase's deadline waits for the end of a delay in which it is due. */
 import { needsApproval, type Step } from "../life/Life.ts"
 import { callerOf, framesOf } from "../program/businessIds.ts"
+import type { Decision, Diary } from "../program/Diary.ts"
 import type { Business } from "../program/Program.ts"
+import { dateOf } from "../program/route.ts"
 import { branchTimeoutOf } from "../program/timeLimits.ts"
 import { endedStatuses } from "../world/Network.ts"
 import { lineOf, type StoredRun, wasBlockedOrEnded } from "../world/StoredRuns.ts"
@@ -28,24 +30,47 @@ const endedWithin = (run: StoredRun | undefined, from: number, to: number): bool
   )
 
 /** Call this when the timer's handler starts in `visit`. */
-export const judgeRunningTimer = (
-  { diary, runs, world }: Business,
-  step: Step,
-  visit: string,
-  timerId: string
-): void => {
+export const judgeRunningTimer = (business: Business, step: Step, visit: string, timerId: string): void => {
+  const { diary, world } = business
   const dueAt = diary.overallTimers.get(timerId) ?? Infinity
   // An operator's retry calls the handler again, at any later time.
   diary.overallTimers.delete(timerId)
-  const decision = diary.decisions.findLast(({ next }) => next?.visit === visit)
-  const delayEndsAt = decision?.next?.notBefore
-  if (delayEndsAt === undefined || dueAt < decision!.at + toleranceMillis || dueAt > delayEndsAt) return
-  const run = runs.executing(decision!.runId)
+  const decision = decisionInto(diary, visit)
+  if (isLate(business, "Running timers", decision, dueAt, decision?.next?.notBefore, step))
+    world.violate("a running timer waited for a delay", visit)
+}
+
+/** Call this when the handler of a phase's deadline starts in `visit`. */
+export const judgePhaseDeadline = (business: Business, step: Step, visit: string): void => {
+  const { diary, world } = business
+  // An operator's retry calls the handler again, at any later time.
+  if (diary.metDeadlines.has(visit)) return
+  diary.metDeadlines.add(visit)
+  const decision = decisionInto(diary, visit)
+  const delayEndsAt = decision?.next?.notBefore ?? (step.date && dateOf(step))
+  if (isLate(business, "Deadlines of phases", decision, world.life.phases!, delayEndsAt, step))
+    world.violate("a phase's deadline waited for a delay", visit)
+}
+
+const decisionInto = (diary: Diary, visit: string): Decision | undefined =>
+  diary.decisions.findLast(({ next }) => next?.visit === visit)
+
+/** Whether a timer that was due during the delay after `decision` is late, and has no excuse. */
+const isLate = (
+  { runs, world }: Business,
+  cases: string,
+  decision: Decision | undefined,
+  dueAt: number,
+  delayEndsAt: number | undefined,
+  step: Step
+): boolean => {
+  if (decision === undefined || delayEndsAt === undefined) return false
+  if (dueAt < decision.at + toleranceMillis || dueAt > delayEndsAt) return false
+  const run = runs.executing(decision.runId)
   const excuse =
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||
-    (endedWithin(run, decision!.at, dueAt) && "the run had ended before the timer was due") ||
+    (endedWithin(run, decision.at, dueAt) && "the run had ended before the timer was due") ||
     (lineOf(run).some((one) => wasStoppedUntilBlock(world, one, dueAt)) && "the child's branch had timed out")
-  if (world.cases.admit("Running timers", excuse) && world.now > dueAt + toleranceMillis)
-    world.violate("a running timer waited for a delay", visit)
+  return world.cases.admit(cases, excuse) && world.now > dueAt + toleranceMillis
 }

@@ -46,6 +46,8 @@ export class Diary {
   readonly ofBranches = new Map<string, ReadonlyArray<string>>()
   /** When each `overall` timer is due, keyed by the id of its step's first round. */
   readonly overallTimers = new Map<string, number>()
+  /** The ids of the step executions in which the handler of a phase's deadline has started. */
+  readonly metDeadlines = new Set<string>()
   /** When an `overall` timer last chose to roll back, keyed by the id of the step execution that it ended. */
   readonly lapses = new Map<string, number>()
   /** Waits whose deadline has passed. */

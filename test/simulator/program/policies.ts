@@ -1,7 +1,7 @@
 /** Wraps a state's work in its policies, and builds the signal handlers that all states of the order share. */
 import { Effect } from "effect"
 import { allSteps, hasBranches, needsApproval } from "../life/Life.ts"
-import { judgeRunningTimer } from "../oracle/runningTimers.ts"
+import { judgePhaseDeadline, judgeRunningTimer } from "../oracle/runningTimers.ts"
 import { enter } from "../world/Books.ts"
 import { joinPays } from "./branches.ts"
 import { visitOf } from "./businessIds.ts"
@@ -81,6 +81,9 @@ const catchOf = (state: State) => {
 const giveUpOf = (state: State) =>
   // biome-ignore lint/correctness/useYield: a body is a generator, even if it sends no request.
   state.program.function({}, function* (context) {
+    const { program, step } = state
+    if (hasPhaseDeadline(program.business.world.life, step))
+      judgePhaseDeadline(program.business, step, visitIn(context, step))
     return state.giveUp(context)
   })
 
