@@ -317,13 +317,14 @@ describe("the built search index", () => {
     expect(index.search(query)[0]!.id).toBe(`/sub/path/${section}`)
   })
 
-  it.each(["singleton", "signal-with-start"])(
-    "the first three hits for another engine's term include the recipe for one run for each key (query: %s)",
-    (query) => {
-      const hits = index.search(query).map(({ id }) => id)
-      expect(hits.slice(0, 3)).toContain("/sub/path/docs/recipes.html#one-run-for-each-key")
-    }
-  )
+  it.each([
+    ["singleton", "docs/recipes.html#one-run-for-each-key"],
+    ["signal-with-start", "docs/guide/service.html#2-let-a-signal-start-the-run"]
+  ])("another engine's term finds its explanation, and the right recipe in five hits (query: %s)", (query, section) => {
+    const hits = index.search(query).map(({ id }) => id.replace("/sub/path/", ""))
+    expect(hits[0]).toBe(section)
+    expect(hits.slice(0, 5).find((id) => id.includes("recipes"))).toBe("docs/recipes.html#one-run-for-each-key")
+  })
 
   it.each([
     ["implement", "definitionimplement"],

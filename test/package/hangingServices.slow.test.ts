@@ -56,9 +56,10 @@ describe("a service that takes the money and never answers", () => {
         isCharged = false
       }
     })
-    const options: Untyped = { journal, logger: { info() {}, warn() {}, error() {} }, shutdownTimeout: 0 }
+    const options: Untyped = { journal, logger: { info() {}, warn() {}, error() {} } }
     const runs: Untyped = await open(workflow, options)
-    onTestFinished(runs.close)
+    // If the example is wrong, its request is still pending, and the shutdown needs virtual time to abandon it.
+    onTestFinished(async () => void (await Promise.all([runs.close(), pass(3, "1 minute")])))
 
     const id = await runs.start(input)
     await pass(1, "1 second")
