@@ -1,6 +1,7 @@
 /** Compares the verdict of `sluice check --against` with what each deploy does to real runs. */
 import { expect, it } from "vitest"
 import { isLong } from "../../../support/long.ts"
+import { applicationChanges, deployApplication } from "./applicationDeploys.ts"
 import { type Outcome, verdictOf } from "./Deploy.ts"
 import { graphChanges } from "./graphChanges.ts"
 import { deployGraphs } from "./graphDeploys.ts"
@@ -10,7 +11,8 @@ import { falseAlarms, misses } from "./wrongVerdicts.ts"
 
 const deploys = new Map<string, () => Promise<Outcome>>([
   ...graphChanges.map(([name, before, after]) => [`graph | ${name}`, () => deployGraphs(before, after)] as const),
-  ...[...schemaCases()].map(([name, change]) => [name, () => deploySchemas(change)] as const)
+  ...[...schemaCases()].map(([name, change]) => [name, () => deploySchemas(change)] as const),
+  ...[...applicationChanges.keys()].map((name) => [name, () => deployApplication(name)] as const)
 ])
 
 const [knownMisses, knownFalseAlarms] = [Object.values(misses).flat(), Object.values(falseAlarms).flat()]

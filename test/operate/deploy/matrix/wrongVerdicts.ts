@@ -11,16 +11,33 @@ export const misses: Causes = {
   ],
   "The published file does not record which states are final": ["graph | mark a waiting state final"],
   "A cancelled run tries to undo a new branch that never ran, and lacks the data": ["graph | add a branch"],
-  "The names of items come from a function": ["graph | name items by another field"]
+  "The names of items come from a function": ["graph | name items by another field"],
+  "The published file does not record that a state waits": [
+    "subscription | the wait for the next period becomes a delayed transition"
+  ],
+  "The published file does not record to which phase a deadline belongs": [
+    "phase | a member moves to a phase with a later deadline"
+  ],
+  "Without a phase, a run matches its computed timers by position": [
+    "phase | a phase with a dated reminder, back to copies with the deadline first"
+  ]
 }
 
 /** Deploys that harm none of the parked runs, although the check fails. */
 export const falseAlarms: Causes = {
   "The timers are ambiguous, although these runs happen to tell them apart": [
     "graph | reorder and change timers",
-    "graph | add a reminder and lengthen the deadline"
+    "graph | add a reminder and lengthen the deadline",
+    "phase | a member with a dated reminder leaves, and has no deadline",
+    "phase | the members lose their dated reminder"
   ],
   "A child may have ended in the old exit, although none of these has": ["graph | child: rename its exit"],
+  "A parent may have to read a child's old result, although none of these has to": [
+    "expense | the payout's result becomes an object"
+  ],
+  "A run may have taken the removed signal, and these finish without it": [
+    "expense | a department no longer has to agree"
+  ],
   "The published schema has a field with a default as optional, although runs always store it": [
     "zod | remove a default | beside a plain id | result | same version",
     "zod | remove a default | beside a pattern id | signal | same version",
