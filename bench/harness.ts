@@ -25,7 +25,7 @@ const defaultRounds = Number(process.env.BENCH_ROUNDS ?? 15)
 const roundNanos = 300e6
 
 /** Returns the processor time that the thread has used, in nanoseconds. */
-const now = (): number => {
+export const cpuNanos = (): number => {
   // Linux only updates a thread's CPU time at each scheduler tick, milliseconds apart. Reading the process's CPU time
   // forces an update.
   process.cpuUsage()
@@ -34,12 +34,12 @@ const now = (): number => {
 }
 
 const time = async ({ operations, run }: Subject, repeat: number): Promise<number> => {
-  const start = now()
+  const start = cpuNanos()
   for (let i = 0; i < repeat; i++) {
     const result = run()
     if (result instanceof Promise) await result
   }
-  return (now() - start) / (operations * repeat)
+  return (cpuNanos() - start) / (operations * repeat)
 }
 
 /** Runs the code until the JIT compiler has settled. Returns how many repetitions make a round long enough to time. */
@@ -57,6 +57,10 @@ export const median = (values: ReadonlyArray<number>): number => {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.floor(sorted.length / 2)]!
 }
+
+/** Prints one line of a table. */
+export const columns = (name: string, ...values: ReadonlyArray<string>) =>
+  console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))
 
 /** Times Sluice (`ours`) against an alternative (`theirs`). `budget` is the highest acceptable ratio between them. */
 export const compare = async (

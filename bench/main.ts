@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 
 const benchmarks: Readonly<Record<string, string>> = {
-  speed: "in-memory steps, joins and requests",
+  speed: "in-memory steps, joins, requests and machines",
   release: "timers in memory, beside another build",
   durable: "durable runs, beside hand-written code and other engines",
   cluster: "processes that share PostgreSQL",

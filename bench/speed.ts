@@ -4,6 +4,7 @@
  * Each row is measured in its own process, so that it does not inherit JIT-optimised code from another row.
  * `npm run bench -- speed` prints the table, and further arguments filter the rows by name. It fails if a row is over
  * its budget. To print the ratios of another build too, such as the last release, set `BENCH_BESIDE` to its folder.
+ * The arguments `machines` and `handles` select the tables of `drivenMachines/tables.ts`.
  *
  * A budget is there to catch an accident, so keep it at least a tenth above the measured ratio.
  */
@@ -11,9 +12,10 @@ import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import { createActor, setup } from "xstate"
+import { printHandles, printMachines } from "./drivenMachines/tables.ts"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
-import { type Comparison, compare, type Subject } from "./harness.ts"
+import { type Comparison, columns, compare, type Subject } from "./harness.ts"
 import { forkedRuns, requestsTo } from "./signals.ts"
 
 const steps = 100_000
@@ -433,9 +435,6 @@ const memory: Rows = {
 
 const rows: Rows = { ...requests, ...signals, ...transitions, ...sagas, ...splits, ...runs, ...memory }
 
-const columns = (name: string, ...values: ReadonlyArray<string>) =>
-  console.log(name.padEnd(72) + values.map((cell) => cell.padStart(9)).join(""))
-
 const spawn = (script: string, args: ReadonlyArray<string>) =>
   spawnSync(process.execPath, ["--expose-gc", script, ...args], { encoding: "utf8" })
 
@@ -489,4 +488,6 @@ if (first === "--row") {
     if (words.some((word) => name.includes(word))) printRow(name)
   }
   if (words.some((word) => "delay of a request".includes(word))) printDelays()
+  if (words.some((word) => "machines".includes(word))) printMachines(beside)
+  if (words.some((word) => "handles".includes(word))) printHandles()
 }

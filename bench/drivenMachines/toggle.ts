@@ -1,0 +1,86 @@
+/** A light that `Toggle` switches on and off, and that goes off by itself after 30 seconds. `Stop` ends it. */
+import { Effect, Fiber, Option, Queue, Schema } from "effect"
+import { Workflow } from "sluice"
+import { createActor, createMachine } from "xstate"
+import { type Start, startActor, startFiber } from "./Machine.ts"
+
+export type Command = "Toggle" | "Stop"
+
+export const toggleCounts = { switchedOn: 0, timedOut: 0 }
+
+const counted = <A>(name: keyof typeof toggleCounts, result: A): A => {
+  toggleCounts[name]++
+  return result
+}
+
+class Light extends Workflow.define("Light")
+  .signal("Toggle")
+  .signal("Stop")
+  .state("Off", Schema.Void, ["On", "Stopped"])
+  .state("On", Schema.Void, ["Off", "Stopped"])
+  .exit("Stopped")
+  .start("Off") {}
+
+const handlers = {
+  Off: Light.wait("Off", { Toggle: ({ to }) => counted("switchedOn", to.On()), Stop: ({ to }) => to.Stopped() }),
+  On: Light.wait("On", { Toggle: ({ to }) => to.Off(), Stop: ({ to }) => to.Stopped() }).after("30 seconds", ({ to }) =>
+    counted("timedOut", to.Off())
+  )
+}
+
+const light = Light.implement(handlers)
+
+/** Handles `Stop` as a phase would. */
+const lightWithOn = Light.implement({
+  Off: Light.wait("Off", { Toggle: ({ to }) => counted("switchedOn", to.On()) }).on({ Stop: ({ to }) => to.Stopped() }),
+  On: Light.wait("On", { Toggle: ({ to }) => to.Off() })
+    .after("30 seconds", ({ to }) => counted("timedOut", to.Off()))
+    .on({ Stop: ({ to }) => to.Stopped() })
+})
+
+const fork = (workflow: typeof light): Start<Command> =>
+  Effect.map(workflow.fork(), (run) => ({
+    send: (command) => run.signal(command),
+    join: Fiber.join(run.fiber)
+  }))
+
+let runCount = 0
+
+const runWithId: Start<Command> = Effect.suspend(() => {
+  const id = String(runCount++)
+  return Effect.map(Effect.forkScoped(light.run(undefined, { id }), { startImmediately: true }), (fiber) => ({
+    send: (command) => light.signal(id, command),
+    join: Fiber.join(fiber)
+  }))
+})
+
+const byHand = Effect.fnUntraced(function* (commands: Queue.Dequeue<Command>) {
+  while ((yield* Queue.take(commands)) === "Toggle") {
+    toggleCounts.switchedOn++
+    const next = yield* Effect.timeoutOption(Queue.take(commands), "30 seconds")
+    if (Option.isNone(next)) toggleCounts.timedOut++
+    else if (next.value === "Stop") return
+  }
+})
+
+const chart = createMachine({
+  initial: "Off",
+  on: { Stop: ".Stopped" },
+  states: {
+    Off: { on: { Toggle: { target: "On", actions: () => void toggleCounts.switchedOn++ } } },
+    On: { on: { Toggle: "Off" }, after: { 30000: { target: "Off", actions: () => void toggleCounts.timedOut++ } } },
+    Stopped: { type: "final" }
+  }
+})
+
+export const toggles = {
+  fork: fork(light),
+  forkWithOn: fork(lightWithOn),
+  forkWithoutTelemetry: fork(Light.implement(handlers, { telemetry: false })),
+  runWithId,
+  effect: startFiber(byHand),
+  xstate: startActor(
+    () => createActor(chart),
+    (type: Command) => ({ type })
+  )
+}
