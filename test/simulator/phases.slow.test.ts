@@ -63,3 +63,13 @@ it("the simulator finds no violation in ten scenarios with a delay before a phas
   expect(lives).toHaveLength(10)
   for (const life of lives) expect((await outcomeOf(life)).violation, JSON.stringify(life)).toBeUndefined()
 })
+
+it("a phase's deadline does not make a later round ask for a wait's deadline with `since: \"first\"` again", async () => {
+  const { violation } = await outcomeOf({
+    steps: [{ id: "S0", kind: "wait", back: "S0", deadline: true, sinceFirst: true, giveUp: "refuse" }],
+    phases: 600_000,
+    forward: "retry",
+    durable: true
+  })
+  expect(violation).toBeUndefined()
+})

@@ -137,24 +137,23 @@ describe.each(["cF|", "cF|O"])("without a deploy, the timers of %s", (timers) =>
   })
 })
 
-it("a state without a phase calls each timer's function once, however often the run is loaded", async () => {
-  const log: Array<string> = []
-  const asking = (letter: string) => () => {
-    log.push("asked")
-    return dateAt(letter === "r" ? 10 : 30)
+it.each(["rD|", "rD|O"])(
+  "the functions of a state's own timers are called once, however often a run of %s is loaded",
+  async (timers) => {
+    const log: Array<string> = []
+    const asking = (letter: string) => () => {
+      log.push("asked")
+      return dateAt(letter === "r" ? 10 : 30)
+    }
+    const offer = offerOf(timers, log, (letter) => (letter === "O" ? limits.O : asking(letter)))
+    const script: Script = [
+      [1, "Ping"],
+      [20, "restart"],
+      [21, "Ping"]
+    ]
+    expect(await drive("a journal", offer, log, { input: 30, script })).toEqual(["asked", "asked", "r 10", "D 30"])
   }
-  const script: Script = [
-    [1, "Ping"],
-    [20, "restart"],
-    [21, "Ping"]
-  ]
-  expect(await drive("a journal", offerOf("rD|", log, asking), log, { script })).toEqual([
-    "asked",
-    "asked",
-    "r 10",
-    "D 30"
-  ])
-})
+)
 
 describe("the deploy check", () => {
   it.each([

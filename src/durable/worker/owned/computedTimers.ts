@@ -37,7 +37,9 @@ export const recognizeComputed = (
 ): Recognized | undefined => {
   const isSameNumber = before.length === current.length
   if (Math.max(before.length, current.length) < 2) return undefined
-  if (isSameNumber && !current.some(({ isOfPhase }) => isOfPhase)) return undefined
+  // Most loads follow no deploy. They end here, without calling the functions of the state's own timers.
+  if (isSameNumber && current.every((timer, index) => !timer.isOfPhase || isInPlace(timer, before[index]!)))
+    return undefined
   const matches = matchByDate(before, current, now)
   if (isSameNumber) {
     const ownPositions = current.flatMap((timer) => (timer.isOfPhase ? [] : before.indexOf(matches.get(timer)!)))
@@ -46,6 +48,12 @@ export const recognizeComputed = (
   }
   return new Map(current.map((one) => [one.timer, matches.get(one)?.timer]))
 }
+
+const isUnfiredAt = ({ progress }: FormerTimer, date: number | undefined): boolean =>
+  progress?.calls === 0 && (progress.at ?? Infinity) === date
+
+const isInPlace = (timer: CurrentTimer, former: FormerTimer): boolean =>
+  former.progress === undefined || isUnfiredAt(former, timer.askDate())
 
 const matchByDate = (
   before: ReadonlyArray<FormerTimer>,
@@ -64,7 +72,7 @@ const matchByDate = (
   for (const date of new Set(dates.values()))
     pairInOrder(
       current.filter((timer) => dates.get(timer) === date),
-      before.filter(({ progress }) => progress?.calls === 0 && (progress.at ?? Infinity) === date)
+      before.filter((former) => isUnfiredAt(former, date))
     )
 
   // A timer that has fired has a past date, and is not a phase's deadline, which would have ended the state. If a deploy
