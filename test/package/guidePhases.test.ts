@@ -4,6 +4,10 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import { load, paste, programs } from "../support/guide.ts"
+import { untyped } from "../support/loose.ts"
+
+// biome-ignore lint/suspicious/noExplicitAny: the compiler does not see a program that is loaded from a page
+type Untyped = any
 
 it("an order holds its seat while it waits or is paused, but not once it is cancelled or booked", async () => {
   const program = programs.find(({ folded, page }) => page === "docs/guide/phases.md" && !folded)!
@@ -12,8 +16,7 @@ it("an order holds its seat while it waits or is paused, but not once it is canc
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const [{ order }, { heldUntil }] = [await load(folder, "order.ts"), await load(folder, "held.ts")]
 
-  // biome-ignore lint/suspicious/noExplicitAny: the compiler does not see a program that is loaded from a page
-  await using orders: any = await open(order, { journal: MemoryJournal.layer, logger: false })
+  await using orders = await untyped<Untyped>(open)(order, { journal: MemoryJournal.layer, logger: false })
   const heldWhen = async (id: string, status: string) => {
     await expect.poll(() => orders.get(id), { timeout: 60_000 }).toMatchObject({ status })
     return heldUntil(orders, id)

@@ -4,7 +4,17 @@ import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { describe, expect, it } from "vitest"
 import { type LooseHandler, untyped } from "../../support/loose.ts"
-import { type Context, type DriveOptions, dateAt, drive, minute, minutesOf, slowBy, type Where } from "./driver.ts"
+import {
+  type Context,
+  type DriveOptions,
+  dateAt,
+  drive,
+  minute,
+  minutesOf,
+  type Shaped,
+  slowBy,
+  type Where
+} from "./driver.ts"
 import { kinds, policies, type SeatOptions, seatOf } from "./seat.ts"
 
 const play = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
@@ -309,7 +319,7 @@ describe("a durable run", () => {
     const log: Array<string> = []
     const { workflow } = seatOf(log, { ...shape, isFinal: true, date: () => new Date(15 * minute) })
     const report = await Effect.runPromise(
-      Testing.crashes(untyped<Workflow.Workflow<Workflow.AnyDefinition, never, never>>(workflow), untyped(15), {
+      Testing.crashes(untyped<Shaped>(workflow), 15, {
         reset: () => void log.splice(0),
         effects: Effect.sync(() => [...new Set(log.map((entry) => entry.split(" ")[0]))])
       })

@@ -44,12 +44,15 @@ class Shape extends Workflow.define("Shape")
   .exit("Done")
   .start("First") {}
 
-type Shaped = Workflow.Workflow<typeof Shape, never, never>
+export type Shaped = Workflow.Workflow<typeof Shape, never, never>
 
 export type Where = "memory" | "a journal"
 
-/** A capitalized word is a signal. A program is deployed. In memory, only signals and functions have an effect. */
-type Action = "stop" | "boot" | "restart" | "pause" | "resume" | "retry" | Capitalize<string> | Program | (() => void)
+const signals = ["Next", "Ping", "Quit", "Fail"] as const
+type Signal = (typeof signals)[number]
+
+/** A signal is sent, a program is deployed, and a function is called. In memory, only signals and functions have an effect. */
+type Action = "stop" | "boot" | "restart" | "pause" | "resume" | "retry" | Signal | Program | (() => void)
 
 /** What happens at which minute, in order. */
 export type Script = ReadonlyArray<readonly [minutes: number, action: Action]>
@@ -75,12 +78,9 @@ const playInMemory = ({ workflow }: Program, { input = 15, script = [] }: DriveO
     for (const [minutes, action] of script) {
       yield* sleepUntil(minutes)
       if (Predicate.isFunction(action)) action()
-      else if (Predicate.isString(action) && /^[A-Z]/.test(action))
-        yield* Effect.ignore(run.signal(untyped<"Next">(action)))
+      else if (signals.some((signal) => signal === action)) yield* Effect.ignore(run.signal(untyped<"Next">(action)))
     }
   })
-
-const commands = { pause: Durable.pause, resume: Durable.resume, retry: Durable.retry }
 
 const playDurably = (first: Program, { input = 15, script = [], startsAt, ...options }: DriveOptions) =>
   Effect.gen(function* () {
@@ -98,8 +98,9 @@ const playDurably = (first: Program, { input = 15, script = [], startsAt, ...opt
       if (!Predicate.isString(action)) workflow = action.workflow
       if (restarts || action === "stop") yield* stop
       if (restarts || action === "boot") stop = yield* start()
-      else if (action === "pause" || action === "resume" || action === "retry")
-        yield* commands[action](definition, "run")
+      else if (action === "pause") yield* Durable.pause(definition, "run")
+      else if (action === "resume") yield* Durable.resume(definition, "run")
+      else if (action === "retry") yield* Durable.retry(definition, "run")
       else if (action !== "stop")
         yield* Effect.ignore(Durable.signal(definition, "run", { signal: untyped<"Next">(action) }))
     })

@@ -63,7 +63,8 @@ export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
     split: () => Seat.split("Review", { one: work, other: work }).join(Join.all, book),
     forEach: () => Seat.forEach("Review", work, work).join(Join.all, book),
     poll: () => Seat.poll("Review", book, { schedule: "1 minute" }),
-    call: () => Seat.task("Review", Workflow.call(Check, untyped<() => undefined>(work), { Passed: untyped(book) }))
+    call: () =>
+      Seat.task("Review", Workflow.call(Check, untyped<() => undefined>(work), { Passed: untyped<() => never>(book) }))
   }
   const all: Record<string, LooseHandler> = {
     Reserve: Seat.task("Reserve", ({ payload, to }: Context) => to.Remind!(payload)).compensate({
