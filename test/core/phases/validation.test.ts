@@ -96,3 +96,19 @@ it("an outline rejects a name that is not a phase", () => {
   expect(problemsOf(() => outside(untyped<"Editing">("Review")))).toEqual(["'Review' is not a phase"])
   expect(problemsOf(() => isIn({ state: "Review" }, untyped<"Editing">("Review")))).toEqual(["'Review' is not a phase"])
 })
+
+it("only a phase's members gain its targets", () => {
+  const { graph } = untyped<Pick<typeof Booking, "graph">>(draft.phase("Open", ["Pay"], ["Fill"]).start("Fill"))
+  expect(graph.places.map(({ targets }) => targets)).toEqual([["Pay"], ["Paid", "Dropped", "Fill"], [], []])
+})
+
+it("a phase's policy may have `.on`, catches and an `.after` with a function", () => {
+  expect(() => phase(Cart, "Open", handlers, (step) => catching(step.on({ Go: work }).after(work, work)))).not.toThrow()
+})
+
+it("`Workflow.phase` names every state as missing if its handlers are no object", () => {
+  expect(problemsOf(() => phase(Cart, "Open", untyped(undefined), catching))).toEqual([
+    "the phase 'Open' has no handler for its state 'Fill'",
+    "the phase 'Open' has no handler for its state 'Pay'"
+  ])
+})

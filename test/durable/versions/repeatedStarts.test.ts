@@ -5,31 +5,41 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, play } from "../../support/business.ts"
 
-const defineSale = (version: number) =>
-  Workflow.define("Sale", { version })
-    .signal("Ok")
-    .state("Check", Schema.Int, ["Pay"])
-    .state("Pay", Schema.Int, ["Confirm"])
-    .state("Confirm", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Check", "Pay")
+class Old extends Workflow.define("Sale")
+  .signal("Ok")
+  .state("Check", Schema.Int, ["Pay"])
+  .state("Pay", Schema.Int, ["Confirm"])
+  .state("Confirm", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Check", "Pay") {}
 
-const [Old, Sale] = [defineSale(1), defineSale(2)]
+class Sale extends Workflow.define("Sale", { version: 2 })
+  .signal("Ok")
+  .state("Check", Schema.Int, ["Pay"])
+  .state("Pay", Schema.Int, ["Confirm"])
+  .state("Confirm", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Check", "Pay") {}
 
-const saleOf = (definition: typeof Old) =>
-  definition.implement({
-    Check: ({ payload, to }) => to.Pay(payload),
-    Pay: ({ to }) => to.Confirm(),
-    Confirm: definition.wait("Confirm", { Ok: ({ to }) => to.Done() })
-  })
+const old = Old.implement({
+  Check: ({ payload, to }) => to.Pay(payload),
+  Pay: ({ to }) => to.Confirm(),
+  Confirm: Old.wait("Confirm", { Ok: ({ to }) => to.Done() })
+})
+
+const sale = Sale.implement({
+  Check: ({ payload, to }) => to.Pay(payload),
+  Pay: ({ to }) => to.Confirm(),
+  Confirm: Sale.wait("Confirm", { Ok: ({ to }) => to.Done() })
+})
 
 const toCents = Durable.migrate(Old, Sale, { input: ({ input }) => 100 * input })
 
 it.live("a repeated start does not mistake the payload of another entry for a migrated run's input", () =>
   play(function* () {
     const starting = Effect.timeoutOption(Old.run(5, { id: "s", from: { Pay: 7 } }), "1 minute")
-    yield* Effect.provide(starting, Durable.layer(saleOf(Old)))
-    yield* boot(Durable.layer(saleOf(Sale), { migrations: [toCents] }))
+    yield* Effect.provide(starting, Durable.layer(old))
+    yield* boot(Durable.layer(sale, { migrations: [toCents] }))
     yield* Effect.gen(function* () {
       yield* Sale.signal("s", "Ok")
       expect(yield* Effect.delay(Durable.get(Sale, "s"), "1 minute")).toMatchObject({ version: 2, input: 500 })

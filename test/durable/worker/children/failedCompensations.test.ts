@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, play } from "../../../support/business.ts"
+import { boot, Down, play } from "../../../support/business.ts"
 
 class Trip extends Workflow.define("Trip")
   .failure(Schema.Unknown)
@@ -12,7 +12,7 @@ class Trip extends Workflow.define("Trip")
   .start("Book") {}
 
 class Hotel extends Workflow.define("Hotel")
-  .failure(Schema.Union([Schema.String, CompensationFailed]))
+  .failure(Schema.Union([Schema.String, Down, CompensationFailed]))
   .state("Pay", Schema.Void, ["Confirm"])
   .state("Confirm", Schema.Void, ["Booked"])
   .exit("Booked")
@@ -24,7 +24,7 @@ it.live("the next process tries a child's failed compensation again, although it
       Pay: Hotel.task("Pay", ({ run, to }) => Effect.as(bank.pay("hotel", run), to.Confirm())).compensate({
         Confirm: (context) => Effect.mapError(bank.refund(context), () => new RangeError("down"))
       }),
-      Confirm: () => Effect.delay(Effect.fail("full"), 1000)
+      Confirm: ({ to }) => Effect.as(Effect.delay(Effect.fail("full"), 1000), to.Booked())
     })
     const trip = Trip.implement({
       Book: Trip.split("Book", {

@@ -3,19 +3,25 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, Down } from "../../../support/business.ts"
-import { disturbJournal, done, giveUp, outcomeOf, playShop, Shop, startShop } from "./shop.ts"
+import { disturbJournal, playShop } from "./shop.ts"
+
+class Checkout extends Workflow.define("Checkout")
+  .failure(Schema.Unknown)
+  .state("Call", Schema.Void, ["Paid", "Late"])
+  .exit("Paid")
+  .exit("Late")
+  .start("Call") {}
 
 class Basket extends Workflow.define("Basket")
-  .failure(Down)
+  .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Paid", "Late"])
   .exit("Paid", Schema.Void, { final: true })
   .exit("Late")
   .start("Pay") {}
 
 it.live.each([
-  ["a duration leaves out", 5000, "Done +a"],
-  ["a date holds during", new Date(6000), "GaveUp"]
+  ["a duration leaves out", 5000, "Paid +a"],
+  ["a date holds during", new Date(6000), "Late"]
 ] as const)("in the `.timeout` of an in-memory child, %s a stall of the journal", ([, limit, outcome]) =>
   playShop(function* ({ bank }) {
     // The parent records that the item is unfinished before the item may start, and that write stalls.
@@ -31,10 +37,12 @@ it.live.each([
         .timeout(() => limit)
         .catch(({ to }) => to.Late())
     })
-    const shop = Shop.implement({ Pay: Workflow.call(Basket, () => undefined, { Paid: done, Late: giveUp }) })
+    const checkout = Checkout.implement({
+      Call: Workflow.call(Basket, () => undefined, { Paid: ({ to }) => to.Paid(), Late: ({ to }) => to.Late() })
+    })
     yield* disturbJournal({ at: /^write run unfinished/ })
-    yield* boot(Layer.provide(Durable.layer(shop), Workflow.layer(basket)))
-    yield* Effect.delay(startShop(), 999)
-    expect(yield* outcomeOf(bank)).toBe(outcome)
+    const workers = Layer.provide(Durable.layer(checkout), Workflow.layer(basket))
+    const { _tag } = yield* Effect.provide(Effect.delay(Checkout.run(), 999), workers)
+    expect([_tag, ...bank.statement].join(" ")).toBe(outcome)
   })
 )

@@ -68,7 +68,9 @@ describe.each([false, true])("states that handle signals (durable: %s)", (isDura
       Pay: Order.task("Pay", ({ run, to }) => Effect.as(bank.pay("ada", run), to.Ship())).compensate({
         Ship: bank.refund
       }),
-      Ship: Order.task("Ship", () => Effect.fail(new Down())).on({ Note: ({ stay }) => stay() })
+      Ship: Order.task("Ship", ({ to }) => Effect.as(Effect.fail(new Down()), to.Done())).on({
+        Note: ({ stay }) => stay()
+      })
     })
     return Effect.map(Effect.flip(Order.run()), () => expect(bank.statement).toEqual(["+ada", "-ada"])).pipe(
       Effect.provide(isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : Workflow.layer(order)),

@@ -1,0 +1,264 @@
+/** When `.on` and `.after` handlers may go ahead of a state's work, and what happens if they end the state. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import { busy, type Context, done, Job, type Log, linesOf, minute, places, playJob, type Trial } from "./job.ts"
+
+const first = { since: "first" } as const
+const halfHourly = { times: 1, delay: 30 * minute, maxDelay: 30 * minute }
+
+/** Goes back to `Work` after an hour. The payload tells the second visit from the first. */
+const loop = ({ to }: Context) => to.Work.after(60 * minute, ["again"])
+const isFirstVisit = ({ payload }: { readonly payload: ReadonlyArray<string> }) => payload.length === 0
+
+describe.each(places)("%s", (place) => {
+  const check = (name: string, trial: Trial, lines: ReadonlyArray<string>) =>
+    it.live(name, () => Effect.map(linesOf(place, trial), (actual) => expect(actual).toEqual(lines)))
+
+  check(
+    "during a delay, `.on` does not wait for an older signal of the wait",
+    {
+      delay: 30,
+      work: (log) => Job.wait("Work", { Go: log.end("go") }).on({ Poke: log.stay("poke") }),
+      actions: { 1: "Go", 2: "Poke" }
+    },
+    ["poke 2", "go 30"]
+  )
+
+  check(
+    'during a delay, a wait\'s signal with `early: "drop"` is dropped, although the state has `.on`',
+    {
+      delay: 30,
+      work: (log) =>
+        Job.wait("Work", { Skip: log.end("skip") })
+          .on({ Poke: log.stay("poke") })
+          .after(5 * minute, log.end("over")),
+      actions: { 1: "Poke", 2: "Skip" }
+    },
+    ["poke 1", "over 35"]
+  )
+
+  check(
+    "between the attempts of a split, `.on` does not wait for a signal that the branches have no use for",
+    {
+      work: (log) =>
+        Job.split("Work", { go: Workflow.signal("Go") })
+          .join(Join.all, ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : log.end("joined")({ to })))
+          .retry(halfHourly)
+          .on({ Poke: log.stay("poke") }),
+      actions: { 1: "Go", 2: "Go", 3: "Poke" }
+    },
+    ["poke 3", "joined 31"]
+  )
+
+  check(
+    "between the attempts of a wait, `.on` does not wait for the wait's deadline",
+    {
+      work: (log) =>
+        Job.wait("Work", { Go: done })
+          .after(minute, ({ attempt, stay, to }) =>
+            attempt === 1 ? Effect.succeed(stay.after(5 * minute)) : log.end("over")({ to })
+          )
+          .timeout(2 * minute)
+          .retry(halfHourly)
+          .on({ Poke: log.stay("poke") }),
+      actions: { 20: "Poke" }
+    },
+    ["poke 20", "over 32"]
+  )
+
+  check(
+    "once the work has ended, a signal that is queued behind a running handler is left to the next state",
+    {
+      work: (log) =>
+        Job.task("Work", ({ to }) => Effect.delay(Effect.succeed(to.Next()), 10 * minute)).on({
+          Poke: (context) => Effect.delay(log.stay("work's poke")(context), 5 * minute)
+        }),
+      next: (log) => Job.wait("Next", { Poke: ({ to }) => Effect.as(log.add("next's poke"), to.Done()) }),
+      actions: { 8: "Poke", 9: "Poke" }
+    },
+    ["work's poke 13", "next's poke 13"]
+  )
+
+  for (const [ending, Poke, cause] of [
+    ["chooses a transition", done, "interrupted"],
+    ["fails", () => Effect.fail("down"), "failed"]
+  ] as const)
+    check(
+      `if \`.on\` ${ending}, the work is stopped, and then undone for that reason`,
+      {
+        work: (log) =>
+          Job.task("Work", () => Effect.ensuring(Effect.never, Effect.delay(log.add("stopped"), minute)))
+            .compensate({}, { unfinished: (c) => log.add(Cause.hasFails(c.cause) ? "failed" : "interrupted") })
+            .on({ Poke }),
+        actions: { 1: "Poke" }
+      },
+      ["stopped 2", `${cause} 2`]
+    )
+
+  check(
+    "an `unfinished` compensation undoes a failed `.on` handler only once the work has stopped, and none that stayed",
+    {
+      work: (log) =>
+        Job.task("Work", () => Effect.ensuring(Effect.never, Effect.delay(log.add("stopped"), minute)))
+          .on({ Nudge: ({ stay }) => stay(), Poke: () => Effect.fail("down") })
+          .compensate({}, { unfinished: () => log.add("undo") }),
+      actions: { 1: "Nudge", 2: "Poke" }
+    },
+    ["stopped 3", "undo 3", "undo 3"]
+  )
+
+  for (const [calls, actions] of [
+    ["its first handler", { 2: "Go", 5: "cancel" }],
+    ["a later handler", { 1: "Poke", 2: "Go", 5: "cancel" }]
+  ] as const)
+    it.live(`a cancelled wait undoes the key of ${calls} exactly once, and not that of a handler that stayed`, () => {
+      const keys = new Map<string, string>()
+      const work = (log: Log) =>
+        Job.wait("Work", {
+          Poke: ({ run, stay }) => Effect.sync(() => keys.set(run.idempotencyKey, "poke")).pipe(Effect.as(stay())),
+          Go: ({ run }) => Effect.sync(() => keys.set(run.idempotencyKey, "go")).pipe(Effect.andThen(Effect.never))
+        }).compensate(
+          {},
+          { unfinished: ({ workKey }) => (keys.has(workKey) ? log.add(`undo ${keys.get(workKey)}`) : Effect.void) }
+        )
+      return Effect.map(linesOf(place, { work, actions }), (lines) => expect(lines).toEqual(["undo go 5"]))
+    })
+
+  it.live.each([
+    ["a timer", {}, 1],
+    ["a signal", { 5: "Poke" }, 0]
+  ] as const)(
+    "only a time limit warns that it discards a race's winner (the state is ended by: %s)",
+    ([, actions, n]) => {
+      const slowToStop = () => Effect.ensuring(Effect.never, Effect.sleep(20 * minute))
+      const work = () =>
+        Job.split("Work", { slow: slowToStop, quick: () => Effect.sleep(minute) })
+          .journal({ slow: Schema.Void })
+          .compensate({ slow: () => Effect.void })
+          .join(Join.any, done)
+          .on({ Poke: done })
+          .after(10 * minute, done)
+      return Effect.map(playJob(place, { work, actions }), ({ warnings }) =>
+        expect(warnings.filter((warning) => warning.includes("discards the winner"))).toHaveLength(n)
+      )
+    }
+  )
+
+  describe("with a timer that fires during a delay", () => {
+    const looping = (log: Log) =>
+      Job.task("Work", (c) =>
+        isFirstVisit(c) ? Effect.succeed(loop(c)) : Effect.andThen(log.add("work"), Effect.never)
+      )
+
+    check(
+      "the other timers count from the delay's end",
+      {
+        work: (log) =>
+          looping(log)
+            .after(10 * minute, log.stay("tick"), first)
+            .after(20 * minute, log.end("over"))
+      },
+      ["tick 10", "work 60", "over 80"]
+    )
+
+    check(
+      "a state that is not `final` can still undo the earlier steps after the delay",
+      {
+        work: (log) =>
+          looping(log)
+            .compensate({ Work: () => log.add("refund") })
+            .after(10 * minute, log.stay("tick"), first),
+        actions: { 70: "cancel" }
+      },
+      ["tick 10", "work 60", "refund 70"]
+    )
+
+    check(
+      "a timer that had expired before the delay still waits for its end",
+      {
+        work: (log) =>
+          Job.task("Work", () => Effect.never)
+            .after(minute, (c) => (isFirstVisit(c) ? Effect.succeed(loop(c)) : log.end("expired")(c)), first)
+            .after(10 * minute, log.stay("tick"), first)
+      },
+      ["tick 10", "expired 61"]
+    )
+
+    const waiting = (log: Log, early: "keep" | "drop") =>
+      Job.wait("Work", { Go: log.end("go"), Skip: log.end("skip") }, { early })
+        .after(minute, (c) => (isFirstVisit(c) ? Effect.succeed(loop(c)) : log.end("deadline")(c)))
+        .after(10 * minute, log.end("over"), first)
+
+    check(
+      "a signal for the wait that is sent after the timer does not hold it back",
+      { work: (log) => waiting(log, "keep"), actions: { 11: "Go" } },
+      ["over 10"]
+    )
+
+    check(
+      'a signal holds the timer back in a wait with `early: "drop"` and `.on`, because that wait keeps it',
+      { work: (log) => waiting(log, "drop").on({ Poke: log.stay("poke") }), actions: { 4: "Poke", 5: "Go" } },
+      ["poke 4", "go 61"]
+    )
+
+    check(
+      "a signal that is dropped during the delay does not hold the timer back",
+      { work: (log) => waiting(log, "keep"), actions: { 5: "Skip" } },
+      ["over 10"]
+    )
+  })
+})
+
+it.live("a signal that was sent after a running timer does not hold it back if no worker ran meanwhile", () => {
+  const work = (log: Log) =>
+    Job.wait("Work", { Go: log.end("go") })
+      .after(minute, loop)
+      .after(10 * minute, log.end("over"), first)
+  return Effect.map(linesOf("in a journal", { work, actions: { 5: "down", 11: "Go", 20: "up" } }), (lines) =>
+    expect(lines).toEqual(["over 20"])
+  )
+})
+
+it.live("a timer's handler that a crash has interrupted during a delay is repeated before any signal", () => {
+  let calls = 0
+  const work = (log: Log) =>
+    Job.wait("Work", { Go: log.end("go") })
+      .after(minute, loop)
+      .after(10 * minute, (context) => (calls++ === 0 ? Effect.never : log.end("over")(context)), first)
+  return Effect.map(linesOf("in a journal", { work, actions: { 15: "Go", 20: "crash" } }), (lines) =>
+    expect(lines).toEqual(["over 20"])
+  )
+})
+
+it.live("a wait undoes the failed handler of a request that was dropped, before another handler gets a key", () => {
+  const keys: Array<string> = []
+  const work = (log: Log) =>
+    Job.wait("Work", {
+      Ask: ({ run }) => Effect.sync(() => keys.push(run.idempotencyKey)).pipe(Effect.andThen(Effect.fail("down"))),
+      Go: ({ run, to }) => Effect.as(log.add(keys.includes(run.idempotencyKey) ? "same key" : "new key"), to.Done())
+    })
+      .retry(halfHourly)
+      .compensate({}, { unfinished: ({ workKey }) => log.add(`undo ${keys.indexOf(workKey)}`) })
+  return Effect.map(linesOf("in a journal", { work, actions: { 1: "Ask", 40: "Go" } }), (lines) =>
+    expect(lines).toEqual(["undo 0 31", "new key 40"])
+  )
+})
+
+describe("a blocked run names a signal exactly if that signal's handler has failed", () => {
+  const fail = () => Effect.fail("down")
+  const failsLater = Job.task("Work", () => Effect.delay(fail(), 10 * minute))
+
+  it.live.each<readonly [string, boolean, unknown]>([
+    ["a wait's handler fails", true, Job.wait("Work", { Go: fail })],
+    ["a wait's handler times out", true, Job.wait("Work", { Go: () => Effect.never }).timeout(10 * minute)],
+    ["an `.on` handler fails", true, busy.on({ Go: fail })],
+    ["the work fails after a `stay()`", false, failsLater.on({ Go: ({ stay }) => stay() })],
+    ["the next state fails", false, Job.wait("Work", { Go: ({ to }) => to.Next() })]
+  ])("%s: %s", ([, isNamed, Work]) =>
+    Effect.map(
+      playJob("in a journal", { work: () => Work, next: () => fail, actions: { 1: "Go" }, onFailure: "block" }),
+      ({ run }) => expect([run.status, run.reason?.includes("at signal 'Go'")]).toEqual(["blocked", isNamed])
+    )
+  )
+})
