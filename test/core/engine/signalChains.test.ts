@@ -23,9 +23,9 @@ const links = {
     )
 }
 
-const forkAll = (link: Pick<ReturnType<typeof Link.implement>, "fork">, length: number) =>
+const forkAll = (link: Workflow.Workflow<typeof Link, never, never>, length: number) =>
   Effect.tap(
-    Effect.forEach(Array(length).keys(), (index) => link.fork(index, { id: String(index), telemetry: false })),
+    Effect.forEach(Array(length).keys(), (index) => link.fork(index, { id: String(index) })),
     Effect.yieldNow
   )
 

@@ -48,7 +48,7 @@ describe.each(Object.entries(replying))("after the reply of %s", (_, Anonymous) 
 
   it.live("a run without telemetry gets the sender's next plain signal", () =>
     Effect.gen(function* () {
-      const run = yield* Session.implement({ Anonymous, Known }).fork(undefined, { telemetry: false })
+      const run = yield* Session.implement({ Anonymous, Known }, { telemetry: false }).fork()
       yield* Effect.andThen(run.signal("Login"), run.signal("Logout"))
       expect((yield* yield* run.await)._tag).toBe("Closed")
     })

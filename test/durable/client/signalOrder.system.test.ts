@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "@effect/vitest"
-import { Context, Effect, Equal, Layer, Logger } from "effect"
+import { Context, Deferred, Effect, Equal, Latch, Layer, Logger } from "effect"
 import * as fc from "fast-check"
 import pg from "pg"
 import { Workflow } from "sluice"
@@ -162,13 +162,13 @@ describe.each([
 ])("when the next run takes the id, in %s,", (_, makeJournal) => {
   /** The customer begins a second order while the first one is being shipped. */
   const beginSecondOrder = async (warnings: Array<string>) => {
-    const opened = Promise.withResolvers<Durable.Journal>()
+    const opened = Deferred.makeUnsafe<Durable.Journal>()
     const journal = Layer.tap(makeJournal(), (services) =>
-      Effect.sync(() => opened.resolve(Context.get(services, Durable.Journal)))
+      Deferred.succeed(opened, Context.get(services, Durable.Journal))
     )
     const carts = await open(cart, { journal, logger: loggerOf(warnings) })
     const pendingSignals = async () => {
-      const { find, inbox } = await opened.promise
+      const { find, inbox } = await Effect.runPromise(Deferred.await(opened))
       const messages = await Effect.runPromise(Effect.flatMap(find("Cart", "ann", true), (run) => inbox([run!.key])))
       return messages.map(({ name }) => name)
     }
@@ -206,10 +206,10 @@ describe.each([
 
   it("signals that all have `start` reach the runs in order", async () => {
     const [resolved, warnings]: [Array<number>, Array<string>] = [[], []]
-    const sent = Promise.withResolvers<void>()
+    const sent = Latch.makeUnsafe()
     const incident = Incident.implement({
       New: Incident.wait("New", {
-        Fire: ({ signal, to }) => sent.promise.then(() => to.Open(signal)),
+        Fire: ({ signal, to }) => Effect.as(sent.await, to.Open(signal)),
         Resolve: ({ to }) => to.Resolved()
       }),
       Open: Incident.wait("Open", {
@@ -221,9 +221,9 @@ describe.each([
     })
     await using incidents = await open(incident, { journal: makeJournal(), logger: loggerOf(warnings) })
     for (const episode of [1, 0, 0, 2, 0, 3, 0])
-      if (episode > 0) await incidents.signal("disk", { signal: "Fire", payload: episode, start: {} })
-      else await incidents.signal("disk", { signal: "Resolve", start: {} })
-    sent.resolve()
+      if (episode > 0) await incidents.signal("disk", { signal: "Fire", payload: episode, start: { input: undefined } })
+      else await incidents.signal("disk", { signal: "Resolve", start: { input: undefined } })
+    sent.openUnsafe()
     await expect.poll(() => resolved, patiently).toEqual([1, 2, 3])
     expect(warnings).toEqual([])
   })
@@ -239,11 +239,11 @@ it("a sender that waits for a transaction to start a run holds up no other signa
   await transaction.connect()
   try {
     await transaction.query("begin")
-    await carts.signal("c", { signal: "Add", start: { input: 1 }, transaction })
+    await carts.with({ transaction }).signal("c", { signal: "Add", start: { input: 1 } })
     const other = carts.signal("c", { signal: "Add", start: { input: 1 } })
     const countWaiting = async () => (await transaction.query("select from pg_locks where not granted")).rowCount
     await expect.poll(countWaiting, patiently).toBeGreaterThan(0)
-    await carts.signal("c", { signal: "Paid", transaction })
+    await carts.with({ transaction }).signal("c", { signal: "Paid" })
     expect(await carts.signal("c", { signal: "Delivered" }).catch(tagOf)).toBe("RunNotFound")
     await transaction.query("commit")
     await other
