@@ -20,7 +20,7 @@ const wrappers: Readonly<Record<string, number>> = {
 
 /** Checks that are intersected with a type. */
 const addedChecks =
-  /^(AlwaysBlocking|BlockOrRollback|Checked(Events|Options|Places|Retry|Signals)|Enforce|HandlerContexts|HasGraph|Misnamed\w*|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught)\b/
+  /^(AlwaysBlocking|BlockOrRollback|Checked(BeforePhases|Events|Options|Places|Retry|Signals)|Enforce|HandlerContexts|HasGraph|Misnamed\w*|MissingMembers|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught)\b/
 
 /** Members of a union that only add advice to an error, or guide the compiler's inference. */
 const addedAlternatives = /^(Problem|WorkBeforeInference)</

@@ -81,7 +81,7 @@ describe("Sluice installed from its npm tarball", () => {
       }
     )
 
-    it.each(["activity", "perform", "wrong-transition-in-every-form"])(
+    it.each(["activity", "perform", "phase-one-error", "wrong-transition-in-every-form"])(
       "each mistake gets one error (file: %s)",
       (name) => {
         const lines = diagnostics.filter(({ file }) => file === `cases/${name}.ts`).map(({ line }) => line)
