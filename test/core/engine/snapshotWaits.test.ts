@@ -104,15 +104,29 @@ describe("`wakeAt`", () => {
   )
 })
 
+it.effect("`wakeAt` moves to the delay's end when a timer from the first visit has to wait for a signal", () =>
+  Effect.gen(function* () {
+    class Loop extends Workflow.define("Loop")
+      .signals({ Next: {}, Ping: {} })
+      .state("Ask", Schema.Void, ["Ask", "Late"])
+      .exit("Late")
+      .start("Ask") {}
+    const Ask = Loop.wait("Ask", { Next: ({ to }) => to.Ask.after("60 seconds") })
+      .on({ Ping: ({ stay }) => stay() })
+      .after("30 seconds", ({ to }) => to.Late(), { since: "first" })
+    const lines = yield* describeSteps(yield* Loop.implement({ Ask }).fork(), ["Next", "Next", 30])
+    expect(lines.map((line) => line.split(" ").at(-1))).toEqual(["30", "30", "60"])
+  })
+)
+
 describe("`waitsFor`", () => {
   it.effect("lists each branch's signal until it arrives, even while another branch or the join works", () =>
     Effect.gen(function* () {
-      const branches = {
+      const Open = Offer.split("Open", {
         work: () => Effect.sleep("5 seconds"),
         a: Workflow.signal("Accept"),
         b: Workflow.signal("Sign")
-      }
-      const Open = Offer.split("Open", branches)
+      })
         .join(Join.all, ({ to }) => Effect.as(Effect.sleep("5 seconds"), to.Taken()))
         .on({ Ping: ({ stay }) => stay() })
       expect(yield* play(Open, [1, "Accept", 5, "Sign", 5])).toEqual([
@@ -127,8 +141,11 @@ describe("`waitsFor`", () => {
 
   it.effect("lists a branch's signal only once the concurrency limit has let it start", () =>
     Effect.gen(function* () {
-      const branches = { work: () => Effect.sleep("5 seconds"), a: Workflow.signal("Accept") }
-      const Open = Offer.split("Open", branches, { concurrency: 1 }).join(Join.all, take)
+      const Open = Offer.split(
+        "Open",
+        { work: () => Effect.sleep("5 seconds"), a: Workflow.signal("Accept") },
+        { concurrency: 1 }
+      ).join(Join.all, take)
       expect(yield* play(Open, [1, 5])).toEqual(["running in Open", "waiting in Open for Accept"])
     })
   )
@@ -181,6 +198,29 @@ describe("a phase", () => {
       )
     )
   })
+
+  it.effect.each([false, true])(
+    "shows its deadline during a delay, until that waits for a signal (`.on`: %s)",
+    (hasOn) =>
+      Effect.gen(function* () {
+        const late = Tour.implement({
+          Intro: ({ to }) => to.One.after("60 seconds"),
+          ...Workflow.phase(Tour, "Touring", { One, Two }, (step) =>
+            (hasOn ? step.on({ Ping: ({ stay }) => stay() }) : step).after(
+              () => new Date(30_000),
+              ({ to }) => to.Left()
+            )
+          )
+        })
+        const timesOf = (script: Script) =>
+          Effect.flatMap(late.fork(), (run) => describeSteps(run, script)).pipe(
+            Effect.map((lines) => lines.map((line) => line.split(" ").at(-1))),
+            Effect.provide(TestClock.layer(), { local: true })
+          )
+        expect(yield* timesOf([1, 29])).toEqual(["30", "Left"])
+        expect(yield* timesOf([1, "Next", 29])).toEqual(["30", "30", "60"])
+      })
+  )
 
   it.effect("adds its signals, and its deadline unless a member's timer comes first", () =>
     Effect.gen(function* () {

@@ -17,7 +17,10 @@ export const awaitedSignals = ({ node, signals }: Run, wait: Wait | undefined): 
 }
 
 /** When a waiting run continues if no signal arrives. A time outside the range of `DateTime` never comes. */
-export const wakeTime = ({ hooks, signals }: Run, { until = Infinity }: Wait): DateTime.Utc | undefined => {
+export const wakeTime = (run: Run, { until = Infinity, wakeAt }: Wait): DateTime.Utc | undefined =>
+  Option.getOrUndefined(DateTime.make(wakeAt ?? earliestDeadline(run, until)))
+
+const earliestDeadline = ({ hooks, signals }: Run, until: number): number => {
   const deadlines = [...signals.queue.receivers.flatMap(({ timers }) => timers), ...(hooks?.timeouts ?? [])]
-  return Option.getOrUndefined(DateTime.make(deadlines.reduce((earliest, { at }) => Math.min(earliest, at), until)))
+  return deadlines.reduce((earliest, { at }) => Math.min(earliest, at), until)
 }
