@@ -1,4 +1,4 @@
-/** Runs the manual's recipe for React with real React, under StrictMode. */
+/** Runs the manual's recipe for React with real React, under StrictMode. `install/react.system.test.ts` has a browser. */
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { Effect, Exit, Schema, Scope, Stream } from "effect"
@@ -42,12 +42,12 @@ const makeCart = () => {
 }
 
 /** Evaluates the recipe's blocks, and returns its component. */
-const loadRecipe = async (cart: object): Promise<FunctionComponent> => {
+const loadRecipe = async (cart: object, edit = (source: string) => source): Promise<FunctionComponent> => {
   const page = readFileSync(new URL("../../../docs/reference/events.md", import.meta.url), "utf8")
   const [hook, component] = blocksOf("events.md", page.split("\n### In React\n")[1]!)
   const source = [...hook!.code, "export default (cart) => {", ...component!.code, "return CartView }"].join("\n")
   const compilerOptions = { jsx: ts.JsxEmit.ReactJSX, target: ts.ScriptTarget.ESNext }
-  const { outputText } = ts.transpileModule(source, { compilerOptions, fileName: "recipe.tsx" })
+  const { outputText } = ts.transpileModule(edit(source), { compilerOptions, fileName: "recipe.tsx" })
   const code = outputText.replace(/ from "(.+)"/g, (_, name) => ` from "${import.meta.resolve(name)}"`)
   return (await import(`data:text/javascript,${encodeURIComponent(code)}`)).default(cart)
 }
@@ -95,6 +95,16 @@ it("StrictMode starts the recipe's run twice, a render starts none, and unmounti
   expect(runs).toEqual({ started: 2, open: 1 })
   await unmount()
   expect(runs).toEqual({ started: 2, open: 0 })
+})
+
+it("without its second argument, the hook keeps its run even if each render builds the workflow", async () => {
+  const withoutWorkflow = (source: string) => source.replace("cart.fork(), cart)", "cart.fork())")
+  const { main, unmount } = await mount(await loadRecipe({ fork: () => makeCart().cart.fork() }, withoutWorkflow))
+  for (const count of [1, 2, 3]) {
+    await perform(() => main.querySelector("button")!.click())
+    expect(main.querySelector("p")!.textContent).toBe(`Items: ${count}`)
+  }
+  await unmount()
 })
 
 it("`useSyncExternalStore` can read a handle's snapshot", async () => {
