@@ -1,9 +1,9 @@
 /**
  * `node .ci/results.ts FOLDER CODE` summarises Vitest's JSON report, given Vitest's exit code. It writes the first
- * failures and the slowest files to the folder, and prints the numbers of passes and failures.
+ * failures, and the times of the slowest files and folders, to the folder, and prints the numbers of passes and failures.
  */
 import { appendFileSync, readFileSync } from "node:fs"
-import { join, relative } from "node:path"
+import { dirname, join, relative, sep } from "node:path"
 import type { JsonTestResults } from "vitest/node"
 
 const [folder = ".", code] = process.argv.slice(2)
@@ -24,9 +24,27 @@ const failures = files.flatMap(({ assertionResults, name }) =>
 )
 appendFileSync(join(folder, "summary"), failures.slice(0, 10).join(""))
 
-const slowest = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, 10)
-const lines = slowest.map(({ name, seconds }) => `${seconds.toFixed().padStart(5)} s  ${name}\n`)
-appendFileSync(join(folder, "slowest"), `The slowest files:\n${lines.join("")}\n`)
+interface Timed {
+  readonly name: string
+  readonly seconds: number
+}
+
+const listSlowest = (heading: string, all: ReadonlyArray<Timed>, count: number): void => {
+  const slowest = all.toSorted((a, b) => b.seconds - a.seconds).slice(0, count)
+  const lines = slowest.map(({ name, seconds }) => `${seconds.toFixed().padStart(5)} s  ${name}\n`)
+  appendFileSync(join(folder, "slowest"), `${heading}:\n${lines.join("")}\n`)
+}
+
+const secondsByFolder = new Map<string, number>()
+for (const { name, seconds } of files) {
+  const testFolder = dirname(name).split(sep).slice(0, 3).join("/")
+  secondsByFolder.set(testFolder, (secondsByFolder.get(testFolder) ?? 0) + seconds)
+}
+
+const count = process.env.SLUICE_TESTS === "system" ? 40 : 10
+const folders = [...secondsByFolder].map(([name, seconds]) => ({ name, seconds }))
+listSlowest("The slowest folders, whose files run side by side", folders, count)
+listSlowest("The slowest files", files, count)
 
 // Tests that did not run, files that did not load and a crash of the runner count as failures.
 const broken = files.filter(({ assertionResults, status }) => status === "failed" && assertionResults.length === 0)

@@ -24,7 +24,8 @@ jobs:
       matrix:
         node: [24, 26]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    # Above the watchdog in .ci/test, so that a hang ends with its message.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6

@@ -12,7 +12,8 @@ jobs:
   # The tests install other people's newest packages, so they run in a job that cannot publish.
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    # Above the watchdog in .ci/test, so that a hang ends with its message.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
