@@ -1,6 +1,6 @@
 /** Tests what `early: "dropInTurn"` does beside timers, delays, retries, operators and deploys. See also `bursts.ts`. */
 import { describe, expect, it } from "@effect/vitest"
-import { Deferred, Effect, Layer, Schema } from "effect"
+import { Deferred, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -222,6 +222,22 @@ describe("in a journal", () => {
       yield* Effect.all([boot(workers), start, withCalls(Durable.pause(Call, "c")), aMinute])
       yield* Effect.andThen(send("Answer", "Bye"), withCalls(Durable.resume(Call, "c")))
       expect(yield* stateAfterAMinute).toBe("Talking")
+    })
+  )
+
+  it.live("a worker that is handing the run back leaves new signals and requests to the next worker", () =>
+    play(function* () {
+      const Dialing = Call.wait("Dialing", { Answer: ({ to }) => Effect.as(Effect.sleep(200), to.Connecting()) })
+      const workers = boot(Durable.layer(Call.implement({ ...usual, Dialing }), { shutdownTimeout: 0 }))
+      const journal = yield* Durable.Journal
+      const { commit } = journal
+      const slow: typeof commit = (change) => Effect.delay(commit(change), change.standing ? "3 seconds" : 0)
+      Object.assign(journal, { commit: slow })
+      const stop = yield* workers
+      yield* Effect.all([start, send("Answer"), Effect.sleep(100), Effect.forkChild(stop), Effect.sleep(100)])
+      const asking = yield* Effect.forkChild(withCalls(Call.signal("c", "Who", 0)))
+      yield* Effect.all([Effect.sleep(100), send("Bye"), aMinute, workers])
+      expect([yield* stateAfterAMinute, yield* Fiber.join(asking)]).toEqual(["Ended", "Ada"])
     })
   )
 
