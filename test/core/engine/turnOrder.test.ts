@@ -215,3 +215,17 @@ it.effect("a receiver whose timer is due waits while an older signal of another 
     yield* Fiber.join(fiber)
   })
 )
+
+it.effect("`.on` is woken when the work starts to listen, and no longer needs its placeholder", () =>
+  Effect.gen(function* () {
+    const { clock, queue, receivers, send } = yield* makeState
+    for (const attempt of [receivers.a, receivers.b]) queue.removeReceiver(attempt)
+    const on = receiverOf(clock, ["on"], [], receivers.a)
+    queue.setConcurrentReceiver(on)
+    for (const name of ["a", "on"]) send(name)
+    const fiber = yield* Effect.forkChild(queue.whenDue(on), { startImmediately: true })
+    expect(fiber.pollUnsafe()).toBeUndefined()
+    queue.addWorkReceiver(receivers.b)
+    expect(fiber.pollUnsafe()).toBeDefined()
+  })
+)

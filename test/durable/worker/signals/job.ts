@@ -76,7 +76,7 @@ export const playJob = (place: (typeof places)[number], trial: Trial) => {
   let writes = 0
   const witness = { written: () => void writes++, forget: () => {} }
 
-  const inMemory = Effect.map(job.fork([]), (handle) => ({
+  const inMemory = Effect.map(job.fork([], { id: "j" }), (handle) => ({
     act: (action: Action): Acting => (action === "cancel" ? handle.interrupt : handle.signal(untyped<"Go">(action))),
     snapshot: handle.snapshot
   }))

@@ -1,0 +1,102 @@
+/** What a state's later visits inherit from the timers and signals of its earlier ones. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect } from "effect"
+import { type Context, done, Job, type Log, linesOf, minute, places, type Trial } from "./job.ts"
+
+const first = { since: "first" } as const
+const again = ({ to }: Context) => to.Work(["again"])
+const loop = ({ to }: Context) => to.Work.after(60 * minute, ["again"])
+
+describe.each(places)("%s", (place) => {
+  const check = (name: string, trial: Trial, lines: ReadonlyArray<string>) =>
+    it.live(name, () => Effect.map(linesOf(place, trial), (actual) => expect(actual).toEqual(lines)))
+
+  check(
+    'a wait\'s `since: "first"` deadline does not come again once its handler has returned `stay()`',
+    {
+      work: (log) => Job.wait("Work", { Go: again }).after(new Date(minute), log.stay("remind"), first),
+      actions: { 5: "Go" }
+    },
+    ["remind 1"]
+  )
+
+  check(
+    'a wait\'s `since: "first"` deadline keeps the time of its last `stay.after`',
+    {
+      work: (log) =>
+        Job.wait("Work", { Go: again }).after(
+          minute,
+          (c) => (c.payload.length === 0 ? Effect.succeed(c.stay.after(20 * minute)) : log.end("over")(c)),
+          first
+        ),
+      actions: { 5: "Go" }
+    },
+    ["over 21"]
+  )
+
+  const dropping = (log: Log, next: typeof again | typeof loop) =>
+    Job.wait(
+      "Work",
+      { Go: (context) => Effect.delay(Effect.as(log.add("go"), next(context)), 5 * minute) },
+      { early: "drop" }
+    )
+      .after("1 day", done)
+      .after("2 days", done)
+
+  check(
+    'a wait with `early: "drop"` that goes straight back to itself keeps its queued signals',
+    { work: (log) => dropping(log, again), actions: { 1: "Go", 2: "Go" } },
+    ["go 6", "go 11"]
+  )
+
+  check(
+    'a wait with `early: "drop"` that goes back to itself after a delay drops the signals sent meanwhile',
+    { work: (log) => dropping(log, loop), actions: { 1: "Go", 20: "Go", 70: "Go" } },
+    ["go 6", "go 75"]
+  )
+
+  check(
+    "a signal for the work holds back no ordinary timer that `.on` has started during a delay",
+    {
+      delay: 60,
+      work: (log) =>
+        Job.wait("Work", { Go: log.end("go") })
+          .after("1 day", done)
+          .after(new Date(10 * minute), log.end("over"))
+          .on({ Poke: log.stay("poke") }),
+      actions: { 1: "Poke", 2: "Go" }
+    },
+    ["poke 1", "over 10"]
+  )
+
+  it.live("each call of a timer that repeats during a delay has its own key", () => {
+    const keys: Array<string> = []
+    const work = () =>
+      Job.task("Work", (c) => (c.payload.length === 0 ? loop(c) : done(c))).after(
+        25 * minute,
+        ({ run, stay }) => Effect.as(Effect.succeed(keys.push(run.idempotencyKey)), stay.after(25 * minute)),
+        first
+      )
+    return Effect.map(linesOf(place, { work }), () => expect([keys.length, new Set(keys).size]).toEqual([2, 2]))
+  })
+
+  check(
+    "cancelling a run starts no `.on` handler that was queued behind a signal for the wait",
+    {
+      work: (log) =>
+        Job.wait("Work", { Go: () => Effect.andThen(log.add("go"), Effect.never) }).on({ Poke: log.stay("poke") }),
+      actions: { 1: "Go", 2: "Poke", 3: "cancel" }
+    },
+    ["go 1"]
+  )
+
+  check(
+    "a wait whose first handler has stayed still calls its `unfinished` compensation when it is cancelled",
+    {
+      work: (log) =>
+        Job.wait("Work", { Poke: log.stay("poke"), Go: done }).compensate({}, { unfinished: () => log.add("undo") }),
+      actions: { 1: "Poke", 2: "cancel" }
+    },
+    ["poke 1", "undo 2"]
+  )
+})
