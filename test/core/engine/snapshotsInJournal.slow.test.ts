@@ -12,7 +12,7 @@ import { expect, it } from "vitest"
 import { untyped } from "../../support/loose.ts"
 import { passing } from "../../support/processes.ts"
 import { numberOf } from "../../support/seeds.ts"
-import { anyPlan, anyScript, build, members, type Plan, type Script, type StatePlan } from "./watchedWorkflows.ts"
+import { anyPlan, anyScript, build, type Plan, type Script, type StatePlan } from "./watchedWorkflows.ts"
 
 /** A snapshot, with times as milliseconds since the start of the test. */
 interface Shown extends Readonly<Record<string, unknown>> {
@@ -98,15 +98,6 @@ const allowedDifferences: ReadonlyArray<Difference> = [
   }
 ]
 
-/**
- * A date that had passed when a delay began fires immediately in memory if the target has `.on`, and later in a journal.
- * The snapshots are then both right, but of different runs. See "Timers during a delay" in the reference.
- */
-const haveRunsDiverged = ({ journal, memory, plan }: Moment): boolean =>
-  members.includes(journal.state) &&
-  !members.includes(memory.state) &&
-  journal.since > Number(journal.startedAt) + (plan.phase.deadline ?? Infinity)
-
 const kindOf = ({ states }: Plan, state: string) => states.find(({ name }) => name === state)?.kind
 
 /**
@@ -158,7 +149,6 @@ it("a run's snapshots in memory and in a journal differ only where the reference
     for (const [index, memory] of inMemory.entries()) {
       const journal = inJournal[index]!
       const moment = { memory, journal, plan, kind: kindOf(plan, memory.state) }
-      if (haveRunsDiverged(moment)) return
       const allowed = allowedDifferences.filter(({ applies }) => applies(moment))
       for (const difference of allowed)
         if (difference.fields.some((field) => !isDeepStrictEqual(memory[field], journal[field]))) seen.add(difference)

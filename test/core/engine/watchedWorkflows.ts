@@ -34,7 +34,7 @@ export interface Plan {
 }
 
 const names = ["A", "B", "C", "D"]
-export const members = names.slice(1, -1)
+const members = names.slice(1, -1)
 
 const anyState = (name: string): fc.Arbitrary<StatePlan> =>
   fc.record({
@@ -97,7 +97,7 @@ const workOf = (Watched: LooseDefinition, { kind, millis, name }: StatePlan, nex
   const work: Record<StatePlan["kind"], () => LooseHandler> = {
     wait: () => Watched.wait(name, { Go: next, Sign: countAndStay }),
     pause: () => Watched.pause(name, millis, next),
-    task: () => Watched.task(name, (context: Context) => Effect.as(Effect.sleep(millis), next(context))),
+    task: () => Watched.task(name, (context: Context) => Effect.map(Effect.sleep(millis), () => next(context))),
     retry: () =>
       Watched.task(name, (context: Context) => (context.attempt < 3 ? Effect.fail("down") : next(context))).retry({
         schedule
@@ -111,10 +111,15 @@ const workOf = (Watched: LooseDefinition, { kind, millis, name }: StatePlan, nex
   return work[kind]()
 }
 
-const handlerOf = (Watched: LooseDefinition, state: StatePlan): LooseHandler => {
+const handlerOf = (Watched: LooseDefinition, state: StatePlan, deadline = Infinity): LooseHandler => {
   const { delay, hasOn, kind, name, timeout, timer } = state
-  const next = ({ payload, to }: Context) =>
-    delay === undefined ? to[successorOf(name)]!(payload) : to[successorOf(name)]!.after(delay, payload)
+  const target = successorOf(name)
+  const next = (context: Context) => {
+    const { payload, to } = context
+    // A deadline that has passed before a delay begins fires earlier in memory, so the runs themselves would differ.
+    const isOverdue = members.includes(target) && Workflow.now(context).getTime() >= payload + deadline
+    return delay === undefined || isOverdue ? to[target]!(payload) : to[target]!.after(delay, payload)
+  }
   const reactions = {
     leaves: next,
     stays: countAndStay,
@@ -147,7 +152,9 @@ export const build = ({ phase: { deadline, hasOn }, states }: Plan) => {
       ({ payload, to }: Context) => to.D!(payload)
     )
   }
-  const { B, C, ...others } = Object.fromEntries(states.map((state) => [state.name, handlerOf(Watched, state)]))
+  const { B, C, ...others } = Object.fromEntries(
+    states.map((state) => [state.name, handlerOf(Watched, state, deadline)])
+  )
   const workflow = Watched.implement({ ...others, ...phase(Watched, "Middle", { B, C }, policy) })
   return {
     Watched: untyped<typeof Shape>(Watched),
