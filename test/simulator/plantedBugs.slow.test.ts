@@ -12,7 +12,7 @@ import { play } from "./play.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { Bank } from "./world/Bank.ts"
 import { withStorages } from "./world/storages.ts"
-import { World } from "./world/World.ts"
+import { Process, World } from "./world/World.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -110,6 +110,19 @@ const chargeAndRefundAgain = (business: Business) => {
   business.bank.book({ account: "first", by, id, key: "again" })
   refund(business, -1)
 }
+
+const retriedCharge = (step: Partial<Step>, troubles: Partial<Life> = {}): Life => ({
+  forward: "retry",
+  durable: true,
+  steps: [{ ...charge, async: true, retry: "long", ...step }, { id: "S1" }],
+  ...troubles
+})
+
+const rechargeInAnotherProcess = after("o-1/S1:", 0, (business) => {
+  const payment = { ...business.bank.payments[0]!, key: "second", by: new Process(0) }
+  refund(business, 0)
+  business.bank.book(payment)
+})
 
 /** The end of a call to `work` abandons the request, and the next call refunds it before it takes effect. */
 const chargeAfterRefund: Life = {
@@ -338,6 +351,18 @@ it.each<[string, Life, () => unknown, string]>([
         judgeJoin.call(this, runId, step, paid.slice(1))
       }),
     "a punctual answer does not count"
+  ],
+  [
+    "a refund and another process's charge after an attempt that ended within its timeout",
+    retriedCharge({ timeout: "attempt" }),
+    rechargeInAnotherProcess,
+    "charged, refunded and charged again"
+  ],
+  [
+    "a refund and another process's charge after a slow attempt that had no timeout of its own",
+    retriedCharge({ timeout: "long", undoFirst: true }, { faults: [{ step: "S0", how: "late" }] }),
+    rechargeInAnotherProcess,
+    "charged, refunded and charged again"
   ],
   [
     "a refund and a new charge in a step whose retry was never used",

@@ -2,6 +2,7 @@
 import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
+import { timeoutOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
@@ -20,18 +21,22 @@ const isCalledFor = ({ bank, runs, timeouts, world }: Business, earlier: Payment
   isRetryAfterCrash({ bank, world }, earlier, later) ||
   repeatedCallers(world.life, earlier, later).some((step) => step.each || retryOf(world.life, step.id))
 
-/** `.undo(…).retry(…)` refunds a failed attempt and makes another, which is numbered 1 again if a crash came between. */
+/**
+ * `.undo(…).retry(…)` refunds an attempt that failed or timed out. In either order, an async function that succeeds after
+ * its timeout is refunded too. The next attempt is numbered 1 again if a crash came between.
+ */
 const isRetryAfterCrash = (
   { bank, world }: Pick<Business, "bank" | "world">,
   earlier: Payment,
   later: Payment
 ): boolean => {
   const step = stepIn(world.life, framesOf(later.id).at(-1)!.step)
-  const hasFailed = bank.services.some(
-    ({ fails, from, id, kind, to }) =>
-      fails && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
-  )
-  return Boolean(step?.undoFirst && retryOf(world.life, step.id)) && hasFailed && earlier.by !== later.by
+  if (step === undefined || !retryOf(world.life, step.id) || earlier.by === later.by) return false
+  return bank.services.some(({ fails, from, id, kind, to }) => {
+    const hasTimedOut = step.timeout === "attempt" && to - from >= timeoutOf(step)
+    const isRefundDue = step.undoFirst ? fails || hasTimedOut : step.async && hasTimedOut && !fails
+    return isRefundDue && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
+  })
 }
 
 /** Returns the steps that lead to a payment if one of them has called its child again. */

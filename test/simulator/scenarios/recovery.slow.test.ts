@@ -55,6 +55,20 @@ itHolds({
     forward: "retry",
     durable: true
   },
+  "a retry that follows a timeout and an undo may charge again after a crash in that undo": {
+    steps: [{ id: "S0", undo: true, undoFirst: true, timeout: "attempt", retry: "long", byKey: true }],
+    faults: [{ step: "S0", how: "late" }],
+    events: [{ act: "kill", step: "S0", on: "refund" }],
+    forward: "retry",
+    durable: true
+  },
+  "a retry may charge again after a crash in the refund of an async function that succeeded too late": {
+    steps: [{ id: "S0", undo: true, unfinished: true, async: true, timeout: "attempt", retry: "long" }],
+    faults: [{ step: "S0", how: "late" }],
+    events: [{ act: "kill", step: "S0", on: "refund" }],
+    forward: "retry",
+    durable: true
+  },
   "a shutdown does not lose track of an unfinished branch whose result has not been written yet": {
     steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
     lag: 40,
