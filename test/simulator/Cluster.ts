@@ -6,6 +6,7 @@ import { billing } from "./program/billing.ts"
 import { defineOrder, tagsOf } from "./program/definitions.ts"
 import { objectionsTo } from "./program/deployCheck.ts"
 import { deskLayer } from "./program/desk.ts"
+import { defineLine, type Line } from "./program/line.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { nextRelease, type Release } from "./program/releases.ts"
 import { type AnyLayer, type Call, type Definition, Durable } from "./program/untyped.ts"
@@ -33,6 +34,8 @@ export type Operation = (Order: Definition, release: Release) => Call
 export class Cluster {
   /** The newest release that has been deployed to any process. */
   release: Release
+  /** The workflow that receives the scenario's `bursts`, if it has any. */
+  readonly line: Line | undefined
   private readonly business: Business
   private readonly network: Network
   private readonly workers: Array<Member> = []
@@ -44,6 +47,7 @@ export class Cluster {
     this.business = business
     this.network = network
     this.release = { steps: business.world.life.steps, version: 1 }
+    this.line = business.world.life.bursts && defineLine(business.world)
   }
 
   get slots(): ReadonlyArray<number> {
@@ -126,7 +130,8 @@ export class Cluster {
   }
 
   private clientOf(Order: Definition, journal: Layer.Layer<Journal>): AnyLayer {
-    return Layer.provide(Durable.client(Order, tagsOf(this.business.world.life)), journal)
+    const orders = Durable.client(Order, tagsOf(this.business.world.life))
+    return Layer.provide(this.line ? Layer.merge(orders, Durable.client(this.line.definition)) : orders, journal)
   }
 
   private boot(slot: number): Effect.Effect<void> {
@@ -138,7 +143,8 @@ export class Cluster {
       const process = new Process(slot, world.now)
       const program = new Program(this.business, this.release, process)
       const { layer: orders, Order } = application(program)
-      const layer = letters ? Layer.merge(orders, deskLayer(world)) : orders
+      const withDesk = letters ? Layer.merge(orders, deskLayer(world)) : orders
+      const layer = this.line ? Layer.merge(withDesk, this.line.layer(process)) : withDesk
       const all = Layer.provide(
         job ? Layer.merge(layer, billing(program, job).layer) : layer,
         this.network.connect(process)

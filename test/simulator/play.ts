@@ -1,6 +1,7 @@
 /** Runs one scenario, and checks all invariants each time its runs become idle. */
 import { Cause, Effect, Exit } from "effect"
 import { Auditor, type Report } from "./Auditor.ts"
+import { Caller } from "./Caller.ts"
 import { Cluster } from "./Cluster.ts"
 import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
@@ -126,6 +127,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
   const customers = new Customers(business, network, money)
   const operator = new Operator({ business, network, cluster, auditor, money, orders })
   const post = life.letters && new Post(world, network)
+  const caller = cluster.line && new Caller(cluster.line.definition, { business, network, cluster, auditor, operator })
   /** The reports from each time the runs became idle. */
   const idleReports: Array<ReadonlyArray<Report>> = []
 
@@ -235,6 +237,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
   const story = Effect.gen(function* () {
     yield* cluster.start
     if (post) operator.spawn(post.round)
+    if (caller) operator.spawn(caller.sendBursts)
     // Starts only race for a worker's slots if they overlap.
     const concurrency = life.slots && life.limit === undefined ? "unbounded" : 1
     yield* Effect.forEach(orders, (order) => Effect.delay(operator.open(order), 100), { concurrency })
@@ -249,6 +252,7 @@ export const play = async (life: Life, storages: Storages, { settles = false } =
     if (life.forward || (settles && !life.noJournal)) yield* settle
     business.pauses.count()
     if (post) yield* post.judge
+    if (caller) yield* caller.judge
     yield* cluster.end
     const job = yield* auditor.job
     if (job !== undefined) judgeTicks(business, job)

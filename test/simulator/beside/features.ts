@@ -27,6 +27,8 @@ const newer: Record<string, readonly [Life, string]> = {
     },
     "o-1/S0:/x to first is refunded"
   ],
+  // Release 0.10.0 takes the unknown value of `early` for "keep", and so handles the stray signal.
+  bursts: [{ ...plain, bursts: [{ act: "Bye" }, { act: "Answer" }] }, done],
   sharedRate: [{ steps: [{ id: "S0", sharedRate: true }] }, done],
   // If the release honours `retryAfter`, the third attempt comes after the timeout and the run fails.
   backsOff: [

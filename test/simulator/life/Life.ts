@@ -222,6 +222,20 @@ export interface Event extends Act {
   readonly after?: number
 }
 
+/** A signal to the workflow of program/line.ts, or a pause of its run for about a second. */
+export interface BurstAct {
+  readonly act: "Answer" | "Say" | "Bye" | "pause"
+  /** Whether the signal has a reply. */
+  readonly request?: true
+  /** Whether the API is called from a worker rather than from a client. */
+  readonly local?: true
+  /** The time since the previous act, in milliseconds. */
+  readonly after?: number
+}
+
+/** The `step` of the events that a burst triggers: on `begin` before each act, and on `answer` in each handler. */
+export const burstStep = "burst"
+
 /** A scheduled job that sends a bill on each tick. */
 export interface Job {
   readonly missed?: "all" | "none"
@@ -286,6 +300,8 @@ export interface Life {
    * `inTransactions`, some are sent inside a transaction.
    */
   readonly letters?: "alone" | "inTransactions"
+  /** If set, a separate workflow receives these signals, which have `early: "dropInTurn"`. */
+  readonly bursts?: ReadonlyArray<BurstAct>
 
   /** The number of orders, which all belong to one customer. Defaults to 1. */
   readonly orders?: number

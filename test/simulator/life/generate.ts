@@ -1,6 +1,7 @@
 /** Generates a random scenario from a seed. */
 import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
+import { withBursts } from "./bursts.ts"
 import { Dice } from "./Dice.ts"
 import { withDelayedLoop } from "./delayedLoops.ts"
 import { withDurable, withUndo } from "./durable.ts"
@@ -122,11 +123,22 @@ export const firstSeedWithPhases = 5_900_000_000
 
 /**
  * Seeds from here on let a phase's deadline pass during a delayed transition, in some `--durable` scenarios.
- * `--without phaseDelays` leaves that out. Random seeds begin here.
+ * `--without phaseDelays` leaves that out.
  */
 export const firstSeedWithPhaseDelays = 6_500_000_000
 
+/**
+ * Seeds from here on send bursts of `dropInTurn` signals to a separate workflow. `--without bursts` leaves them out.
+ * Random seeds begin here.
+ */
+export const firstSeedWithBursts = 7_100_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithPhaseDelays(seed, choices)
+  return seed < firstSeedWithBursts ? life : withBursts(life, new Dice(seed ^ 0x63636363, choices.without ?? []))
+}
+
+const generateWithPhaseDelays = (seed: number, choices: Choices): Life => {
   const life = generateWithPhases(seed, choices)
   const dice = new Dice(seed ^ 0x47474747, choices.without ?? [])
   if (!dice.allows("phaseDelays")) return withoutPhaseDelays(life)

@@ -73,7 +73,10 @@ export const featuresOf = (value: object): ReadonlyArray<string> => {
   const all = Object.entries(value).flatMap(([name, inner]): ReadonlyArray<string> => {
     if (positionProperties.has(name)) return []
     if (Array.isArray(inner))
-      return [...(name === "faults" && inner.length > 0 ? [name] : []), ...inner.flatMap(featuresOf)]
+      return [
+        ...((name === "faults" || name === "bursts") && inner.length > 0 ? [name] : []),
+        ...inner.flatMap(featuresOf)
+      ]
     if (typeof inner === "object") return [name, ...featuresOf(inner)]
     return [typeof inner === "string" && name !== "back" ? `${name}=${inner}` : name]
   })

@@ -133,6 +133,7 @@ export interface Run {
     readonly coins?: ReadonlyArray<Coin>
     readonly tips?: ReadonlyArray<string>
     readonly lines?: ReadonlyArray<string>
+    readonly handled?: ReadonlyArray<number>
   }
   readonly leftOver?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
   readonly setAside?: ReadonlyArray<{ readonly signal: string; readonly payload: unknown }>
