@@ -115,6 +115,23 @@ it.live("a duration that began at the end of a delay until a date ignores the cl
   return Effect.map(minutesUntilEnd(link.fork(), 60, [12]), (minutes) => expect(minutes).toBe(20))
 })
 
+it.live.each([2 * minute, new Date(2 * minute)])(
+  "a date still waits for the clock after a delay (delay: %s)",
+  (delay) => {
+    const link = Link.implement(linkOf(listening.after(new Date(20 * minute), close), delay))
+    return Effect.map(minutesUntilEnd(link.fork(), 60, [12]), (minutes) => expect(minutes).toBe(80))
+  }
+)
+
+it.live(
+  'a `since: "first"` duration that began at the end of a delay until a date ignores the clock in later visits',
+  () => {
+    const Online = busy.on({ Poke: ({ to }) => to.Online() }).after(18 * minute, close, first)
+    const link = Link.implement(linkOf(Online, new Date(2 * minute)))
+    return Effect.map(minutesUntilEnd(link.fork(), 60, [3, 12]), (minutes) => expect(minutes).toBe(20))
+  }
+)
+
 it.live("the `within` of a join that waits for signals ignores the clock", () => {
   const split = Link.split("Online", { poked: Workflow.signal("Poke"), never: () => Effect.never })
   const link = Link.implement(linkOf(split.join(Join.allSettled({ within: "20 minutes" }), close)))

@@ -57,6 +57,11 @@ it("a payload with more than 1,000 values always counts as a change, and the res
   const countReads = () => Object.defineProperty({}, "id", { enumerable: true, get: () => reads++ })
   const nested = (depth: number): unknown => (depth === 0 ? countReads() : [nested(depth - 1)])
   expect([isChange(0, [list(1000), countReads()]), isChange(0, nested(1000))]).toEqual([true, true])
+  // The limit is reached at an object's start in one list, and at its end in the other.
+  for (const start of [[], [0]]) {
+    const objects = [...start, ...Array.from({ length: 1000 }, () => ({}))]
+    expect(isChange(0, Object.defineProperty(objects, 999, { get: () => reads++ }))).toBe(true)
+  }
   expect(reads).toBe(0)
 })
 

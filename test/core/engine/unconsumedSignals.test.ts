@@ -77,3 +77,17 @@ it.effect("a child run that ends with an unhandled signal logs a warning", () =>
     expect(yield* warningsOf(playing)).toEqual([expect.stringMatching(/^Run 'c\/Buy' .* 1 signal left over/)])
   })
 )
+
+it.effect("a request whose handler died is not left over, because its sender is told", () =>
+  Effect.gen(function* () {
+    const Await = Order.wait("Await", { Paid: ({ to }) => to.Shipped(), Ask: () => Effect.die("unknown") })
+    const run = yield* Order.implement({
+      Reserve: ({ to }) => to.Await(),
+      Await: Await.after("1 day", ({ to }) => to.Expired())
+    }).fork()
+    expect(yield* Effect.flip(run.signal("Ask"))).toMatchObject({ _tag: "NotWaiting" })
+    yield* run.await
+    const { leftOver, status } = yield* run.snapshot
+    expect([status, leftOver]).toEqual(["failed", undefined])
+  })
+)

@@ -1,6 +1,6 @@
 /**
  * A phase's policy means what it would mean if it were chained onto each member by hand, even to the journal. These charts
- * have no delayed transitions, during which only a phase's deadline fires (see `deadlineDuringDelay.slow.test.ts`).
+ * have no delayed transitions, during which only a phase's deadline fires (see `deadlineDuringDelay.shared.test.ts`).
  */
 import { Clock, Effect, Layer, Logger } from "effect"
 import * as fc from "fast-check"

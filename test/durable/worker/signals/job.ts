@@ -52,6 +52,8 @@ type Acting = Effect.Effect<unknown, unknown, Job | Durable.Journal>
 export interface Trial {
   /** Returns the handler of `Work`. The tests build handlers of many types, so they are not checked against `Job`. */
   readonly work: (log: Log) => unknown
+  /** Replaces `work` from the first `up` on. */
+  readonly deployed?: (log: Log) => unknown
   readonly next?: (log: Log) => unknown
   /** The delay of the transition into `Work`, in minutes. */
   readonly delay?: number
@@ -65,14 +67,18 @@ export const places = ["in memory", "in a journal"] as const
 
 /** Runs a job for three hours. Returns its log, its last snapshot, the warnings and the number of writes. */
 export const playJob = (place: (typeof places)[number], trial: Trial) => {
-  const { actions = {}, children, delay, next, onFailure, work } = trial
+  const { actions = {}, children, delay, deployed, next, onFailure, work } = trial
   const [log, memory, warnings] = [new Log(), new MemoryDatabase(), [] as Array<string>]
   const Start = ({ to }: Workflow.Context<typeof Job, "Start">) =>
     delay === undefined ? to.Work([]) : to.Work.after(delay * minute, [])
-  const handlers = { Start, Work: work(log), Next: next?.(log) ?? done }
-  const job = untyped<Workflow.Workflow<typeof Job, unknown, never>>(
-    Job.implement(untyped<never>(handlers), untyped<never>(onFailure && { onFailure }))
-  )
+  const jobWith = (Work: unknown) =>
+    untyped<Workflow.Workflow<typeof Job, unknown, never>>(
+      Job.implement(
+        untyped<never>({ Start, Work, Next: next?.(log) ?? done }),
+        untyped<never>(onFailure && { onFailure })
+      )
+    )
+  let job = jobWith(work(log))
   let writes = 0
   const witness = { written: () => void writes++, forget: () => {} }
 
@@ -82,7 +88,10 @@ export const playJob = (place: (typeof places)[number], trial: Trial) => {
   }))
   const inJournal = Effect.gen(function* () {
     const called = yield* Layer.build(children ?? Layer.empty)
-    const worker = Layer.provide(Durable.layer(job, abruptly), Layer.succeedContext(called))
+    const worker = Layer.provide(
+      Layer.suspend(() => Durable.layer(job, abruptly)),
+      Layer.succeedContext(called)
+    )
     // Only one process can own a journal in memory, so a job that calls children shares their process.
     const start = children ? Effect.as(Layer.build(Layer.fresh(worker)), () => {}) : keepUp(memory, worker, witness)
     const scope = yield* Effect.scope
@@ -93,7 +102,10 @@ export const playJob = (place: (typeof places)[number], trial: Trial) => {
     })
     yield* Effect.andThen(up, Durable.start(Job, [], { id: "j" }))
     const act = (action: Action): Acting => {
-      if (action === "up") return up
+      if (action === "up") {
+        if (deployed !== undefined) job = jobWith(deployed(log))
+        return up
+      }
       if (action === "crash") return Effect.sync(() => process.kill())
       if (action === "down") return Effect.suspend(() => Scope.close(process.scope, Exit.void))
       if (action === "cancel") return Durable.cancel(Job, "j")

@@ -1,7 +1,8 @@
 /** What a state's later visits inherit from the timers and signals of its earlier ones. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { type Context, done, Job, type Log, linesOf, minute, places, type Trial } from "./job.ts"
+import { untyped } from "../../../support/loose.ts"
+import { busy, type Context, done, Job, type Log, linesOf, minute, places, type Trial } from "./job.ts"
 
 const first = { since: "first" } as const
 const again = ({ to }: Context) => to.Work(["again"])
@@ -32,6 +33,20 @@ describe.each(places)("%s", (place) => {
       actions: { 5: "Go" }
     },
     ["over 21"]
+  )
+
+  check(
+    'a wait\'s `since: "first"` deadline is asked for again if the earlier visits had none',
+    {
+      work: (log) =>
+        Job.wait("Work", { Go: again }).after(
+          ({ payload }) => (payload.length === 0 ? "Infinity" : 10 * minute),
+          log.end("over"),
+          first
+        ),
+      actions: { 5: "Go", 8: "Go" }
+    },
+    ["over 15"]
   )
 
   const dropping = (log: Log, next: typeof again | typeof loop) =>
@@ -99,4 +114,23 @@ describe.each(places)("%s", (place) => {
     },
     ["poke 1", "undo 2"]
   )
+})
+
+describe.each([
+  ["a wait's deadline", Job.wait("Work", { Go: again })],
+  ["a task's timer", busy.on({ Go: again })]
+] as const)("%s of 20 minutes, in a run that enters its state again at minutes 10 and 15", (_, state) => {
+  it.live.each([
+    ["adds", {}, first, "over 20"],
+    ["removes", first, {}, "over 35"]
+  ] as const)('follows the new code after a deploy at minute 6 that %s `since: "first"`', ([, before, after, line]) => {
+    // Both kinds of state have the same `.after`.
+    const workWith = (options: Partial<typeof first>) => (log: Log) =>
+      untyped<typeof busy>(state).after(20 * minute, log.end("over"), options)
+    const actions = { 5: "down", 6: "up", 10: "Go", 15: "Go" } as const
+    return Effect.map(
+      linesOf("in a journal", { work: workWith(before), deployed: workWith(after), actions }),
+      (lines) => expect(lines).toEqual([line])
+    )
+  })
 })

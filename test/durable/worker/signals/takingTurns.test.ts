@@ -39,6 +39,20 @@ describe.each(places)("%s", (place) => {
   )
 
   check(
+    "if `.on` ends the state during a delay, the next state does not wait for the rest of it",
+    {
+      delay: 30,
+      work: () => busy.on({ Poke: ({ to }) => to.Next() }),
+      next: (log) =>
+        Job.task("Next", () => Effect.andThen(log.add("next"), Effect.never)).after(5 * minute, ({ to }) =>
+          Effect.as(log.add("over"), to.Done())
+        ),
+      actions: { 1: "Poke" }
+    },
+    ["next 1", "over 6"]
+  )
+
+  check(
     "between the attempts of a split, `.on` does not wait for a signal that the branches have no use for",
     {
       work: (log) =>
@@ -203,6 +217,33 @@ describe.each(places)("%s", (place) => {
     )
 
     check(
+      "a signal for the wait that was sent in time holds the timer back until the delay ends",
+      { work: (log) => waiting(log, "keep"), actions: { 5: "Go" } },
+      ["go 61"]
+    )
+
+    check(
+      "a timer that is held back does not fire when `.on` wakes the run",
+      { work: (log) => waiting(log, "keep").on({ Poke: log.stay("poke") }), actions: { 5: "Go", 12: "Poke" } },
+      ["poke 12", "go 61"]
+    )
+
+    for (const endsAt of [10, 13])
+      check(
+        `a timer is held back if it becomes due during another timer's handler (which ends at: ${endsAt})`,
+        {
+          work: (log) =>
+            waiting(log, "keep").after(
+              3 * minute,
+              (c) => Effect.delay(log.stay("tick")(c), (endsAt - 3) * minute),
+              first
+            ),
+          actions: { 5: "Go" }
+        },
+        [`tick ${endsAt}`, "go 61"]
+      )
+
+    check(
       "a signal that is dropped during the delay does not hold the timer back",
       { work: (log) => waiting(log, "keep"), actions: { 5: "Skip" } },
       ["over 10"]
@@ -210,15 +251,21 @@ describe.each(places)("%s", (place) => {
   })
 })
 
-it.live("a signal that was sent after a running timer does not hold it back if no worker ran meanwhile", () => {
-  const work = (log: Log) =>
-    Job.wait("Work", { Go: log.end("go") })
-      .after(minute, loop)
-      .after(10 * minute, log.end("over"), first)
-  return Effect.map(linesOf("in a journal", { work, actions: { 5: "down", 11: "Go", 20: "up" } }), (lines) =>
-    expect(lines).toEqual(["over 20"])
-  )
-})
+it.live.each([
+  [10, "go 61"],
+  [11, "over 20"]
+] as const)(
+  "a late worker holds a timer of minute 10 back only for a signal that was in time (sent at: %d)",
+  ([at, line]) => {
+    const work = (log: Log) =>
+      Job.wait("Work", { Go: log.end("go") })
+        .after(minute, loop)
+        .after(10 * minute, log.end("over"), first)
+    return Effect.map(linesOf("in a journal", { work, actions: { 5: "down", [at]: "Go", 20: "up" } }), (lines) =>
+      expect(lines).toEqual([line])
+    )
+  }
+)
 
 it.live("a timer's handler that a crash has interrupted during a delay is repeated before any signal", () => {
   let calls = 0

@@ -4,6 +4,7 @@ import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { describe, expect, it } from "vitest"
 import { type LooseHandler, untyped } from "../../support/loose.ts"
+import { shareOf, shareOneIn, system } from "../../support/shares.ts"
 import {
   type Context,
   type DriveOptions,
@@ -28,7 +29,7 @@ const waits = shapes.filter(({ kind }) => kind === "wait")
 const listening = shapes.filter(({ policy }) => policy !== "after")
 const plain = shapes.filter(({ policy }) => policy === "after")
 
-describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
+describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
   it.each(kinds)(
     "the deadline fires on time before a %s, from inside or outside, and makes no step final",
     async (kind) => {
@@ -249,8 +250,9 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
 
 describe("a durable run", () => {
   const where = "a journal"
+  const sampled = shareOneIn(2)(shapes)
 
-  it.each(shapes)(
+  it.each(sampled)(
     "a worker that starts after the delay keeps the order, and still undoes: $kind with $policy",
     async (shape) => {
       const after = (minutes: number, signal: "Next" | "Quit") =>
@@ -272,7 +274,7 @@ describe("a durable run", () => {
     }
   )
 
-  it.each(shapes)("a paused run meets its deadline when it is resumed: $kind with $policy", async (shape) => {
+  it.each(sampled)("a paused run meets its deadline when it is resumed: $kind with $policy", async (shape) => {
     const resumedAt = (minutes: number) =>
       play(where, shape, {
         script: [
@@ -284,7 +286,7 @@ describe("a durable run", () => {
     expect(await resumedAt(30)).toEqual(["lapsed 30", "undone"])
   })
 
-  it.each(shapes)(
+  it.each(sampled)(
     "an operator's retry calls the failed handler again, still in the delay: $kind with $policy",
     async (shape) => {
       // Only a wait's own deadline is inside the retry.
@@ -304,7 +306,7 @@ describe("a durable run", () => {
     }
   )
 
-  it.each(plain)("a start with `at` is not cut short, even if the run is woken: $kind", async (shape) => {
+  it.each(shareOf(plain))("a start with `at` is not cut short, even if the run is woken: $kind", async (shape) => {
     const options: DriveOptions = {
       startsAt: 60,
       script: [
@@ -315,7 +317,7 @@ describe("a durable run", () => {
     expect(await play(where, { ...shape, startsInReview: true }, options)).toEqual(["lapsed 60"])
   })
 
-  it.each(shapes)("a crash at any write changes nothing: $kind with $policy", async (shape) => {
+  system.it.each(shapes)("a crash at any write changes nothing: $kind with $policy", async (shape) => {
     const log: Array<string> = []
     const { workflow } = seatOf(log, { ...shape, isFinal: true, date: () => new Date(15 * minute) })
     const report = await Effect.runPromise(
@@ -328,7 +330,7 @@ describe("a durable run", () => {
     expect(new Set(log)).toEqual(new Set([`lapsed ${15 - 1440}`, "undone"]))
   })
 
-  describe("on a slow journal", () => {
+  system.describe("on a slow journal", () => {
     const workerJournal = slowBy(2000, ["take", "commit", "inbox"])
 
     it.each(shapes)("the deadline is late only by the journal's own delay: $kind with $policy", async (shape) => {
