@@ -1,9 +1,9 @@
 /** What signal handlers see of the run's values, and which of their changes and signals remain. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import type { Stay } from "sluice/types"
-import { busy, done, Job, type Log, linesOf, places, playJob } from "./job.ts"
+import { busy, done, Job, type Log, linesOf, minute, places, playJob } from "./job.ts"
 
 type Store = Workflow.Context<typeof Job, "Work">["store"]
 
@@ -64,5 +64,20 @@ it.live("in a journal, each handler gets its own copy of the input and the paylo
     })
   return Effect.map(linesOf("in a journal", { work, actions: { 1: "Poke", 2: "Poke" } }), (lines) =>
     expect(lines).toEqual(["1 1 at 1", "1 1 at 2"])
+  )
+})
+
+it.live("in a journal, a handler that ends the state runs again if a branch has stored a key that both read", () => {
+  const addSlowly = (store: Store, line: string, minutes: number) =>
+    Effect.flatMap(store.get("lines"), (lines) => Effect.delay(store.set("lines", [...lines, line]), minutes * minute))
+  const work = (log: Log) =>
+    Job.split("Work", { add: ({ store }) => addSlowly(store, "work", 3), idle: () => Effect.never })
+      .journal({ add: Schema.Void })
+      .join(Join.all, done)
+      .on({
+        Poke: (context) => Effect.andThen(addSlowly(context.store, "poke", 5), log.end("poke")(context))
+      })
+  return Effect.map(playJob("in a journal", { work, actions: { 1: "Poke" } }), ({ lines, warnings }) =>
+    expect([lines, warnings]).toEqual([["poke 6", "poke 11"], [expect.stringContaining("starts its work again")]])
   )
 })

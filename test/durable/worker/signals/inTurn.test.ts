@@ -1,6 +1,6 @@
 /** Tests what `early: "dropInTurn"` does beside timers, delays, retries, operators and deploys. See also `bursts.ts`. */
 import { describe, expect, it } from "@effect/vitest"
-import { Deferred, Effect, Fiber, Layer, Schema } from "effect"
+import { Clock, Deferred, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -67,6 +67,29 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
       yield* Effect.andThen(send("Answer"), aMinute)
       yield* whileDown(send(...signals))
       expect(yield* Effect.delay(state, "5 minutes")).toBe(expected)
+    })
+  })
+
+  it("a signal for `.on` that was sent during a delay is handled, even by a late worker", () => {
+    const Connecting = Call.task("Connecting", ({ to }) => to.Talking.after("1 minute"))
+    const Talking = Call.task("Talking", () => Effect.never).on({ Bye: ({ to }) => to.Ended() })
+    const workflow = Call.implement({ ...usual, Connecting, Talking })
+    return playIn(place, programOf(workflow), function* ({ send, state, whileDown }) {
+      yield* Effect.andThen(send("Answer"), Effect.sleep(100))
+      yield* whileDown(Effect.all([Effect.sleep("30 seconds"), send("Who", "Bye"), aMinute]))
+      expect(yield* Effect.delay(state, "5 minutes")).toBe("Ended")
+    })
+  })
+
+  it("a wait refuses a stray request before a later `.on` handler starts", () => {
+    const Dialing = Call.wait("Dialing", { Answer: ({ to }) => Effect.as(Effect.sleep(100), to.Connecting()) })
+    const Connecting = Call.wait("Connecting", { Skip: ({ to }) => to.Talking() }).on({
+      Ping: ({ stay }) => Effect.as(aMinute, stay())
+    })
+    const workflow = Call.implement({ ...usual, Dialing, Connecting })
+    return playIn(place, programOf(workflow), function* ({ replies, send, whileDown }) {
+      yield* Effect.andThen(whileDown(send("Answer", "Who", "Ping")), Effect.sleep("10 seconds"))
+      expect(replies).toEqual([undefined, "NotWaiting", undefined])
     })
   })
 
@@ -150,6 +173,17 @@ describe("in memory", () => {
     })
   )
 
+  it.each([
+    [["Answer", "Bye"], "Ended"],
+    [["Bye", "Answer"], "Talking"]
+  ] as const)("between the attempts of a wait that has timed out, %s keep their order", (signals, expected) => {
+    const Dialing = dialing.timeout("10 seconds").retry({ times: 1, delay: "1 second" })
+    return playIn("memory", programOf(Call.implement({ ...usual, Dialing })), function* ({ send, state }) {
+      yield* Effect.delay(send(...signals), 10_100)
+      expect(yield* Effect.delay(state, "1 minute")).toBe(expected)
+    })
+  })
+
   it("a wait refuses a stray request under `runSync`", () => {
     const asking = Effect.flatMap(Call.implement(usual).fork(), (run) => Effect.flip(run.signal("Who", 0)))
     expect(Effect.runSync(Effect.scoped(asking))).toBeInstanceOf(NotWaiting)
@@ -195,6 +229,20 @@ describe("in a journal", () => {
   const send = (...names: ReadonlyArray<"Answer" | "Bye" | "Ping">) =>
     withCalls(Effect.forEach(names, (name) => Call.signal("c", name, 0)))
   const workers = Durable.layer(Call.implement(usual))
+
+  const noon = new Date(12 * 3_600_000)
+
+  it.each([
+    ["a timer", { Dialing: dialing.after(noon, ({ to }) => to.Connecting()) }, [], "Talking"],
+    ["a delay's end", { Connecting: Call.task("Connecting", ({ to }) => to.Talking.after(noon)) }, ["Answer"], "Ended"]
+  ] as const)("a late worker judges a signal that was sent at the very time of %s", (_, handlers, first, expected) =>
+    playIn("a journal", programOf(Call.implement({ ...usual, ...handlers })), function* ({ send, state, whileDown }) {
+      yield* Effect.andThen(send(...first), aMinute)
+      const untilNoon = Effect.flatMap(Clock.currentTimeMillis, (now) => Effect.sleep(noon.getTime() - now))
+      yield* whileDown(Effect.all([untilNoon, send("Bye"), aMinute]))
+      expect(yield* Effect.delay(state, "5 minutes")).toBe(expected)
+    })
+  )
 
   it.live("a signal waits behind more signals than a run is loaded with", () =>
     play(function* () {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { untyped } from "../../../support/loose.ts"
-import { busy, done, Job, type Log, linesOf, minute, places, playJob } from "./job.ts"
+import { busy, type Context, done, Job, type Log, linesOf, minute, places, playJob } from "./job.ts"
 
 /** Returns an Effect that fails the first time. */
 const failingOnce = () => {
@@ -65,6 +65,12 @@ describe("a handler ends a split, whose undo is retried after half an hour", () 
     )
   )
 
+  it.live("after a crash, the handler does not wait for an older signal that the branches had no use for", () =>
+    Effect.map(linesOf("in a journal", { work, actions: { 1: "Go", 2: "Go", 3: "Poke", 10: "crash" } }), (lines) =>
+      expect(lines).toEqual(["pay 0", "poke 3", "refund 33", "poke 33"])
+    )
+  )
+
   it.live("without a crash, a request's handler is called only once", () =>
     Effect.map(linesOf("in a journal", { work, actions: { 2: "Ask" } }), (lines) =>
       expect(lines).toEqual(["pay 0", "ask 2", "refund 32"])
@@ -104,3 +110,20 @@ it.live("a wait that a guard holds keeps the result of a `stay()` through a cras
     expect(lines).toEqual(["poke 1"])
   )
 })
+
+const toNext = ({ to }: Context) => to.Next()
+
+it.live.each([
+  ["its wait", Job.wait("Work", { Go: toNext }), ["refund 4"]],
+  ["`.on`", busy.on({ Go: toNext }), []]
+] as const)("a compensation that a deploy adds undoes only what the work chose (chosen by: %s)", ([, state, lines]) =>
+  Effect.map(
+    linesOf("in a journal", {
+      work: () => state,
+      deployed: (log) => Job.wait("Work", { Go: toNext }).compensate({ Next: () => log.add("refund") }),
+      next: () => Job.wait("Next", { Nudge: ({ to }) => to.Done() }),
+      actions: { 1: "Go", 2: "down", 3: "up", 4: "cancel" }
+    }),
+    (actual) => expect(actual).toEqual(lines)
+  )
+)

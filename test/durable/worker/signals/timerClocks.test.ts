@@ -155,6 +155,11 @@ describe("a run writes only when it has something to store", () => {
       2
     ],
     ["a delay before `.on`", { work: () => busy.on({ Go: done }), delay: 5 }, 1],
+    [
+      "a signal for `.on` during a delay, in a state with a timer",
+      { work: () => busy.on({ Go: ({ stay }) => stay() }).after("1 day", done), delay: 5, actions: { 1: "Go" } },
+      4
+    ],
     ["a signal to a wait with `.on`", { work: () => staying.on({ Poke: done }), actions: { 1: "Go" } }, 4]
   ])("%s", ([, trial, count]) => Effect.map(playJob("in a journal", trial), ({ writes }) => expect(writes).toBe(count)))
 })
