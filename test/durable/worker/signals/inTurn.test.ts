@@ -120,7 +120,7 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
 
   it("a signal waits behind one whose handler is retried after a short delay", () => {
     const Dialing = Call.wait("Dialing", {
-      Answer: ({ run, to }) => (run.attempt < 3 ? Effect.fail(new Down()) : Effect.succeed(to.Connecting()))
+      Answer: ({ attempt, to }) => (attempt < 3 ? Effect.fail(new Down()) : Effect.succeed(to.Connecting()))
     }).retry({ times: 3, delay: "1 second" })
     return playIn(place, programOf(Call.implement({ ...usual, Dialing })), function* ({ send, state }) {
       yield* Effect.all([send("Answer", "Bye"), Effect.sleep(500), send("Bye")])
@@ -148,11 +148,15 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
 })
 
 describe("in memory", () => {
+  const fork = <E>(workflow: Workflow.Workflow<typeof Call, E, never>) =>
+    // @ts-expect-error Only the types keep a durable definition from running in memory.
+    workflow.fork()
+
   it.effect("a signal is dropped even if the work ends before the scheduler's next task", () =>
     Effect.gen(function* () {
       const connected = yield* Deferred.make<void>()
       const Connecting = Call.task("Connecting", ({ to }) => Effect.as(Deferred.await(connected), to.Talking()))
-      const run = yield* Call.implement({ ...usual, Connecting }).fork()
+      const run = yield* fork(Call.implement({ ...usual, Connecting }))
       yield* Effect.all([run.signal("Answer", 0), TestClock.adjust(1), TestClock.adjust(1)])
       yield* Effect.all([run.signal("Bye", 1), Deferred.succeed(connected, undefined), TestClock.adjust(1)])
       expect(yield* run.state).toBe("Talking")
@@ -162,7 +166,7 @@ describe("in memory", () => {
   it.effect("a `TestClock` that jumps over the work does not let a signal through", () =>
     Effect.gen(function* () {
       const Connecting = Call.task("Connecting", ({ to }) => Effect.as(aMinute, to.Talking()))
-      const run = yield* Call.implement({ ...usual, Connecting }).fork()
+      const run = yield* fork(Call.implement({ ...usual, Connecting }))
       yield* Effect.all([
         TestClock.adjust(1),
         run.signal("Answer", 0),
@@ -185,7 +189,7 @@ describe("in memory", () => {
   })
 
   it("a wait refuses a stray request under `runSync`", () => {
-    const asking = Effect.flatMap(Call.implement(usual).fork(), (run) => Effect.flip(run.signal("Who", 0)))
+    const asking = Effect.flatMap(fork(Call.implement(usual)), (run) => Effect.flip(run.signal("Who", 0)))
     expect(Effect.runSync(Effect.scoped(asking))).toBeInstanceOf(NotWaiting)
   })
 
@@ -291,7 +295,7 @@ describe("in a journal", () => {
 
   it.live("the signal cannot start a run", () =>
     play(function* () {
-      const starting = Durable.signal(Call, "c", { signal: "Bye", payload: 0, start: {} })
+      const starting = Durable.signal(Call, "c", { signal: "Bye", payload: 0, start: { input: undefined } })
       expect(String(yield* Effect.exit(withCalls(starting)))).toContain('`early: "dropInTurn"` cannot start a run')
     })
   )

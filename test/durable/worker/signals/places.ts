@@ -77,7 +77,7 @@ export const playInJournal = Effect.fnUntraced(function* <A>(
   let stop = yield* workers
   const clients = Layer.provideMerge(Layer.merge(Durable.client(D), Durable.client(Parent)), inJournal)
   const asClient = Effect.provide(yield* Layer.build(clients))
-  yield* asClient(isChild ? Durable.start(Parent, undefined) : Durable.start(D, undefined))
+  yield* isChild ? asClient(Durable.start(Parent, undefined)) : asClient(Durable.start(D, undefined))
   const listed = Effect.delay(asClient(Durable.list(D)), 20)
   const { id } = (yield* Effect.repeat(listed, { until: ({ length }) => length > 0 }))[0]!
   const whileDown: Player["whileDown"] = Effect.fnUntraced(function* (effect) {
@@ -85,7 +85,7 @@ export const playInJournal = Effect.fnUntraced(function* <A>(
     yield* effect
     stop = yield* workers
   })
-  const state = Effect.map(asClient(Durable.get(D, id)), ({ state }) => state)
+  const state = Effect.map(asClient(Durable.get(D, id)), ({ state }) => String(state))
   const player = makePlayer((name, payload) => asClient(D.signal(id, name, payload)), stored)
   return yield* Effect.gen(() => script({ ...player, state, whileDown }))
 })
