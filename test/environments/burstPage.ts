@@ -1,6 +1,6 @@
 /** The script of a page that sends a form's signals without waiting, bundled by `bursts.system.test.ts`. */
 import { Effect, Layer, Schema } from "effect"
-import { Workflow } from "sluice"
+import { Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 
@@ -10,6 +10,7 @@ class Form extends Workflow.define("Form")
   .state("Loading", Schema.Void, ["Editing"])
   .state("Editing", Schema.Void, ["Done"])
   .exit("Done")
+  .failure(Rejected)
   .start("Closed") {}
 
 const formWith = (load: () => Promise<unknown>) =>

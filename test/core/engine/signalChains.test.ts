@@ -68,3 +68,32 @@ it.live("the replies return along a chain of 1,500 requests", () =>
     expect(yield* countFrom(0)).toBe(1500)
   })
 )
+
+it.live.each(["Close", "Ask"] as const)(
+  "`%s` is judged by the state that the signal before it leads to, in any link",
+  (last) =>
+    Effect.gen(function* () {
+      class Valve extends Workflow.define("Valve")
+        .signals({ Open: {}, Close: { early: "drop" }, Ask: { reply: Schema.Void } })
+        .state("Shut", Schema.Int, ["Open"])
+        .state("Open", Schema.Int, ["Done"])
+        .exit("Done")
+        .start("Shut") {}
+      const operate = (index: number): Effect.Effect<unknown> => {
+        const id = String(index)
+        const sendLast = () => (last === "Ask" ? valve.signal(id, "Ask") : valve.signal(id, "Close"))
+        return index < 600 ? Effect.orDie(Effect.andThen(valve.signal(id, "Open"), sendLast)) : Effect.void
+      }
+      const valve = Valve.implement({
+        Shut: Valve.wait("Shut", { Open: ({ payload, to }) => to.Open(payload) }),
+        Open: Valve.wait("Open", {
+          Close: ({ payload, to }) => Effect.as(operate(payload + 1), to.Done()),
+          Ask: ({ payload, to }) => Effect.as(operate(payload + 1), to.Done().reply())
+        })
+      })
+      const runs = yield* Effect.forEach(Array(600).keys(), (index) => valve.fork(index, { id: String(index) }))
+      yield* Effect.andThen(Effect.yieldNow, operate(0))
+      yield* Effect.forEach(Array(50), () => Effect.yieldNow)
+      expect(yield* Effect.forEach(runs, ({ state }) => state)).toEqual(Array(600).fill("Done"))
+    })
+)

@@ -11,9 +11,11 @@ let depth = 0
 /** Shorter chains stay synchronous, as tests with fake timers may expect. Realistic handlers overflow at about 230. */
 const maxDepth = 128
 
+export const isChainTooLong = (): boolean => depth > maxDepth
+
 /** Calls `wakeUp` now, or from the scheduler if the chain is too long already. */
 export const wakeInChain = (wakeUp: () => void): void => {
-  const sender = depth > maxDepth ? Fiber.getCurrent() : undefined
+  const sender = isChainTooLong() ? Fiber.getCurrent() : undefined
   if (sender !== undefined) {
     getDispatcher(sender).scheduleTask(() => wakeInChain(wakeUp), 0)
     return

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Deferred, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { NotWaiting, Workflow } from "sluice"
+import { Join, NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { boot, Down, play } from "../../../support/business.ts"
@@ -137,6 +137,17 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
       expect(replies).toEqual(["NotWaiting", undefined, "pending"])
       yield* Effect.all([aMinute, send("Who"), Effect.sleep("10 seconds")])
       expect(replies).toEqual(["NotWaiting", undefined, "NotWaiting", "NotWaiting"])
+    })
+  })
+
+  it("a split drops the second signal for a branch that has had its own", () => {
+    const Connecting = Call.split("Connecting", { bye: Workflow.signal("Bye"), skip: Workflow.signal("Skip") }).join(
+      Join.all,
+      ({ to }) => to.Talking()
+    )
+    return playIn(place, programOf(Call.implement({ ...usual, Connecting })), function* ({ send, state, whileDown }) {
+      yield* whileDown(send("Answer", "Bye", "Bye", "Skip"))
+      expect(yield* Effect.delay(state, "1 minute")).toBe("Talking")
     })
   })
 
@@ -347,6 +358,7 @@ it("`Testing.explore` covers the orders in which the signal is handled, and thos
       { signal: "Bye", payload: 1 }
     ],
     world: Testing.world({}),
+    deaths: 0,
     invariant: ({ run }) => lastStates.add(run.state).size > 0 || "no state"
   })
   expect((await Effect.runPromise(search)).leftOut).toEqual([])

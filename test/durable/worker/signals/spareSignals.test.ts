@@ -1,4 +1,4 @@
-/** A signal that a split's branches do not need any more must not hold up the state's `.on` handlers. */
+/** A signal that a split's branches do not need any more must not hold up the state's `.on` and `.after` handlers. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -12,10 +12,16 @@ class Contract extends Workflow.define("Contract")
   .exit("Withdrawn")
   .start("Open") {}
 
+const signatures = Contract.split("Open", {
+  approval: Workflow.signal("Approve"),
+  signature: Workflow.signal("Sign")
+}).join(Join.all, ({ to }) => to.Signed())
+
 const workflow = Contract.implement({
-  Open: Contract.split("Open", { approval: Workflow.signal("Approve"), signature: Workflow.signal("Sign") })
-    .join(Join.all, ({ to }) => to.Signed())
-    .on({ Note: ({ stay }) => Effect.as(Effect.sleep(10), stay("noted")), Withdraw: ({ to }) => to.Withdrawn() })
+  Open: signatures.on({
+    Note: ({ stay }) => Effect.as(Effect.sleep(10), stay("noted")),
+    Withdraw: ({ to }) => to.Withdrawn()
+  })
 })
 
 it.each([
@@ -30,3 +36,11 @@ it.each([
     expect([replies[2], replies[3], yield* state]).toEqual(["noted", "noted", expected])
   })
 )
+
+it.each(["memory", "a slow journal"] as const)("in %s, a timer fires after a double click", (place) => {
+  const workflow = Contract.implement({ Open: signatures.after("2 seconds", ({ to }) => to.Withdrawn()) })
+  return playIn(place, { Definition: Contract, workflow }, function* ({ send, state }) {
+    yield* send("Approve", "Approve")
+    expect(yield* Effect.delay(state, "3 seconds")).toBe("Withdrawn")
+  })
+})
