@@ -97,3 +97,32 @@ it.effect("a false start is dropped, and a request is refused immediately, while
     expect(yield* run.state).toBe("Known")
   })
 )
+
+it.effect("a wait for new signals drops those that were sent before the reply", () =>
+  Effect.gen(function* () {
+    const Known = Session.wait("Known", { Knock: ({ to }) => to.Closed() }, { early: "drop" })
+    const run = yield* Session.implement({ Anonymous, Known }).fork()
+    yield* Effect.all([run.signal("Knock"), run.signal("Login"), TestClock.adjust("1 second")])
+    expect(yield* run.state).toBe("Known")
+  })
+)
+
+it.effect("once the run has left the reply's target, that state's signals are dropped again", () =>
+  Effect.gen(function* () {
+    class Visit extends Workflow.define("Visit")
+      .signals({ Login: { reply: Schema.String }, Who: { reply: Schema.String }, Knock: {} })
+      .state("Anonymous", Schema.Void, ["Known"])
+      .state("Known", Schema.Void, ["Leaving"])
+      .state("Leaving", Schema.Void, ["Closed"])
+      .exit("Closed")
+      .start("Anonymous") {}
+    const run = yield* Visit.implement({
+      Anonymous: Visit.wait("Anonymous", { Login: ({ to }) => to.Known().reply("welcome") }),
+      Known: Visit.wait("Known", { Who: ({ stay }) => stay("Ada"), Knock: ({ to }) => to.Leaving() }),
+      Leaving: ({ to }) => Effect.as(Effect.sleep("1 hour"), to.Closed())
+    }).fork()
+    yield* Effect.all([run.signal("Login"), run.signal("Knock"), TestClock.adjust("1 second")])
+    const asking = yield* Effect.forkChild(Effect.flip(run.signal("Who")), { startImmediately: true })
+    expect(asking.pollUnsafe()).toMatchObject({ value: expect.any(NotWaiting) })
+  })
+)

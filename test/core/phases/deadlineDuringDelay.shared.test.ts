@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { describe, expect, it } from "vitest"
 import { type LooseHandler, untyped } from "../../support/loose.ts"
-import { shareOf, shareOneIn, system } from "../../support/shares.ts"
+import { local, shareOf, shareOneIn, system } from "../../support/shares.ts"
 import {
   type Context,
   type DriveOptions,
@@ -247,6 +247,18 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
     expect(log).toEqual(["lapsed 15", "lapsed 17", "undone"])
   })
 })
+
+local.it(
+  "in memory, a wait's own deadline that has come is retried, even if its function now names a later date",
+  async () => {
+    let failures = 1
+    const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
+    const date = () => dateAt(failures > 0 ? 15 : 80)
+    const options = { policy: (step: LooseHandler) => step.retry({ times: 1, delay: "2 minutes" }) }
+    const log = await play("memory", { kind: "wait", date, lapse, options }, { script: [[16, "Next"]] })
+    expect(log).toEqual(["lapsed 15", "lapsed 17", "undone"])
+  }
+)
 
 describe("a durable run", () => {
   const where = "a journal"
