@@ -91,3 +91,4 @@ export const labels: Record<FilteredState, string> = { Calling: "", Ringing: "",
 export const listEarly = (calls: Runs<typeof Call>) => calls.list({ state: "Early", status: "waiting" })
 export const listInDialog = Durable.list(Call, { state: "InDialog" })
 export const listAny = <D extends AnyDefinition>(runs: Runs<D>, filter: RunFilter<D>) => runs.list(filter)
+export const fakeCalls: Pick<Runs<typeof Call>, "list"> = { list: async (_?: RunFilter<typeof Call>) => [] }
