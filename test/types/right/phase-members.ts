@@ -6,7 +6,7 @@ import type { Runs } from "sluice/promise"
 import type { AnyDefinition, Handler, RunFilter } from "sluice/types"
 import { Cart, drop, Fill, makeJob, open, Quote } from "./phases.ts"
 
-declare const isFree: boolean
+const isFree: boolean = Math.random() < 0.5
 
 const members = Cart.handlers({ Fill, Quote: ({ to }) => to.Charge(1) })
 const chosen = Cart.handlers({ Quote: isFree ? Cart.task("Quote", ({ to }) => to.Charge(0)) : Quote })
