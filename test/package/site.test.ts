@@ -1,4 +1,4 @@
-/** Checks how the site arranges the manual. `test/examples/manual.system.test.ts` tests the built site. */
+/** Checks how the site arranges the manual. `test/examples/manual.long.test.ts` tests the built site. */
 import { describe, expect, it } from "vitest"
 import { allPages, backMatter, chapters, guide } from "../../docs/site/contents.ts"
 import { findFiles, linksOf, read } from "../../docs/site/repository.ts"
