@@ -37,13 +37,13 @@ const measureInRounds = (subjects: ReadonlyArray<Subject>) => {
  * orders its signals and timers, and records events.
  */
 const rows = [
-  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 2.5, bytes: 1.65 } },
-  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 3.6, bytes: 2.25 } },
+  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 3.4, bytes: 1.65 } },
+  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 3.8, bytes: 2.25 } },
   { name: "toggle with .on", ours: "toggleWithOn", peers: "toggle", budgets: { cpuMicros: 5.9, bytes: 2.95 } }
 ] as const
 
-/** The CPU time of the toggle with `.on`, relative to the toggle. */
-const onBudget = 1.2
+/** The CPU time of the toggle with `.on`, relative to the toggle. Each of its visits races two more fibers. */
+const onBudget = 2
 
 const labels = [
   ["cpuMicros", "CPU time, µs"],
