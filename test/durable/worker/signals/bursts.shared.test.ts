@@ -56,7 +56,8 @@ const cases: ReadonlyArray<readonly [Place, Pace]> = [
   ["a slow journal", "in a burst"],
   ["a slow journal", "while no worker runs"],
   ["a child in a slow journal", "in a burst"],
-  ["browser storage", "while no worker runs"]
+  ["browser storage", "while no worker runs"],
+  ["an encrypted journal", "while no worker runs"]
 ]
 
 it.each(shareOneIn(3)(cases))("in %s, signals that are sent %s are handled one after the other", (place, pace) =>

@@ -2,6 +2,7 @@
 import { Effect, Fiber, Latch, Layer, Logger, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
 import { abruptly, boot } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { passing } from "../../../support/processes.ts"
@@ -102,7 +103,13 @@ const slowed = (journal: Durable.Journal): Durable.Journal => {
 
 const slowJournal = Effect.map(memoryJournal, Effect.map(slowed))
 
+const codec = { encode: (text: string) => `<${text}>`, decode: (text: string) => text.slice(1, -1) }
+
 const journals = {
+  "an encrypted journal": Effect.map(
+    memoryJournal,
+    Effect.map((journal) => encodedJournal(journal, codec))
+  ),
   "a journal": memoryJournal,
   "a slow journal": slowJournal,
   "a child in a slow journal": slowJournal,
