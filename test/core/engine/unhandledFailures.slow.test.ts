@@ -153,6 +153,19 @@ describe("logging the failure of a forked run", () => {
     })
   )
 
+  it.effect("a failure is not logged if a fiber begins to await it after another has interrupted the rollback", () =>
+    Effect.gen(function* () {
+      const lines = yield* loggedInScope(10, (run) =>
+        Effect.gen(function* () {
+          yield* untilUndoing(run)
+          yield* Effect.forkChild(run.interrupt, { startImmediately: true })
+          yield* run.await
+        })
+      )
+      expect(lines).toEqual([])
+    })
+  )
+
   it.effect("a failure is not logged if another fiber joins or awaits the run's fiber", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))
