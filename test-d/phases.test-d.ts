@@ -1,9 +1,10 @@
 /** The types of phases: their contexts, the handlers that `Workflow.phase` returns, and `isIn` and `outside`. */
 import { Context, Data, Effect, Schema } from "effect"
 import { type CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
 import type { Runs } from "sluice/promise"
 import * as Testing from "sluice/testing"
-import type { AnyState, PhaseName, PhaseState, StateName, TargetName } from "sluice/types"
+import type { AnyState, PhaseName, PhaseState, RunFilter, StateName, TargetName } from "sluice/types"
 import { expectError, expectType } from "tsd"
 
 class Down extends Data.TaggedError("Down") {}
@@ -108,6 +109,10 @@ if (isIn(row, "Open")) expectType<"Fill" | "Quote">(row.state)
 
 expectType<ReadonlyArray<"Charge">>(outside("Open"))
 Cart.implement({ ...open, Charge }, { hold: { Fill: { until: outside("Open") } } })
+
+// A fake of `Durable.list` need not know that the filter accepts phases.
+export const fakeList: typeof Durable.list<typeof Cart> = (definition, filter?: RunFilter<typeof Cart>) =>
+  Durable.list(definition, filter)
 
 // A definition without phases has no further names, and generic code still sees the name of its state.
 class Plain extends Workflow.define("Plain").state("Charge", Schema.Int, ["Done"]).exit("Done").start("Charge") {}

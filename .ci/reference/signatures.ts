@@ -41,6 +41,9 @@ export const overloadsOf = (original: ts.Node | undefined): ReadonlyArray<ts.Sig
   if (ts.isVariableDeclaration(node)) return overloadsOf(node.type ?? node.initializer)
   if (ts.isPropertySignature(node)) return node.questionToken === undefined ? overloadsOf(node.type) : []
   if (ts.isTypeLiteralNode(node)) return node.members.filter(ts.isCallSignatureDeclaration).flatMap(overloadsOf)
+  // A function that is typed as a method: `{ list(): … }["list"]`.
+  if (ts.isIndexedAccessTypeNode(node) && ts.isTypeLiteralNode(node.objectType))
+    return node.objectType.members.flatMap(overloadsOf)
   const target = targetOf(node)
   return target !== undefined &&
     ts.isTypeAliasDeclaration(target) &&
