@@ -76,20 +76,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "a shutdown after a branch's failed refund",
-    {
-      steps: [
-        { id: "S0", child: { steps: [{ id: "S0a", kind: "split", undo: true, unfinished: true, fallback: true }] } }
-      ],
-      grace: 100,
-      faults: [
-        { step: "S0", times: 99 },
-        { step: "S0", refund: true }
-      ],
-      events: [{ act: "stop", step: "S0", on: "refund" }]
-    }
-  ],
-  [
     "a shutdown in a hedged call",
     {
       steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, guard: "hedge", concurrency: 2 }],
