@@ -64,6 +64,8 @@ export interface DriveOptions {
   readonly until?: number
   /** The minute at which a durable run is scheduled to start. */
   readonly startsAt?: number
+  /** By how many minutes the clock of the sender of signals is behind. */
+  readonly senderLag?: number
   /** Changes the journal as the worker, or the sender of signals, sees it. */
   readonly workerJournal?: (journal: Durable.Journal) => Durable.Journal
   readonly senderJournal?: (journal: Durable.Journal) => Durable.Journal
@@ -82,9 +84,16 @@ const playInMemory = ({ workflow }: Program, { input = 15, script = [] }: DriveO
     }
   })
 
+const backdating = (journal: Durable.Journal, minutes: number | undefined): Durable.Journal => {
+  if (minutes === undefined) return journal
+  const send = (...[run, message]: Parameters<Durable.Journal["send"]>) =>
+    journal.send(run, { ...message, at: message.at - minutes * minute })
+  return { ...journal, send: Object.assign(send, journal.send) }
+}
+
 const playDurably = (first: Program, { input = 15, script = [], startsAt, ...options }: DriveOptions) =>
   Effect.gen(function* () {
-    const journal = yield* Durable.Journal
+    const journal = backdating(yield* Durable.Journal, options.senderLag)
     const seeing = (wrap = (same: Durable.Journal) => same) => Layer.succeed(Durable.Journal, wrap(journal))
     const definition = untyped<typeof Shape>(first.definition)
     const client = yield* Layer.build(Layer.provide(Durable.client(definition), seeing(options.senderJournal)))

@@ -23,6 +23,8 @@ export interface SeatOptions {
   readonly date?: Handle
   /** Called by the deadline's handler, before it returns `released`. */
   readonly lapse?: (context: Context, released: unknown) => unknown
+  /** Called by the handler of `Ping`, before it returns `stayed`. */
+  readonly ping?: (stayed: unknown) => unknown
   /** Adds policies to `Review`. */
   readonly review?: (handler: LooseHandler, logging: (what: string, then: Handle) => Handle) => LooseHandler
   readonly options?: object
@@ -74,9 +76,9 @@ export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
     Review: seat.review?.(handlers[kind](), logging) ?? handlers[kind]()
   }
 
-  const { date = ({ payload }) => dateAt(payload), lapse = (_, released) => released } = seat
+  const { date = ({ payload }) => dateAt(payload), lapse = (_, released) => released, ping = (stayed) => stayed } = seat
   const lapsing = logging("lapsed", (context) => lapse(context, context.to.Released!()))
-  const cases = { Quit: logging("quit", ({ to }) => to.Released!()), Ping: logging("ping", ({ stay }) => stay()) }
+  const cases = { Quit: logging("quit", ({ to }) => to.Released!()), Ping: logging("ping", ({ stay }) => ping(stay())) }
   const chain = (handler: LooseHandler) =>
     policy.split(", ").reduce((step, name) => (name === "on" ? step.on(cases) : step.after(date, lapsing)), handler)
   const held = isByHand
