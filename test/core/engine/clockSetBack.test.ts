@@ -66,6 +66,15 @@ const limited = {
     Link.implement(linkOf(busy.on({ Poke: ({ to }) => to.Online() }).after(limit, close, first))),
   "a running timer in a delay": (limit: number | Date) =>
     Link.implement(linkOf(Link.task("Online", ({ to }) => to.Online.after("1 day")).after(limit, close, first))),
+  "a timer that starts after a running timer has fired in the delay": (limit: number | Date) => {
+    const isFirst = onceThen(true, false)
+    const Online = Link.task("Online", ({ to }) =>
+      isFirst() ? Effect.succeed(to.Online.after(10 * minute)) : Effect.never
+    )
+      .after(2 * minute, ({ stay }) => stay(), first)
+      .after(typeof limit === "number" ? limit - 10 * minute : limit, close)
+    return Link.implement(linkOf(Online))
+  },
   "a delay": (limit: number | Date) => Link.implement(linkOf(Link.task("Online", close), limit)),
   "a delay before `.on`": (limit: number | Date) =>
     Link.implement(linkOf(Link.task("Online", close).on({ Poke: ({ stay }) => stay() }), limit)),
@@ -132,6 +141,57 @@ it.live(
   }
 )
 
+describe("a running timer whose date has come, but which waits for the delay's end behind a signal", () => {
+  class Invoice extends Workflow.define("Invoice")
+    .signal("Paid")
+    .signal("Poke", Schema.Void, { early: "drop" })
+    .state("Open", Schema.Void, ["Open", "Closed"])
+    .exit("Closed")
+    .start("Open") {}
+
+  it.live.each([false, true])("fires right after that signal, although the clock was set back (`.on`: %s)", (hasOn) =>
+    Effect.gen(function* () {
+      const log: Array<string> = []
+      const record = <A>(what: string, result: A) => {
+        log.push(what)
+        return result
+      }
+      const isFirst = onceThen(true, false)
+      const wait = Invoice.wait("Open", {
+        Paid: ({ stay, to }) => (isFirst() ? to.Open.after(20 * minute) : record("paid", stay()))
+      })
+        .after("1 day", ({ to }) => to.Closed())
+        .after(new Date(3 * minute), ({ to }) => record("over", to.Closed()), first)
+      const invoice = Invoice.implement({ Open: hasOn ? wait.on({ Poke: ({ stay }) => stay() }) : wait })
+      const paidTwice = Effect.tap(invoice.fork(), (run) => Effect.repeat(run.signal("Paid"), { times: 1 }))
+      expect([yield* minutesUntilEnd(Effect.orDie(paidTwice), 60, [12]), ...log]).toEqual([20, "paid", "over"])
+    })
+  )
+})
+
+it.live(
+  "a duration ignores the clock after a delay until a date, even if a phase's deadline was unknown until then",
+  () => {
+    class Session extends Workflow.define("Session")
+      .signal("Poke")
+      .state("Start", Schema.Void, ["Online"])
+      .state("Online", Schema.Void, ["Closed"])
+      .exit("Closed")
+      .phase("Open", ["Online"], ["Closed"])
+      .start("Start") {}
+    const isFirst = onceThen(true, false)
+    const date = () => (isFirst() ? expect.unreachable("not known yet") : new Date(150 * minute))
+    const Online = Session.task("Online", () => Effect.never)
+      .on({ Poke: ({ stay }) => stay() })
+      .after(18 * minute, ({ to }) => to.Closed())
+    const session = Session.implement({
+      Start: ({ to }) => to.Online.after(new Date(2 * minute)),
+      ...Workflow.phase(Session, "Open", { Online }, (step) => step.after(date, ({ to }) => to.Closed()))
+    })
+    return Effect.map(minutesUntilEnd(session.fork(), 60, [12]), (minutes) => expect(minutes).toBe(20))
+  }
+)
+
 it.live("the `within` of a join that waits for signals ignores the clock", () => {
   const split = Link.split("Online", { poked: Workflow.signal("Poke"), never: () => Effect.never })
   const link = Link.implement(linkOf(split.join(Join.allSettled({ within: "20 minutes" }), close)))
@@ -167,6 +227,22 @@ it.effect.each(["a wait", "a task", "`stay.after`", "a delay before `.on`"] as c
 
 describe("under fake timers", () => {
   afterEach(() => void vi.useRealTimers())
+
+  it.each(["a wait", "a task", "a task with `.on`", "a delay before `.on`"] as const)(
+    "%s keeps its duration on Effect's own clock if the system time goes back",
+    async (kind) => {
+      vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "hrtime", "performance"] })
+      const scope = Scope.makeUnsafe()
+      const run = await Effect.runPromise(Scope.provide(limited[kind](3 * minute).fork(), scope))
+      await vi.advanceTimersByTimeAsync(minute / 2)
+      vi.setSystemTime(Date.now() - 60 * minute)
+      await vi.advanceTimersByTimeAsync(2.5 * minute - 1)
+      expect(run.fiber.pollUnsafe()).toBeUndefined()
+      await vi.advanceTimersByTimeAsync(1)
+      expect(run.fiber.pollUnsafe()).toMatchObject({ value: { _tag: "Closed" } })
+      await Effect.runPromise(Scope.close(scope, Exit.void))
+    }
+  )
 
   it.each(["a wait", "a task with `.on`"] as const)(
     "real time does not bring the deadline of %s closer",
