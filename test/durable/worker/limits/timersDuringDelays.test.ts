@@ -1,7 +1,7 @@
 /** Each case runs in memory and durably, because a test in memory must not be punctual where production is late. */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Schema } from "effect"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { abruptly, boot, play } from "../../../support/business.ts"
@@ -203,6 +203,112 @@ describe.each(["in memory", "durably"])("%s", (mode) => {
     [{ at: 20 * minute, signal: "Paid" }]
   )
 })
+
+it.live("in memory, `wakeAt` moves to the delay's end once a signal holds a running timer back", () =>
+  play(function* () {
+    const diary = new Diary()
+    const run = yield* Loop.implement({ Try: waiting(diary).after("10 minutes", diary.end("over"), first) }).fork()
+    const wakeMinute = Effect.map(run.snapshot, ({ wakeAt }) => Math.floor(wakeAt!.epochMilliseconds / minute))
+    expect(yield* Effect.delay(wakeMinute, "5 minutes")).toBe(10)
+    yield* run.signal("Paid")
+    expect(yield* Effect.delay(wakeMinute, "10 minutes")).toBe(61)
+  })
+)
+
+it.live(
+  "in memory, `wakeAt` skips a running timer if a signal for the work was already queued when the delay began",
+  () =>
+    play(function* () {
+      const diary = new Diary()
+      const Try = Loop.wait("Try", { Paid: diary.again("paid", 60) })
+        .after("1 day", diary.end("a day"))
+        .after("10 minutes", diary.end("over"), first)
+      const Slow = Try.guard((work) => Effect.delay(work, "1 minute"))
+      const run = yield* Loop.implement({ Try: Slow }).fork()
+      yield* Effect.repeat(run.signal("Paid"), { times: 1 })
+      const { wakeAt } = yield* Effect.delay(run.snapshot, "5 minutes")
+      expect(Math.floor(wakeAt!.epochMilliseconds / minute)).toBe(61)
+    })
+)
+
+it.live("outside a delay, a spare signal for a branch that has ended does not hold a running timer back", () =>
+  play(function* () {
+    const diary = new Diary()
+    const Try = Loop.split("Try", { paid: Workflow.signal("Paid"), nudged: Workflow.signal("Nudge") })
+      .join(Join.all, diary.again("both", 60))
+      .after("10 minutes", diary.end("over"), first)
+    const run = yield* Loop.implement({ Try }).fork()
+    yield* Effect.repeat(run.signal("Paid"), { times: 1 })
+    yield* Effect.sleep("1 hour")
+    expect([...diary.entries]).toEqual(["over 10"])
+  })
+)
+
+describe("a durable state with `.on` and a running timer", () => {
+  const client = Layer.fresh(Durable.client(Loop))
+  const pay = Effect.provide(Durable.signal(Loop, "l", { signal: "Paid" }), client)
+  const poke = Effect.provide(Durable.signal(Loop, "l", { signal: "Poke" }), client)
+  const start = Effect.provide(Durable.start(Loop, undefined, { id: "l" }), client)
+
+  /** The delay lasts from minute 1 to minute 61. */
+  const workersOf = (diary: Diary, dateMinutes: number) => {
+    const Try = waiting(diary)
+      .after("10 minutes", (context) => diary.tick(context, context.stay()), first)
+      .after(new Date(dateMinutes * minute), diary.end("date"))
+      .on({ Poke: ({ stay }) => stay() })
+    return Durable.layer(Loop.implement({ Try }), abruptly)
+  }
+
+  it.live.each([
+    [false, "date 61"],
+    [true, "date 20"]
+  ] as const)("starts its other timers in the delay only for an `.on` signal (sent: %s)", ([isPoked, last]) =>
+    play(function* () {
+      const diary = new Diary()
+      yield* Effect.andThen(boot(workersOf(diary, 20)), start)
+      if (isPoked) yield* Effect.delay(poke, "5 minutes")
+      yield* Effect.sleep("90 minutes")
+      expect([...diary.entries]).toEqual(["remind 1", "tick 10", last])
+    })
+  )
+
+  it.live("handles a signal before a date that follows the delay, if no worker ran until after both", () =>
+    play(function* () {
+      const diary = new Diary()
+      const stop = yield* boot(workersOf(diary, 70))
+      yield* Effect.andThen(start, Effect.delay(poke, "5 minutes"))
+      yield* Effect.delay(stop, "1 minute")
+      yield* Effect.delay(pay, "24 minutes")
+      yield* Effect.delay(boot(workersOf(diary, 70)), "50 minutes")
+      yield* Effect.sleep("10 minutes")
+      expect([...diary.entries]).toEqual(["remind 1", "tick 80", "paid 80"])
+    })
+  )
+})
+
+it.live.each([
+  ["duration", "30 minutes", "over 40"],
+  ["date", new Date(30 * minute), "over 30"]
+] as const)(
+  "a pause in a later visit suspends a running timer only if it has a duration (it has a %s)",
+  ([, limit, expected]) =>
+    play(function* () {
+      const diary = new Diary()
+      const Try = Loop.wait("Try", { Paid: ({ to }) => to.Try.after("5 minutes") })
+        .after("1 day", diary.end("a day"))
+        .after(limit, diary.end("over"), first)
+      yield* boot(Durable.layer(Loop.implement({ Try })))
+      const operating = Effect.all([
+        Durable.start(Loop, undefined, { id: "l" }),
+        Durable.signal(Loop, "l", { signal: "Paid" }),
+        Effect.delay(Durable.pause(Loop, "l"), "10 minutes"),
+        Effect.delay(Durable.resume(Loop, "l"), "10 minutes")
+      ])
+      yield* Effect.provide(operating, Layer.fresh(Durable.client(Loop)))
+      yield* Effect.sleep("1 hour")
+      expect([...diary.entries]).toEqual([expected])
+    })
+)
 
 describe("a timer in the delay before a final state", () => {
   class Plan extends Workflow.define("Plan")

@@ -282,3 +282,43 @@ it.effect("a timer still fires if a deploy changes its delay while the run is wa
     assert.strictEqual(run.status, "done")
   })
 )
+
+describe('a deploy that adds or removes `since: "first"` while the run is in another state', () => {
+  class Rounds extends Workflow.define("Rounds")
+    .signal("Go")
+    .state("Open", Schema.Void, ["Away", "Done"])
+    .state("Away", Schema.Void, ["Open"])
+    .exit("Done")
+    .start("Open") {}
+
+  const layer = (calls: Array<number>, since: "first" | undefined) => {
+    const Open = Rounds.wait("Open", { Go: ({ to }) => to.Away() })
+      .after("1 day", ({ to }) => to.Done())
+      .after(
+        "100 seconds",
+        (context) => {
+          calls.push(Workflow.now(context).getTime() / 1000)
+          return context.to.Done()
+        },
+        since && { since }
+      )
+    const Away = Rounds.wait("Away", { Go: ({ to }) => to.Open() })
+    return Durable.layer(Rounds.implement({ Open, Away }), options)
+  }
+
+  it.effect.each([
+    ["first", "first", 100],
+    ["first", undefined, 160],
+    [undefined, "first", 160]
+  ] as const)(
+    "the timer counts from the earlier visit only if both versions say so (%s, then %s)",
+    ([before, after, expected]) =>
+      Effect.gen(function* () {
+        const [office, calls] = [new Office(), [] as Array<number>]
+        const go = Rounds.signal("r", "Go")
+        yield* office.process(layer(calls, before), Effect.andThen(Durable.start(Rounds, undefined, { id: "r" }), go))
+        yield* office.process(layer(calls, after), Effect.all([go, minute, minute]))
+        assert.deepStrictEqual(calls, [expected])
+      })
+  )
+})
