@@ -97,3 +97,38 @@ it.live.each(["Close", "Ask"] as const)(
       expect(yield* Effect.forEach(runs, ({ state }) => state)).toEqual(Array(600).fill("Done"))
     })
 )
+
+it.live(
+  "in any link, signals keep their order, a repeated id counts once, and signals after the chain still arrive",
+  () =>
+    Effect.gen(function* () {
+      class Relay extends Workflow.define("Relay")
+        .signals({ Token: {}, Note: { payload: Schema.String } })
+        .state("Idle", Schema.Int, ["Done"])
+        .exit("Done")
+        .start("Idle") {}
+      const notes = Array.from({ length: 200 }, () => "")
+      const passTo = (index: number): Effect.Effect<unknown, unknown> =>
+        index === notes.length
+          ? Effect.void
+          : Effect.andThen(
+              relay.signal(String(index), "Token"),
+              Effect.forEach(["a", "a", "b"], (id) => relay.signal(String(index), "Note", id, { id }))
+            )
+      const relay = Relay.implement({
+        Idle: Relay.wait("Idle", {
+          Token: ({ payload, stay }) => Effect.as(Effect.orDie(passTo(payload + 1)), stay()),
+          Note: ({ payload, signal, stay, to }) => {
+            notes[payload] += signal
+            return signal === "c" ? to.Done() : stay()
+          }
+        })
+      })
+      const runs = yield* Effect.forEach(notes.keys(), (index) => relay.fork(index, { id: String(index) }))
+      yield* Effect.andThen(Effect.yieldNow, passTo(0))
+      yield* Effect.forEach(Array(50), () => Effect.yieldNow)
+      for (const run of runs) yield* run.signal("Note", "c")
+      yield* Effect.forEach(Array(50), () => Effect.yieldNow)
+      expect(notes).toEqual(Array(200).fill("abc"))
+    })
+)

@@ -1,5 +1,5 @@
 import { expect, it } from "@effect/vitest"
-import { Clock, Effect, Fiber, Latch } from "effect"
+import { Clock, Effect, Exit, Fiber, Latch } from "effect"
 import { type Receiver, SignalQueue } from "../../../src/core/engine/signals/SignalQueue.ts"
 
 it.effect.each(["finishes", "is interrupted"])(
@@ -28,8 +28,12 @@ it.effect.each(["finishes", "is interrupted"])(
 
       queue.mailbox.putBack({ name: "Cancel", payload: undefined, at: 0, number: 1 })
       expect(queue.peek(cancellations)).toBeUndefined()
+      expect(queue.isBusy).toBe(true)
+      const waiting = yield* Effect.forkChild(queue.whenDue(cancellations), { startImmediately: true })
+      expect(waiting.pollUnsafe()).toBeUndefined()
 
       yield* ending === "finishes" ? Effect.andThen(loaded.open, Fiber.join(loading)) : Fiber.interrupt(loading)
       expect(queue.peek(cancellations)).toMatchObject({ signal: { name: "Cancel" } })
+      expect([queue.isBusy, waiting.pollUnsafe()]).toEqual([false, Exit.void])
     })
 )

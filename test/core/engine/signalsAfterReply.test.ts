@@ -98,6 +98,17 @@ it.effect("a false start is dropped, and a request is refused immediately, while
   })
 )
 
+it.effect("a signal that a handler sends to its own run is judged by the handler's state, not by its target", () =>
+  Effect.gen(function* () {
+    const logOut = (): Effect.Effect<unknown> => Effect.orDie(session.signal("s", "Logout"))
+    const Anonymous = Session.wait("Anonymous", { Knock: ({ to }) => Effect.as(logOut(), to.Known()) })
+    const session = Session.implement({ Anonymous, Known })
+    const run = yield* session.fork(undefined, { id: "s" })
+    yield* Effect.all([TestClock.adjust("1 second"), run.signal("Knock"), TestClock.adjust("1 second")])
+    expect(yield* run.state).toBe("Known")
+  })
+)
+
 it.effect("a wait for new signals drops those that were sent before the reply", () =>
   Effect.gen(function* () {
     const Known = Session.wait("Known", { Knock: ({ to }) => to.Closed() }, { early: "drop" })

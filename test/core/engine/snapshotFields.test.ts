@@ -73,6 +73,16 @@ describe("`changes` emits a snapshot in which only one field differs", () => {
         Job.split("Work", { a: Workflow.signal("A"), b: Workflow.signal("B") }, { concurrency: 1 })
           .join(Join.all, done)
           .on(withTargets)
+    ],
+    [
+      { waitsFor: "A,B" },
+      "proceed",
+      (next) =>
+        Job.split(
+          "Work",
+          { a: Workflow.signal("A"), busy: () => Effect.never, brief: () => next, b: Workflow.signal("B") },
+          { concurrency: 3 }
+        ).join(Join.all, withTargets.C)
     ]
   ])("%j", ([changed, action, make]) =>
     Effect.gen(function* () {
@@ -136,6 +146,39 @@ it.effect("a run that is cancelled while it waits is no longer shown as waiting"
     const { after, run } = yield* start(() => Job.wait("Work", withTargets).after(5000, done))
     const last = yield* after(Effect.andThen(TestClock.adjust(100), run.interrupt))
     expect(fieldsOf(last)).toEqual({ status: "cancelled", seq: 0, attempt: 1, since: 1100, waitsFor: "" })
+  })
+)
+
+it.effect.each<readonly [string, Parameters<typeof start>[0]]>([
+  ["a delay", () => Job.task("Work", ({ to }) => to.Work.after(5000, 2)).on(withTargets)],
+  ["a delay before an exit", () => Job.task("Work", ({ to }) => to.Done.after(5000)).on(withTargets)],
+  [
+    "the delay of a retry",
+    () =>
+      Job.task("Work", () => Effect.fail("down"))
+        .retry({ times: 1, delay: 5000 })
+        .on(withTargets)
+  ]
+])("a run that is cancelled during %s is shown as cancelled, with no time to wake up", ([, make]) =>
+  Effect.gen(function* () {
+    const { after, first, run } = yield* start(make)
+    expect(fieldsOf(first)).toMatchObject({ status: "waiting", wakeAt: expect.any(Number) })
+    const last = yield* after(Effect.andThen(TestClock.adjust(100), run.interrupt))
+    expect(fieldsOf(last)).toMatchObject({ status: "cancelled", since: 1100, wakeAt: undefined, waitsFor: "" })
+  })
+)
+
+it.effect("a run that fails before its first state, because its id is in use, shows its input as the payload", () =>
+  Effect.gen(function* () {
+    const job = Job.implement({ Work: Job.wait("Work", withTargets) })
+    yield* job.fork(1, { id: "j" })
+    const second = yield* job.fork(2, { id: "j" })
+    expect(yield* Effect.andThen(second.await, second.snapshot)).toMatchObject({
+      status: "failed",
+      state: "Work",
+      input: 2,
+      payload: 2
+    })
   })
 )
 
