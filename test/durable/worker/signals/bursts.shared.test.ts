@@ -57,7 +57,10 @@ const cases: ReadonlyArray<readonly [Place, Pace]> = [
   ["a slow journal", "while no worker runs"],
   ["a child in a slow journal", "in a burst"],
   ["browser storage", "while no worker runs"],
-  ["an encrypted journal", "while no worker runs"]
+  ["an encrypted journal", "while no worker runs"],
+  ["a forEach item in a slow journal", "while no worker runs"],
+  ["a child in a slow journal", "while no worker runs"],
+  ["a forEach item in a slow journal", "in a burst"]
 ]
 
 it.each(shareOneIn(3)(cases))("in %s, signals that are sent %s are handled one after the other", (place, pace) =>

@@ -1,10 +1,11 @@
 /** Tests what `early: "dropInTurn"` does beside timers, delays, retries, operators and deploys. See also `bursts.ts`. */
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Deferred, Effect, Fiber, Layer, Schema } from "effect"
+import { Clock, Deferred, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
+import type { Stay } from "sluice/types"
 import { boot, Down, play } from "../../../support/business.ts"
 import { playIn } from "./places.ts"
 
@@ -28,6 +29,7 @@ const connecting = Call.task("Connecting", ({ to }) => to.Talking())
 const talking = Call.wait("Talking", { Bye: ({ to }) => to.Ended(), Who: ({ stay }) => stay("Ada") })
 const usual = { Dialing: dialing, Connecting: connecting, Talking: talking }
 const programOf = (workflow: unknown) => ({ Definition: Call, workflow })
+type SlowPing = (context: { readonly stay: () => Stay }) => Effect.Effect<Stay>
 const aMinute = Effect.sleep("1 minute")
 
 describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (place) => {
@@ -151,6 +153,78 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
     })
   })
 
+  const slowPing = { Ping: ({ stay }: { readonly stay: () => Stay }) => Effect.as(aMinute, stay()) }
+  const anHour = Call.task("Connecting", ({ to }) => Effect.as(Effect.sleep("1 hour"), to.Talking()))
+
+  it.each([
+    ["a task", anHour.on(slowPing).after("30 seconds", ({ to }) => to.Talking())],
+    ["a wait", Call.wait("Connecting", slowPing).after("30 seconds", ({ to }) => to.Talking())]
+  ])("in %s, a signal waits behind a timer that a slow handler holds up, even if others follow it", (_, Connecting) =>
+    playIn(place, programOf(Call.implement({ ...usual, Connecting })), function* ({ send, state }) {
+      yield* Effect.all([send("Answer"), Effect.sleep(100), send("Ping"), Effect.sleep("40 seconds")])
+      yield* send("Bye", "Ping")
+      expect(yield* Effect.delay(state, "5 minutes")).toBe("Ended")
+    })
+  )
+
+  it("work that begins after a slow `.on` handler drops the signal behind that handler", () => {
+    const Dialing = Call.wait("Dialing", { Answer: ({ to }) => Effect.as(Effect.sleep(100), to.Connecting()) })
+    const workflow = Call.implement({ ...usual, Dialing, Connecting: anHour.on(slowPing) })
+    return playIn(place, programOf(workflow), function* ({ replies, send, whileDown }) {
+      yield* Effect.andThen(whileDown(send("Answer", "Ping", "Who")), Effect.sleep("50 seconds"))
+      expect(replies[2]).toBe("pending")
+      yield* aMinute
+      expect(replies[2]).toBe("NotWaiting")
+    })
+  })
+
+  it("during a delay, the `.on` handler of the state that has ended does not keep a signal", () => {
+    const Connecting = Call.task("Connecting", ({ to }) => to.Talking.after("1 minute")).on({
+      Bye: ({ stay }) => stay()
+    })
+    return playIn(place, programOf(Call.implement({ ...usual, Connecting })), function* ({ send, state }) {
+      yield* Effect.all([send("Answer"), Effect.sleep("30 seconds"), send("Bye")])
+      expect(yield* Effect.delay(state, "5 minutes")).toBe("Talking")
+    })
+  })
+
+  it("a signal whose own handler fails is handled again by the retry", () => {
+    const Talking = Call.wait("Talking", {
+      Bye: ({ attempt, to }) => (attempt < 3 ? Effect.fail(new Down()) : Effect.succeed(to.Ended()))
+    }).retry({ times: 3, delay: "1 second" })
+    return playIn(place, programOf(Call.implement({ ...usual, Talking })), function* ({ send, state }) {
+      yield* send("Answer", "Bye")
+      expect(yield* Effect.delay(state, "1 minute")).toBe("Ended")
+    })
+  })
+
+  it("a split passes a signal that no branch takes to its `.on` handler", () => {
+    const Connecting = Call.split("Connecting", { skip: Workflow.signal("Skip") })
+      .join(Join.all, ({ to }) => to.Talking())
+      .on({ Who: ({ stay }) => stay("nobody yet") })
+    return playIn(place, programOf(Call.implement({ ...usual, Connecting })), function* ({ replies, send }) {
+      yield* Effect.all([send("Answer"), Effect.sleep(100), send("Who", "Who"), aMinute])
+      expect(replies).toEqual([undefined, "nobody yet", "nobody yet"])
+    })
+  })
+
+  it.each([
+    [2, 1, "Connecting"],
+    [2, 2, "Talking"],
+    [2, 3, "Ended"],
+    [1, 2, "Talking"],
+    [1, 3, "Ended"]
+  ])("two forEach items with a concurrency of %i leave a burst of %i signals in %s", (concurrency, count, expected) => {
+    const Connecting = Call.forEach("Connecting", () => ["a", "b"], Workflow.signal("Bye"), {
+      concurrency,
+      name: ({ item }) => item
+    }).join(Join.all, ({ to }) => to.Talking())
+    return playIn(place, programOf(Call.implement({ ...usual, Connecting })), function* ({ send, state, whileDown }) {
+      yield* whileDown(send("Bye", "Answer", ...Array<string>(count).fill("Bye")))
+      expect(yield* Effect.delay(state, "1 minute")).toBe(expected)
+    })
+  })
+
   it("a request that is still in line when the run ends gets `NotWaiting`", () =>
     playIn(place, programOf(Call.implement(usual)), function* ({ replies, send, whileDown }) {
       yield* Effect.andThen(whileDown(send("Answer", "Who", "Bye", "Who")), aMinute)
@@ -259,6 +333,55 @@ describe("in a journal", () => {
     })
   )
 
+  it("a timer's handler that is repeated after a restart goes before a signal of the same millisecond", () => {
+    const begun = Latch.makeUnsafe()
+    const Dialing = dialing.after(noon, ({ to }) => Effect.as(Effect.andThen(begun.open, aMinute), to.Connecting()))
+    return playIn(
+      "a journal",
+      programOf(Call.implement({ ...usual, Dialing })),
+      function* ({ send, state, whileDown }) {
+        yield* Effect.andThen(begun.await, whileDown(send("Bye")))
+        expect(yield* Clock.currentTimeMillis).toBe(noon.getTime())
+        expect(yield* Effect.delay(state, "5 minutes")).toBe("Ended")
+      }
+    )
+  })
+
+  it.live.each([
+    [
+      "a wait",
+      (Ping: SlowPing) =>
+        Call.wait("Dialing", { Ping: ({ stay }) => Ping({ stay }), Answer: ({ to }) => to.Connecting() })
+    ],
+    ["a wait with `.on`", (Ping: SlowPing) => dialing.on({ Ping })],
+    [
+      "a split",
+      (Ping: SlowPing) =>
+        Call.split("Dialing", { answer: Workflow.signal("Answer") })
+          .join(Join.all, ({ to }) => to.Connecting())
+          .on({ Ping })
+    ]
+  ] as const)("a signal keeps its turn if %s needs several calls of `Durable.work` for a burst", ([, dialingWith]) =>
+    play(function* () {
+      const Dialing = dialingWith(({ stay }) => Effect.as(Effect.sleep("6 seconds"), stay()))
+      const work = Durable.work(Durable.layer(Call.implement({ ...usual, Dialing })), { timeout: "10 seconds" })
+      yield* Effect.all([start, work, send("Ping", "Ping", "Ping", "Answer", "Bye"), work])
+      expect(yield* stateAfterAMinute).toBe("Dialing")
+      yield* Effect.repeat(work, { until: (next) => next === undefined, times: 5 })
+      expect(yield* stateAfterAMinute).toBe("Ended")
+    })
+  )
+
+  it.live("`Durable.work` drops a stray signal, and has no more work because of it", () =>
+    play(function* () {
+      const work = Durable.work(workers)
+      const [, next] = yield* Effect.all([start, work])
+      expect(yield* Effect.andThen(send("Bye"), work)).toEqual(next)
+      expect(yield* Effect.andThen(send("Answer"), work)).toEqual(next)
+      expect(yield* stateAfterAMinute).toBe("Talking")
+    })
+  )
+
   it.live("a signal waits behind more signals than a run is loaded with", () =>
     play(function* () {
       const Dialing = Call.wait("Dialing", { Ping: ({ stay }) => stay(), Answer: ({ to }) => to.Connecting() })
@@ -266,6 +389,34 @@ describe("in a journal", () => {
       yield* Effect.flatMap(workers, (stop) => Effect.andThen(start, stop))
       yield* Effect.andThen(send(...Array.from({ length: 150 }, () => "Ping" as const), "Answer", "Bye"), workers)
       expect(yield* stateAfterAMinute).toBe("Ended")
+    })
+  )
+
+  it.each([
+    [["Answer", "Bye"], "Ended"],
+    [["Bye", "Answer"], "Talking"]
+  ] as const)("%s keep their order if they arrive while a finalizer delays unloading the run", (signals, expected) => {
+    const Dialing = Call.wait("Dialing", {
+      Ping: ({ stay }) =>
+        Effect.as(
+          Effect.addFinalizer(() => aMinute),
+          stay()
+        ),
+      Answer: ({ to }) => to.Connecting()
+    })
+    return playIn("a journal", programOf(Call.implement({ ...usual, Dialing })), function* ({ send, state }) {
+      yield* Effect.all([send("Ping"), Effect.sleep("30 seconds"), send(...signals)])
+      expect(yield* Effect.delay(state, "5 minutes")).toBe(expected)
+    })
+  })
+
+  it.live("signals that are still in line when the run ends do not stay in its inbox", () =>
+    play(function* () {
+      yield* Effect.all([start, send("Answer", "Bye", "Bye", "Bye"), boot(workers)])
+      expect(yield* stateAfterAMinute).toBe("Ended")
+      const journal = yield* Durable.Journal
+      const run = yield* journal.find("Call", "c", true)
+      expect(yield* journal.inbox([run!.key])).toEqual([])
     })
   )
 

@@ -54,25 +54,36 @@ const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, scri
   return yield* Effect.gen(() => script({ ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid }))
 })
 
-const parentOf = (Child: typeof Some) => {
+/** How a parent calls the workflow, if it is played as a child. */
+type Role = "branch" | "item"
+
+const parentOf = (Child: typeof Some, role: Role | undefined) => {
   class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-  const Call = Parent.split("Call", { child: Workflow.call(Child, () => undefined) })
-  return { Parent, parent: Parent.implement({ Call: Call.join(Join.all, ({ to }) => to.Done()) }) }
+  const Call =
+    role === "item"
+      ? Parent.forEach(
+          "Call",
+          () => [1],
+          Workflow.call(Child, () => undefined)
+        ).join(Join.all, ({ to }) => to.Done())
+      : Parent.split("Call", { child: Workflow.call(Child, () => undefined) }).join(Join.all, ({ to }) => to.Done())
+  return { Parent, parent: Parent.implement({ Call }) }
 }
 
 export const playInJournal = Effect.fnUntraced(function* <A>(
   open: Open,
   { Definition, workflow }: Program,
   script: Script<A>,
-  isChild = false
+  role?: Role
 ) {
+  const isChild = role !== undefined
   const D = untyped<typeof Some>(Definition)
   const stored = Latch.makeUnsafe()
   const journal = yield* open
   const { send } = journal
   Object.assign(journal, { send: ((...args) => Effect.tap(send(...args), stored.open)) satisfies typeof send })
   const inJournal = Layer.succeed(Durable.Journal, journal)
-  const { Parent, parent } = parentOf(D)
+  const { Parent, parent } = parentOf(D, role)
   const own = Durable.layer(untyped<typeof some>(workflow), abruptly)
   const workers = boot(Layer.provide(isChild ? Layer.provideMerge(Durable.layer(parent), own) : own, inJournal))
   let stop = yield* workers
@@ -113,14 +124,20 @@ const journals = {
   "a journal": memoryJournal,
   "a slow journal": slowJournal,
   "a child in a slow journal": slowJournal,
+  "a forEach item in a slow journal": slowJournal,
   "browser storage": storedJournal
 }
 
 export type Place = "memory" | keyof typeof journals
 
+const roles: Partial<Record<Place, Role>> = {
+  "a child in a slow journal": "branch",
+  "a forEach item in a slow journal": "item"
+}
+
 /** Plays in virtual time. */
 export const playIn = <A>(place: Place, program: Program, script: Script<A>): Promise<A> =>
   Effect.gen(function* () {
     if (place === "memory") return yield* playInMemory(program, script)
-    return yield* playInJournal(yield* journals[place], program, script, place === "a child in a slow journal")
+    return yield* playInJournal(yield* journals[place], program, script, roles[place])
   }).pipe(Effect.scoped, Effect.provide(Logger.layer([])), passing, Effect.runPromise)
