@@ -747,6 +747,7 @@ describe("invalid time limits at run time", () => {
       expect(defectsOf(yield* settle(going(beyond)))).toEqual([
         invalid("Later", "Second", `${problem}DateTime.Utc(null)`)
       ])
+      expect(defectsOf(yield* settle(going(Duration.millis(-1))))).toEqual([expect.any(InvalidLimit)])
       const [defect] = defectsOf(yield* settle(going(-1)))
       expect(defect).toBeInstanceOf(InvalidLimit)
       expect((defect as InvalidLimit).message).toBe(
