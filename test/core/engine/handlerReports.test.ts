@@ -106,6 +106,21 @@ it.effect.each([true, false])("a forked run's failure is logged unless it is awa
   }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])))
 })
 
+it.effect.each([
+  ["until the end", 1000, []],
+  ["only for a while", 10, ["Forked run failed, and no fiber awaits its result"]]
+] as const)("a fiber that begins to await an interrupted run counts while it waits (%s)", ([, patience, expected]) => {
+  const logs: Array<string> = []
+  return Effect.gen(function* () {
+    const failing = Effect.ensuring(Effect.fail("down"), Effect.sleep(100))
+    const run = yield* jobOf(() => failing).fork(true)
+    yield* Effect.forkChild(run.interrupt, { startImmediately: true })
+    yield* Effect.forkChild(Effect.timeoutOption(run.await, patience))
+    yield* TestClock.adjust(1000)
+    expect(logs).toEqual(expected)
+  }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])))
+})
+
 it.effect("two parents with the same id can call the same child at the same time", () =>
   Effect.gen(function* () {
     const parentOf = (name: string) => {
