@@ -359,6 +359,16 @@ it.each<[string, Life, () => unknown, string]>([
     "charged, refunded and charged again"
   ],
   [
+    "a refund and another process's charge after an item's attempt that succeeded",
+    {
+      forward: "retry",
+      durable: true,
+      steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }, { id: "S1" }]
+    },
+    rechargeInAnotherProcess,
+    "charged, refunded and charged again"
+  ],
+  [
     "a refund and another process's charge after a slow attempt that had no timeout of its own",
     retriedCharge({ timeout: "long", undoFirst: true }, { faults: [{ step: "S0", how: "late" }] }),
     rechargeInAnotherProcess,

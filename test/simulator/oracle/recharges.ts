@@ -2,7 +2,7 @@
 import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
-import { timeoutOf } from "../program/timeLimits.ts"
+import { branchTimeoutOf, timeoutOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
@@ -23,19 +23,23 @@ const isCalledFor = ({ bank, runs, timeouts, world }: Business, earlier: Payment
 
 /**
  * `.undo(…).retry(…)` refunds an attempt that failed or timed out. In either order, an async function that succeeds after
- * its timeout is refunded too. The next attempt is numbered 1 again if a crash came between.
+ * its timeout is refunded too. With `unfinished`, so is a branch's attempt, before the branch's own retry. The next
+ * attempt is numbered 1 again if a crash came between.
  */
 const isRetryAfterCrash = (
   { bank, world }: Pick<Business, "bank" | "world">,
   earlier: Payment,
   later: Payment
 ): boolean => {
-  const step = stepIn(world.life, framesOf(later.id).at(-1)!.step)
-  if (step === undefined || !retryOf(world.life, step.id) || earlier.by === later.by) return false
+  const frame = framesOf(later.id).at(-1)!
+  const step = stepIn(world.life, frame.step)
+  if (step === undefined || earlier.by === later.by) return false
   return bank.services.some(({ fails, from, id, kind, to }) => {
     const hasTimedOut = step.timeout === "attempt" && to - from >= timeoutOf(step)
     const isRefundDue = step.undoFirst ? fails || hasTimedOut : step.async && hasTimedOut && !fails
-    return isRefundDue && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
+    const isBranchRefundDue = step.unfinished && (fails || to - from >= branchTimeoutOf(step, frame.part))
+    const isRetried = (retryOf(world.life, step.id) && isRefundDue) || (step.each && isBranchRefundDue)
+    return isRetried && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
   })
 }
 

@@ -62,6 +62,13 @@ itHolds({
     forward: "retry",
     durable: true
   },
+  "an item's own retry may charge again after a crash before the refund of its failed attempt": {
+    steps: [{ id: "S1", kind: "forEach", undo: true, unfinished: true, each: "short", name: true }],
+    faults: [{ step: "S1", how: "after" }],
+    events: [{ act: "deploy", of: "S1", hard: true, step: "S1", on: "write", nth: 2 }],
+    forward: "retry",
+    durable: true
+  },
   "a retry may charge again after a crash in the refund of an async function that succeeded too late": {
     steps: [{ id: "S0", undo: true, unfinished: true, async: true, timeout: "attempt", retry: "long" }],
     faults: [{ step: "S0", how: "late" }],
