@@ -8,10 +8,12 @@ import type { Order } from "./Order.ts"
 
 /** Returns the period from the first to the last handler activity, for each attempt of an order. */
 const periodsOf = ({ diary, world }: Business, order: Order) => {
-  // If a rollback is disabled or times out, children can outlive their parent. The tag limits only the parent, so
-  // ignore them.
-  const isOwn = (path: string) => (world.life.rollback || world.life.undoTimeout ? path : orderOf(path)) === order.id
-  const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path) ? at : []))
+  // If a rollback is disabled, skipped or times out, children can outlive their parent. The tag limits only the parent,
+  // so ignore them.
+  const isOwn = (path: string, at: number) =>
+    (world.life.rollback || world.life.undoTimeout || order.attemptAt(at).isTerminated ? path : orderOf(path)) ===
+    order.id
+  const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path, at) ? at : []))
   return order.attempts.flatMap((attempt) => {
     const own = times.filter((at) => order.attemptAt(at) === attempt)
     return own.length === 0 ? [] : { order, attempt, from: Math.min(...own), to: Math.max(...own) }

@@ -2,6 +2,14 @@
 import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "a terminated parent frees its slot while its child's request is still under way": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, byKey: true }] } }],
+    orders: 3,
+    limit: 2,
+    faults: [{ step: "S0a" }, { step: "S0" }],
+    events: [{ act: "suspend", step: "S0", on: "pay" }],
+    forward: "retry"
+  },
   "a run warns of a second voucher if a signal handler blocks it just as its catch has paid the first": {
     steps: [{ id: "S0", undo: true, catch: "refuse", voucher: true, byKey: true }],
     faults: [

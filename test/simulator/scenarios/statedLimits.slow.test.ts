@@ -76,6 +76,22 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a retried child sends a reminder again after a deploy changed its duration",
+    {
+      steps: [
+        {
+          id: "S0",
+          child: { steps: [{ id: "S0b", child: { steps: [{ id: "S0ba" }] }, remind: true }] },
+          retry: "long",
+          timeout: "attempt"
+        }
+      ],
+      faults: [{ step: "S0b", times: 99 }],
+      events: [{ act: "deploy", change: "laterTimer", of: "S0b", step: "S0b" }],
+      forward: "cancel"
+    }
+  ],
+  [
     "a shutdown in a hedged call",
     {
       steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, guard: "hedge", concurrency: 2 }],
