@@ -77,6 +77,19 @@ it.each<[seed: number, cause: string, violation: string, shrunk: Life]>([
         { act: "outage", step: "S1", after: 500 }
       ]
     }
+  ],
+  [
+    // An item times out, and the timeout of a shutdown interrupts the refund of that attempt. The next process finishes
+    // the refund, and starts the item with a new key, but with the number of the undone attempt.
+    7278717728,
+    "a shutdown during the refund of an item that timed out gives the item one more attempt",
+    "an undone attempt is repeated",
+    {
+      steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
+      grace: 100,
+      faults: [{ step: "S0", how: "late" }],
+      events: [{ act: "stop", step: "S0", on: "refund" }]
+    }
   ]
 ])("seed %i: %s", async (_seed, _cause, violation, life) => {
   const { trace } = await withStorages((storages) => play(life, storages, { settles: true }))
