@@ -13,6 +13,7 @@ import type { LoadedRun, Visit } from "../journal/Journal.ts"
 import { type Entries, runEntries } from "../journal/runEntries.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { readLastFinalVisit } from "../records/entries.ts"
+import { undoRecordsByVisit } from "../records/parts.ts"
 import type { RunReader } from "./duplicateStart.ts"
 
 export interface FinalStart {
@@ -37,6 +38,7 @@ export const readFinalStart = Effect.fnUntraced(function* (
   const seq = readLastFinalVisit(predecessor)
   if (seq === 0 && !(yield* hasFinalStart(client, predecessor))) return undefined
   const [visit] = yield* journal.visits(key, seq, 1)
+  if (visit?.seq === seq && (yield* isRestartFromBeginning(client, predecessor, visit))) return undefined
   const cells = yield* journal.cellsAt(key, seq)
   const start = visit?.seq === seq ? tryOr(() => decodeStart(client, predecessor, visit, cells), undefined) : undefined
   if (start === undefined)
@@ -49,13 +51,34 @@ export const readFinalStart = Effect.fnUntraced(function* (
 })
 
 /** Whether `run` was itself started at its predecessor's final step. `readLastFinalVisit` cannot report a run's step 0. */
-export const hasFinalStart = ({ graph, journal, migrations }: RunReader, run: LoadedRun): JournalEffect<boolean> => {
+export const hasFinalStart = (client: RunReader, run: LoadedRun): JournalEffect<boolean> => {
+  const { graph, journal, migrations } = client
   const finals = graph.places.flatMap(({ final, name }) => (final ? name : []))
   if (finals.length === 0 || !(runEntries.earlierVisits.name in run.cells)) return Effect.succeed(false)
-  return Effect.map(journal.visits(run.key, 0, 1), ([first]) => {
-    if (first?.seq !== 0) return false
-    const place = migrations.currentPlaceName(first)
-    return finals.includes(place) && (place !== graph.start || first.payload !== run.input)
+  return Effect.map(
+    journal.visits(run.key, 0, 1),
+    ([first]) =>
+      first?.seq === 0 && finals.includes(migrations.currentPlaceName(first)) && !isAtStart(client, run, first)
+  )
+}
+
+const isAtStart = ({ graph, migrations }: RunReader, { input }: LoadedRun, visit: Visit): boolean =>
+  migrations.currentPlaceName(visit) === graph.start && visit.payload === input
+
+/**
+ * Whether `visit` repeats the run's first step after rollbacks have undone all earlier steps. If the start state is `final`,
+ * the journal records such a retry as a final step, although it has made nothing permanent.
+ */
+const isRestartFromBeginning = (client: RunReader, run: LoadedRun, visit: Visit): JournalEffect<boolean> => {
+  if (!isAtStart(client, run, visit) || client.journal.over === undefined) return Effect.succeed(false)
+  return Effect.map(client.journal.over(run.key), (parts) => {
+    const undoRecords = undoRecordsByVisit(parts)
+    const isAllUndoneBefore = (seq: number): boolean => {
+      const from = undoRecords.get(seq - 1)?.from
+      // A record that covers only its own step may belong to a failed attempt, after which the step succeeded.
+      return seq === 0 || (from !== undefined && from < seq - 1 && isAllUndoneBefore(from))
+    }
+    return isAllUndoneBefore(visit.seq)
   })
 }
 

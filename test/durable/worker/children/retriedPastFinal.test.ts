@@ -205,6 +205,66 @@ it.live("a payment that has reached a final exit is not requested again, so no t
   })
 )
 
+describe("if the child's start state is final", () => {
+  class Round extends Workflow.define("Round")
+    .failure(Schema.Unknown)
+    .store({ log: Names }, { log: [] })
+    .state("Charge", Schema.String, ["Charge", "Ship"], { final: true })
+    .state("Ship", Schema.Void, ["Sold"])
+    .exit("Sold", Schema.String)
+    .start("Charge") {}
+
+  /** The child charges `charges` times, and enters its start state with the same payload each time. */
+  const layerOf = (bank: Bank, charges: number) => {
+    const round = Round.implement({
+      Charge: Round.task("Charge", function* ({ payload, run, store, to }) {
+        yield* bank.pay(payload, run)
+        yield* store.append("log", "paid")
+        return (yield* store.get("log")).length < charges ? to.Charge(payload) : to.Ship()
+      }).undo(bank.refund),
+      Ship: ({ run, to }) => Effect.map(bank.pay("parcel", run), to.Sold)
+    })
+    const shop = Shop.implement({
+      Call: Workflow.call(Round, ({ payload }) => payload, { Sold: ({ result, to }) => to.Mail(result) }),
+      Mail: mailOf(bank)
+    })
+    return Durable.group().add(shop).add(round).layer()
+  }
+  const retryFirstRound = Effect.provide(
+    Effect.flatMap(Durable.list(Round), (runs) => Durable.retry(Round, runs.at(-1)!.id)),
+    Durable.client(Round)
+  )
+
+  it.live.each([1, 2])("the parent can be retried again if rollbacks have undone everything (retries: %i)", (retries) =>
+    play(function* ({ bank }) {
+      yield* boot(layerOf(bank, 1))
+      bank.down.add("parcel")
+      yield* Effect.provide(Durable.start(Shop, "ada", { id: "s" }), clients)
+      for (let retry = 0; retry < retries; retry++) yield* Effect.andThen(later, retryFirstRound)
+      yield* Effect.andThen(later, retryShop)
+      expect(yield* shopLater).toMatchObject({ status: "failed" })
+      bank.down.clear()
+      yield* retryShop
+      expect(yield* shopLater).toMatchObject({ status: "done" })
+      const refunded = Array.from({ length: retries + 2 }, () => ["+ada", "-ada"]).flat()
+      expect(bank.statement).toEqual([...refunded, "+ada", "+parcel", "+mail"])
+    })
+  )
+
+  it.live("a charge stays permanent if the child itself has returned to that state", () =>
+    play(function* ({ bank }) {
+      yield* boot(layerOf(bank, 2))
+      yield* failAtCharge(bank)
+      bank.down.add("parcel")
+      yield* Effect.andThen(retryFirstRound, later)
+      yield* retryShop
+      expect(yield* shopLater).toMatchObject({ status: "failed" })
+      expect(String(yield* Effect.flip(retryShop))).toContain("would repeat the final steps")
+      expect(bank.statement).toEqual(["+ada", "+ada", "-ada", "+ada", "-ada"])
+    })
+  )
+})
+
 describe("with three levels", () => {
   class Chain extends Workflow.define("Chain")
     .failure(Schema.Unknown)
