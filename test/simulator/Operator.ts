@@ -243,7 +243,7 @@ export class Operator {
         Durable.cancel(Order, runId, { compensate: false })
       )
       if (answer !== "accepted" && answer !== "unknown") return
-      attempt.isTerminated = true
+      attempt.terminatedAt ??= this.parts.business.world.now
       if (this.parts.business.world.life.forward) return
       for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
         const report = yield* Effect.delay(auditor.report(order), "3 seconds")

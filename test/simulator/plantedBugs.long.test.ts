@@ -18,7 +18,7 @@ afterEach(() => void vi.restoreAllMocks())
 
 const { begin, limit } = Program.prototype
 const { judgeJoin } = Timeouts.prototype
-const { pay } = Bank.prototype
+const { book, pay } = Bank.prototype
 const { log } = World.prototype
 const { report } = Auditor.prototype
 const { judgeAttempt, judgeWinner } = Unloading.prototype
@@ -636,6 +636,41 @@ it.each<[string, Life, () => unknown, string]>([
     },
     dropWarnings,
     "paid twice"
+  ],
+  [
+    "a retried child's reminder whose key differs in more than the duration that a deploy has changed",
+    {
+      steps: [
+        {
+          id: "S0",
+          child: { steps: [{ id: "S0b", child: { steps: [{ id: "S0ba" }] }, remind: true }] },
+          retry: "long",
+          timeout: "attempt"
+        }
+      ],
+      faults: [{ step: "S0b", times: 99 }],
+      events: [{ act: "deploy", change: "laterTimer", of: "S0b", step: "S0b" }],
+      forward: "cancel"
+    },
+    () =>
+      vi.spyOn(Bank.prototype, "book").mockImplementation(function (this: Bank, request, at) {
+        return book.call(this, { ...request, key: request.key.replace("/after/", `/${request.runId}/after/`) }, at)
+      }),
+    "paid twice"
+  ],
+  [
+    "too many runs at work, although one of them is terminated later",
+    {
+      steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true, byKey: true }] } }],
+      orders: 2,
+      limit: 2,
+      faults: [{ step: "S0a" }, { step: "S0" }],
+      events: [{ act: "suspend", step: "S0", on: "pay" }],
+      forward: "retry"
+    },
+    // The engine already has the higher limit, so only the oracle sees the lower one.
+    after("o-1/S0:", 0, ({ world }) => Object.assign(world, { life: { ...world.life, limit: 1 } })),
+    "more runs work than the limit allows"
   ]
 ])("the simulator notices %s", async (_, life, plant, law) => {
   expect(await violatedLaw(life)).toBeUndefined()

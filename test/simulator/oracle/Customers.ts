@@ -68,7 +68,7 @@ export class Customers {
   }
 
   private whyNeither(order: Order, run: StoredRun, charge: Payment): Excuse {
-    if (order.attempt.isTerminated) return "neither: an operator chose to undo nothing"
+    if (order.attempt.terminatedAt !== undefined) return "neither: an operator chose to undo nothing"
     if (!this.money.isOwed(order, charge)) return "neither: the charge was final before the stop, or cannot be undone"
     const last = this.business.diary.decisions.findLast(({ runId }) => runId === run.id)!
     const isSkipped =

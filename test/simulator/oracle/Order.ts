@@ -18,8 +18,8 @@ export interface Attempt {
   cancelledAt?: number
   /** Whether a request to cancel the run or one of its children may have taken effect. */
   mayBeCancelled?: true
-  /** Whether an operator has cancelled the run without compensation. */
-  isTerminated?: true
+  /** When an operator cancelled the run without compensation. */
+  terminatedAt?: number
 }
 
 export class Order {

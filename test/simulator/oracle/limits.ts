@@ -10,9 +10,9 @@ import type { Order } from "./Order.ts"
 const periodsOf = ({ diary, world }: Business, order: Order) => {
   // If a rollback is disabled, skipped or times out, children can outlive their parent. The tag limits only the parent,
   // so ignore them.
-  const isOwn = (path: string, at: number) =>
-    (world.life.rollback || world.life.undoTimeout || order.attemptAt(at).isTerminated ? path : orderOf(path)) ===
-    order.id
+  const mayOutliveParent = (at: number) =>
+    world.life.rollback || world.life.undoTimeout || at >= (order.attemptAt(at).terminatedAt ?? Infinity)
+  const isOwn = (path: string, at: number) => (mayOutliveParent(at) ? path : orderOf(path)) === order.id
   const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path, at) ? at : []))
   return order.attempts.flatMap((attempt) => {
     const own = times.filter((at) => order.attemptAt(at) === attempt)
