@@ -11,6 +11,7 @@ const storedBy070 = { name: "format-7-0.7.0-activities", written: "2027-01-01T07
 const storedBy080 = { name: "format-7-0.8.0-activities", written: "2027-01-01T21:35:33Z" }
 const storedBy090 = { name: "format-7-0.9.0-activities", written: "2027-01-02T12:14:56Z" }
 const storedBy0100 = { name: "format-7-0.10.0-activities", written: "2027-01-03T06:05:40Z" }
+const storedBy0110 = { name: "format-7-0.11.0-activities", written: "2027-01-04T06:37:02Z" }
 const server = serverOfTests()
 
 it.live.each([
@@ -23,7 +24,9 @@ it.live.each([
   ["SQLite, from 0.9.0", "s/nq7u1ckd", inFile(storedBy090, "25 days")],
   ["PostgreSQL, from 0.9.0", "s/u47l9qzn", Effect.suspend(() => inServer(storedBy090, "25 days", server().url))],
   ["SQLite, from 0.10.0", "s/hqjhgokk", inFile(storedBy0100, "25 days")],
-  ["PostgreSQL, from 0.10.0", "s/vx9q3x48", Effect.suspend(() => inServer(storedBy0100, "25 days", server().url))]
+  ["PostgreSQL, from 0.10.0", "s/vx9q3x48", Effect.suspend(() => inServer(storedBy0100, "25 days", server().url))],
+  ["SQLite, from 0.11.0", "s/p2nvi60x", inFile(storedBy0110, "25 days")],
+  ["PostgreSQL, from 0.11.0", "s/iydofvs7", Effect.suspend(() => inServer(storedBy0110, "25 days", server().url))]
 ] as const)(
   "a saved run repeats only its item's catch, and then undoes its activity, with unchanged keys (database: %s)",
   ([, origin, copy]) =>

@@ -15,7 +15,8 @@ const fixtures: ReadonlyArray<Stored> = [
   { name: "format-7-0.7.0-blocks", written: "2027-01-01T07:50:18Z" },
   { name: "format-7-0.8.0-blocks", written: "2027-01-01T21:35:45Z" },
   { name: "format-7-0.9.0-blocks", written: "2027-01-02T12:15:06Z" },
-  { name: "format-7-0.10.0-blocks", written: "2027-01-03T06:05:57Z" }
+  { name: "format-7-0.10.0-blocks", written: "2027-01-03T06:05:57Z" },
+  { name: "format-7-0.11.0-blocks", written: "2027-01-04T06:37:09Z" }
 ]
 const age = "25 days"
 

@@ -17,6 +17,7 @@ const storedBy070: Stored = { name: "format-7-0.7.0-situations", written: "2027-
 const storedBy080: Stored = { name: "format-7-0.8.0-situations", written: "2027-01-01T21:36:55Z" }
 const storedBy090: Stored = { name: "format-7-0.9.0-situations", written: "2027-01-02T12:17:17Z" }
 const storedBy0100: Stored = { name: "format-7-0.10.0-situations", written: "2027-01-03T06:09:01Z" }
+const storedBy0110: Stored = { name: "format-7-0.11.0-situations", written: "2027-01-04T06:39:25Z" }
 const fixtures = [
   stored,
   storedBy030,
@@ -26,7 +27,8 @@ const fixtures = [
   storedBy070,
   storedBy080,
   storedBy090,
-  storedBy0100
+  storedBy0100,
+  storedBy0110
 ]
 const age = "25 days"
 
@@ -35,10 +37,10 @@ const expectOutcomes = Effect.gen(function* () {
 })
 
 // `npm test` runs only the newest fixture.
-describe.each(hasSystem ? fixtures : [storedBy0100])(
+describe.each(hasSystem ? fixtures : [storedBy0110])(
   "runs from an earlier Sluice release (fixture: $name)",
   (stored) => {
-    const share = stored === storedBy0100 ? local : system
+    const share = stored === storedBy0110 ? local : system
 
     share.it.live(
       "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",

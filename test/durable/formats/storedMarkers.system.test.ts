@@ -21,6 +21,7 @@ const storedBy070: Stored = { name: "format-7-0.7.0-marks", written: "2027-01-01
 const storedBy080: Stored = { name: "format-7-0.8.0-marks", written: "2027-01-01T21:36:02Z" }
 const storedBy090: Stored = { name: "format-7-0.9.0-marks", written: "2027-01-02T12:15:52Z" }
 const storedBy0100: Stored = { name: "format-7-0.10.0-marks", written: "2027-01-03T06:07:02Z" }
+const storedBy0110: Stored = { name: "format-7-0.11.0-marks", written: "2027-01-04T06:38:02Z" }
 const age = "25 days"
 const continued = continuedBy(resume)
 
@@ -38,7 +39,8 @@ describe.each([
   { stored: storedBy070, asTexts: storedBy070 },
   { stored: storedBy080, asTexts: storedBy080 },
   { stored: storedBy090, asTexts: storedBy090 },
-  { stored: storedBy0100, asTexts: storedBy0100 }
+  { stored: storedBy0100, asTexts: storedBy0100 },
+  { stored: storedBy0110, asTexts: storedBy0110 }
 ])("unfinished runs from an earlier release (fixture: $stored.name)", ({ asTexts, stored }) => {
   const server = serverOfTests()
   it.live.each([
