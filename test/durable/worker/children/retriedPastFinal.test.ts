@@ -161,6 +161,22 @@ it.live.each([false, true])("a new child that fails counts as final for its pare
   })
 )
 
+it.live("after such a failure, an operator can finish the new child and continue the parent with `from`", () =>
+  play(function* ({ bank }) {
+    yield* boot(groupOf(bank).layer())
+    yield* failAtCharge(bank)
+    bank.down.add("parcel")
+    yield* Effect.andThen(retryFirstSale, later)
+    yield* Effect.andThen(retryShop, later)
+    bank.down.clear()
+    const retryNewSale = Effect.flatMap(Durable.list(Sale), ([newest]) => Durable.retry(Sale, newest!.id))
+    yield* Effect.andThen(Effect.provide(retryNewSale, clients), later)
+    yield* Effect.provide(Durable.retry(Shop, "s", { from: { Mail: "sold" } }), clients)
+    expect(yield* shopLater).toMatchObject({ status: "done", payload: "sold" })
+    expect(bank.statement).toEqual([...sold, "+mail"])
+  })
+)
+
 it.live("nothing is done twice if the process is killed at any one write after the parent's retry", () =>
   Effect.gen(function* () {
     for (let [fatal, wasKilled] = [0, true]; wasKilled; fatal++)
