@@ -35,3 +35,22 @@ export class Forgotten extends Workflow.define("Forgotten")
   .state("Begin", Schema.String, ["Again", "Done"])
   .state("Again", Schema.String, ["Begin"])
   .start("Begin") {} // expect: "state 'Begin' has the target 'Done', which is not declared"
+
+export class Job extends Workflow.define("Job").event("Progress").state("Send", Schema.String, []).start("Send") {} // expect: "state 'Send' has no target, and no exit is declared"
+
+export class JobWithEmptySignals extends Workflow.define("JobWithEmptySignals")
+  .signals({})
+  .state("Send", Schema.String, [])
+  .start("Send") {} // expect: "state 'Send' has no target, and no exit is declared"
+
+export class SecondState extends Workflow.define("SecondState")
+  .signal("Add")
+  .state("Begin", Schema.Void, ["Count"])
+  .state("Count", Schema.Void, [])
+  .start("Begin") {} // expect: "state 'Count' has no target, and no exit is declared"
+
+export class BesideAnExit extends Workflow.define("BesideAnExit")
+  .signal("Add")
+  .state("Count", Schema.Void, [])
+  .exit("Done")
+  .start("Count") {} // expect: "no exit can be reached from state 'Count'"
