@@ -233,6 +233,24 @@ itHoldsOnceSettled({
   }
 })
 
+itHoldsOnceSettled({
+  // An outage lets the new process convert a store key of a run that keeps its version. In virtual time, the surviving
+  // old process is always first to claim that run.
+  "an old and a new process do not block and unblock a run forever": {
+    steps: [
+      { id: "S1", kind: "wait" },
+      { id: "S2", date: true }
+    ],
+    twoWorkers: true,
+    events: [
+      { act: "deploy", change: "unit", of: "S1", hard: true, step: "S1", on: "answer" },
+      { act: "tip", step: "S1" },
+      { act: "tip", step: "S1", after: 3000 },
+      { act: "outage", step: "S1", after: 500 }
+    ]
+  }
+})
+
 // The deploy interrupts the step while it is making a payment.
 it("a run violates none of the simulator's invariants if a deploy removes the state that the run is executing", async () => {
   const life: Life = {
