@@ -1,5 +1,5 @@
-import type { Problem } from "../types/Problem.ts"
-import type { DefinitionTypes } from "../types/Table.ts"
+import type { IsUnchecked, Problem } from "../types/Problem.ts"
+import type { AnyDefinition, DefinitionTypes, IsDurable } from "../types/Table.ts"
 import type { ServiceKey } from "./service.ts"
 
 /**
@@ -12,3 +12,13 @@ export type DefinitionService<Name, PlaceNames, D> = {
   readonly [DefinitionTypes]: Problem<"this is the definition's service: write typeof before its name">
   readonly [ServiceKey]: D
 }
+
+/** The names of the durable workflows among the services `R`. */
+export type DurableNames<R> =
+  IsUnchecked<R> extends true
+    ? never
+    : R extends DefinitionService<infer Name extends string, unknown, infer D extends AnyDefinition>
+      ? IsDurable<D> extends true
+        ? Name
+        : never
+      : never

@@ -54,3 +54,17 @@ export class BesideAnExit extends Workflow.define("BesideAnExit")
   .state("Count", Schema.Void, [])
   .exit("Done")
   .start("Count") {} // expect: "no exit can be reached from state 'Count'"
+
+export class Ticker extends Workflow.define("Ticker")
+  .signal("Stop")
+  .fallback(["Stopped"])
+  .state("Tick", Schema.Void, ["Tick"])
+  .exit("Stopped")
+  .start("Tick") {} // expect: "no exit can be reached from state 'Tick'", "use .phase"
+
+export class Idle extends Workflow.define("Idle")
+  .signal("Wake")
+  .fallback(["Busy"])
+  .state("Busy", Schema.Void, ["Idle"])
+  .state("Idle", Schema.Void, [])
+  .start("Busy") {} // expect: "state 'Idle' has no target", "use .phase"
