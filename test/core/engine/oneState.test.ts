@@ -1,9 +1,10 @@
 /** A workflow may have a single state without targets, which only handles signals. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, play } from "../../support/business.ts"
+import * as MemoryJournal from "sluice/durable/memory"
+import { passing } from "../../support/processes.ts"
 
 class Counter extends Workflow.define("Counter")
   .store({ count: Schema.Int }, { count: 0 })
@@ -28,13 +29,13 @@ it.effect("in memory, a run with one state answers each signal and stays", () =>
 )
 
 it.live("a durable run with one state answers each signal and stays", () =>
-  play(function* () {
-    yield* boot(Durable.layer(counter))
-    yield* Durable.start(Counter, undefined, { id: "c" })
-    const add = (payload: number) => Durable.signal(Counter, "c", { signal: "Add", payload })
-    expect([yield* add(2), yield* add(3)]).toEqual([2, 5])
-    expect(yield* Durable.get(Counter, "c")).toMatchObject({ state: "Counting", store: { count: 5 } })
-  })
+  passing(
+    Effect.gen(function* () {
+      yield* Durable.start(Counter, undefined, { id: "c" })
+      expect([yield* Counter.signal("c", "Add", 2), yield* Counter.signal("c", "Add", 3)]).toEqual([2, 5])
+      expect(yield* Durable.get(Counter, "c")).toMatchObject({ state: "Counting", store: { count: 5 } })
+    }).pipe(Effect.provide(Layer.provide(Durable.layer(counter), MemoryJournal.layer)))
+  )
 )
 
 it.effect("if the only state's handler returns, the error says that the state has no targets", () =>
