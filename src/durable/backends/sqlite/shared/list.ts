@@ -64,7 +64,7 @@ const prepareScanner = (
   }
 }
 
-const listWorkflows = (db: Connection): ReadonlyArray<string> =>
+export const listWorkflows = (db: Connection): ReadonlyArray<string> =>
   db
     .prepare(workflowsQuery(tables))
     .all()
