@@ -28,6 +28,27 @@ export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMig
   })
 
 /**
+ * Selects the migrations that form a complete chain to `graph`. A client may share its options with a worker, so they
+ * can include migrations for another workflow or to a later version. A chain that stops short would pass off old data as
+ * current.
+ */
+export const migrationsLeadingTo = (graph: Graph, given: ReadonlyArray<AnyMigration>): ReadonlyArray<AnyMigration> => {
+  // JavaScript may pass anything, and clients up to 0.11.0 accepted that because they ignored the option.
+  const own = [...new Set(Array.isArray(given) ? given : [])].filter(
+    (migration) => migration?.from?.name === graph.name && migration.to?.name === graph.name
+  )
+  const chain: Array<AnyMigration> = []
+  const leadsToGraph = ({ from, to }: AnyMigration): boolean =>
+    from.version < to.version &&
+    (to.version === graph.version || chain.some((next) => next.from.version === to.version))
+  for (const version of [...new Set(own.map(({ from }) => from.version))].sort((a, b) => b - a)) {
+    const [migration, ...rivals] = own.filter((other) => other.from.version === version && leadsToGraph(other))
+    if (migration !== undefined && rivals.length === 0 && caseProblems(migration).length === 0) chain.unshift(migration)
+  }
+  return chain
+}
+
+/**
  * Finds missing and unknown state names in a migration. Only the compiler can check whether a changed payload still
  * fits.
  */

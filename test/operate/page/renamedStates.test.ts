@@ -40,4 +40,6 @@ it("the pages and bulk actions of a renamed state have each old and new run once
   expect(pages.match(/after\.Job=[\w-]+(?=">Older)/g)).toEqual(["after.Job=j-20"])
   expect(pages.match(/(?<=\/runs\/Job\/)j-\d+/g)).toEqual(ids.toReversed())
   expect(await read("&do=cancel")).toContain("Cancel 70 runs")
+  const workflowPage = await (await handler(new Request("http://localhost/runs/Job"))).text()
+  expect(workflowPage).toContain("count under their stored state, so those at &#39;Wait&#39; are in no row")
 })
