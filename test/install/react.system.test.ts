@@ -62,6 +62,69 @@ export function FormView() {
   const { run, send, snapshot } = current
   return <textarea value={snapshot.payload} onChange={(event) => send(run.signal("Name", event.target.value))} />
 }`,
+  // Each tab tells its run the width when it mounts. The second tab's run outlives the component.
+  "src/Tabs.tsx": `
+import { Effect, Schema, Scope } from "effect"
+import { Activity, useEffect, useState } from "react"
+import { Workflow } from "sluice"
+import { useRun } from "./useRun.ts"
+
+class Editor extends Workflow.define("Editor")
+  .store({ width: Schema.Int }, { width: 0 })
+  .signal("Type", Schema.String)
+  .signal("Resize", Schema.Int)
+  .signal("Focus", Schema.Void, { early: "drop" })
+  .state("Edit", Schema.String, ["Edit"])
+  .start("Edit") {}
+
+const editor = Editor.implement({
+  Edit: Editor.wait("Edit", {
+    Type: ({ signal, to }) => to.Edit(signal),
+    Resize: ({ signal, stay, store }) => Effect.as(store.set("width", signal), stay())
+  })
+})
+const lasting = await Effect.runPromise(Scope.provide(editor.fork(""), Scope.makeUnsafe()))
+
+function Tab({ id, width = 640 }: { id: "own" | "lasting"; width?: number }) {
+  const current = useRun(id === "own" ? editor.fork("") : Effect.succeed(lasting), editor)
+  useEffect(() => current?.send(current.run.signal("Resize", width)), [current?.run, width])
+  if (current === undefined) return null
+  const { run, send, snapshot } = current
+  return (
+    <div id={id}>
+      <input value={snapshot.payload} onChange={(event) => send(run.signal("Type", event.target.value))} />
+      <b>{snapshot.status} at {snapshot.store.width}</b>
+    </div>
+  )
+}
+
+// This effect depends on all of "current", and its signal changes nothing.
+function Focused() {
+  const current = useRun(editor.fork(""), editor)
+  useEffect(() => {
+    console.log("focus")
+    current?.send(current.run.signal("Focus"))
+  }, [current])
+  return current && <i>Focused</i>
+}
+
+export function Tabs() {
+  const [isShown, setShown] = useState(true)
+  return (
+    <>
+      <button onClick={() => setShown(!isShown)}>Toggle</button>
+      <Activity mode={isShown ? "visible" : "hidden"}><Tab id="own" /><Tab id="lasting" /></Activity>
+      <Focused />
+    </>
+  )
+}`,
+  "tabs.html": '<main></main><script type="module" src="/src/tabsMain.tsx"></script>',
+  "src/tabsMain.tsx": `
+import { StrictMode } from "react"
+import { createRoot } from "react-dom/client"
+import { Tabs } from "./Tabs.tsx"
+
+createRoot(document.querySelector("main")!).render(<StrictMode><Tabs /></StrictMode>)`,
   "src/main.tsx": `
 import { StrictMode } from "react"
 import { createRoot } from "react-dom/client"
@@ -99,6 +162,10 @@ class App extends Context.Service<App, { readonly root: string; readonly url: st
 }
 
 const eventually = <A>(read: () => A | Promise<A>) => expect.poll(read, { timeout: 120_000 })
+
+/** Lets the page draw 30 frames, in which React finishes any renders that are due. */
+const frames = (page: Page) =>
+  page.evaluate("(async () => { for (let n = 0; n < 30; n++) await new Promise(requestAnimationFrame) })()")
 
 /** Opens the app. `lines` collects what reaches the browser's console. */
 const inBrowser = (test: (page: Page, lines: ReadonlyArray<string>, root: string) => Promise<void>) =>
@@ -140,6 +207,37 @@ layer(Layer.merge(Chrome.layer, App.layer), { excludeTestServices: true })("the 
       await field.fill("")
       await Promise.all([...code].map((text) => session.send("Input.dispatchKeyEvent", { type: "char", text })))
       expect(await field.inputValue()).toBe(code)
+    })
+  )
+
+  it.effect.each(["own", "lasting"])("after an <Activity> was hidden, its field works as before (run: %s)", (id) =>
+    inBrowser(async (page) => {
+      await page.goto("/tabs.html")
+      const [field, status] = [page.locator(`#${id} input`), page.locator(`#${id} b`)]
+      await eventually(() => status.textContent()).toBe("waiting at 640")
+      await field.fill("Ada Lace")
+      for (const state of ["hidden", "visible"] as const) {
+        await page.getByText("Toggle").click()
+        await field.waitFor({ state })
+      }
+      await frames(page)
+      expect(await status.textContent()).toBe("waiting at 640")
+
+      // If the first key shows late, React restores the old text, and the caret jumps to the end.
+      if (id === "own") await field.fill("Ada Lace")
+      await field.press("End")
+      for (let step = 0; step < 3; step++) await field.press("ArrowLeft")
+      await page.keyboard.type("ovel")
+      expect(await field.inputValue()).toBe("Ada Lovelace")
+    })
+  )
+
+  it.effect("an effect that depends on `current` settles if its signal changes nothing", () =>
+    inBrowser(async (page, lines) => {
+      await page.goto("/tabs.html")
+      await page.getByText("Focused").waitFor()
+      await frames(page)
+      expect(lines.filter((line) => line === "focus").length).toBeLessThan(10)
     })
   )
 
