@@ -126,6 +126,21 @@ it("the concurrency limit recipe counts only executing runs, not runs that are w
   expect((await jobs.wait("e"))._tag).toBe("Accepted")
 })
 
+it("without its catch, the concurrency limit recipe blocks two runs, which keep their slots until they end", async () => {
+  let calls = 0
+  const draw = async () => (++calls <= 2 ? Promise.reject(new Error("broken")) : "file")
+  const withoutCatch = (section: string) =>
+    section.replace(".catch(({ to }) => to.Broken())", "").replace("tags:", "logger: false, tags:")
+  const { jobs, renders } = await launch("A limit that waiting runs do not use up", { draw }, withoutCatch)
+  for (const id of ["a", "b", "c"]) await jobs.start({ customer: "Ada" }, { id })
+  await time.pass(60, "1 minute")
+  expect(await renders.counts()).toMatchObject({ blocked: 2, queued: 1 })
+
+  await jobs.cancel("a")
+  await time.pass(10, "5 seconds")
+  expect((await jobs.get("c")).state).toBe("Review")
+})
+
 it("the debounce recipe mails a batch of edits a minute after the last, or ten minutes after the first", async () => {
   const sent: Array<unknown> = []
   const mail = (_: string, changes: ReadonlyArray<string>) => {

@@ -168,6 +168,14 @@ describe("the long step recipe", () => {
   )
 })
 
+test("in the tenant recipe, each run sees its own request's user, not the first one's", function* () {
+  const { makeTenants, Order, User } = yield* recipe("A Layer for each tenant", {})
+  const tenants = yield* makeTenants
+  yield* tenants.contextEffect("north").pipe(Effect.provideService(User, "Ada"))
+  const request = Order.run().pipe(Effect.provide(tenants.get("north")), Effect.provideService(User, "Bob"))
+  expect((yield* request).payload).toBe("Bob at north")
+})
+
 test("the bounded fan-out recipe runs four items at a time, and gives up at the third failure", function* () {
   const started: Array<string> = []
   const upload = (file: string) =>
