@@ -29,7 +29,7 @@ const readmeRow = (title: string): Chapter => {
   return { title, pages: Array.from(row.matchAll(/\]\((.+?)\)/g), ([, page]) => page!) }
 }
 
-/** The guide. Its first part ends with two pages from `docs/production`, after which a reader may stop. */
+/** The guide. Its first part ends with three pages from `docs/production`, after which a reader may stop. */
 export const guide: ReadonlyArray<Chapter> = [readmeRow("Read first"), readmeRow("When you need it")]
 
 /** Lists the remaining pages in the order of the table of contents in `index`, which begins at `heading`. */

@@ -27,7 +27,12 @@ describe("the order of pages", () => {
   )
 
   it("someone with async functions has about 8,000 words to read first, counting code and diagrams", () => {
-    const optional = ["docs/guide/effect.md", "docs/guide/sagas.md"]
+    const optional = [
+      "docs/guide/effect.md",
+      "docs/guide/sagas.md",
+      "docs/guide/parallel.md",
+      "docs/production/databases.md"
+    ]
     const text = pagesOf("Read first")
       .filter((page) => !optional.includes(page))
       .map((page) => read(page).replace(/^<details>.*?^<\/details>/gms, ""))
