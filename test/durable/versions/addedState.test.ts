@@ -82,7 +82,7 @@ it.live("the old process claims runs again a second after it has left one to the
 it.live.each([
   ["its own process", 5],
   ["another process", 1]
-] as const)("after a rollback, retries of an unreadable run from %s delay no other run", (operator, retries) =>
+] as const)("after a rollback, retries of an unreadable run from %s delay no other run", ([operator, retries]) =>
   play(function* ({ memory }) {
     const withClient = Effect.provide(client)
     const stopNew = yield* boot(releases.new)
