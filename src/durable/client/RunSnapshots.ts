@@ -6,9 +6,9 @@ import { isEnded } from "../../core/base/status.ts"
 import { maxPathLength } from "../../core/engine/run/failureLocation.ts"
 import type { Snapshot } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
-import { eventEntryName } from "../journal/storedNames.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
 import { retryWhileUnavailable } from "../journal/retryWhileUnavailable.ts"
+import { eventEntryName } from "../journal/storedNames.ts"
 import type { Client } from "./Client.ts"
 
 type AnySnapshot = Snapshot<AnyDefinition>
