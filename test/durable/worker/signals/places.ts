@@ -28,6 +28,8 @@ export interface Player {
   readonly state: Effect.Effect<string, unknown>
   /** Runs an Effect while no worker is running. In memory, it only runs the Effect. */
   whileDown(effect: Effect.Effect<unknown, never, Scope.Scope>): Effect.Effect<void, unknown, Scope.Scope>
+  /** Begins a shutdown, and runs an Effect half a second later. The next worker starts when both have ended. */
+  duringShutdown(effect: Effect.Effect<unknown, never, Scope.Scope>): Effect.Effect<void, unknown, Scope.Scope>
 }
 
 type Script<A> = (player: Player) => Effect.fn.Return<A, unknown, Scope.Scope>
@@ -51,7 +53,9 @@ const makePlayer = (signal: Send, stored: Latch.Latch | undefined): Pick<Player,
 
 const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, script: Script<A>) {
   const { signal, state } = yield* untyped<typeof some>(workflow).fork()
-  return yield* Effect.gen(() => script({ ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid }))
+  const duringShutdown: Player["duringShutdown"] = (effect) => Effect.asVoid(Effect.delay(effect, 500))
+  const player = { ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid, duringShutdown }
+  return yield* Effect.gen(() => script(player))
 })
 
 /** How a parent calls the workflow, if it is played as a child. */
@@ -97,9 +101,13 @@ export const playInJournal = Effect.fnUntraced(function* <A>(
     yield* effect
     stop = yield* workers
   })
+  const duringShutdown: Player["duringShutdown"] = Effect.fnUntraced(function* (effect) {
+    yield* Effect.all([stop, Effect.delay(effect, 500)], { concurrency: 2 })
+    stop = yield* workers
+  })
   const state = Effect.map(asClient(Durable.get(D, id)), ({ state }) => String(state))
   const player = makePlayer((name, payload) => asClient(D.signal(id, name, payload)), stored)
-  return yield* Effect.gen(() => script({ ...player, state, whileDown }))
+  return yield* Effect.gen(() => script({ ...player, state, whileDown, duringShutdown }))
 })
 
 /** Each read and write takes a millisecond, so that the run is often between two steps when a signal arrives. */
