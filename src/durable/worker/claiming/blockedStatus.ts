@@ -6,6 +6,7 @@ import type { RunStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import { type CheckpointData, parseCheckpoint, type Undecided } from "../../journal/checkpointData.ts"
 import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { limitsOf } from "../../journal/tagLimits.ts"
 import { wakeTimeWhileBlocked } from "./deadlines.ts"
 
 /**
@@ -33,6 +34,17 @@ export const blockedStatus = (graph: Graph, run: LoadedRun, resumeStatus: Status
       ? resumeStatus.notes
       : JSON.stringify({ ...parseCheckpoint(resumeStatus.notes), undecided } satisfies CheckpointData)
   return { ...resumeStatus, status: "blocked", wakeAt, notes, reason: block.reason }
+}
+
+/**
+ * Continues a log line about a block. A blocked run keeps its tag's slot, so a few of them can stop a whole queue, and
+ * nothing else would say why.
+ */
+export const describeKeptSlot = ({ tags }: Graph, { isFirst }: LoadedRun): string => {
+  const limits = limitsOf(tags)
+  if (!isFirst || limits?.concurrency === undefined) return ""
+  const names = limits.tags.map((name) => `'${name}'`).join(", ")
+  return `. The run keeps its slot of the \`concurrency\` of ${limits.tags.length === 1 ? "tag" : "tags"} ${names}, so other runs may have to wait until it ends`
 }
 
 const consequencesOf = (
