@@ -8,6 +8,8 @@ export interface SupervisorOptions<A, E> extends CrashTriggers {
   /** The in-memory journal's data, which survives crashes because all processes share it. */
   readonly memory: MemoryDatabase
   readonly layer: Layer.Layer<A, E, Journal>
+  /** Replaces that method of each process's journal. */
+  readonly stamps?: Journal["stamps"] | undefined
   /** Called when a process has died, before the next one starts. */
   readonly died: () => void
   /** Called if a process could not build its Layer. No other process starts after that. */
@@ -23,11 +25,13 @@ export const superviseProcess = <A, E>({
   failed,
   layer,
   memory,
+  stamps,
   ...crashTriggers
 }: SupervisorOptions<A, E>): Effect.Effect<() => void, never, Scope.Scope> =>
   Effect.gen(function* () {
     const context = Context.omit(Scope.Scope)(yield* Effect.context<Scope.Scope>())
-    const startProcess = () => new SimulatedProcess(make(memory), context, crashTriggers)
+    const startProcess = () =>
+      new SimulatedProcess({ ...make(memory), ...(stamps && { stamps }) }, context, crashTriggers)
     let current = startProcess()
     const runUntilCrash = Effect.suspend(() =>
       current.run(Layer.launch(Layer.provide(Layer.fresh(layer), Layer.succeed(Journal, current.journal))))
