@@ -22,7 +22,7 @@ it("multi-choice and structured synchronizing merge (6, 7): each branch checks i
     }).join(Join.all, ({ results, to }) => to.Done([results.fire, results.police, results.doctor]))
   })
   const input = { fire: true, theft: false, injury: true }
-  const report = await toPromise(Testing.run(alarm, input))
+  const report = await toPromise(Testing.runDurable(alarm, input))
   expect(report.outcome?.payload).toEqual(["fire", null, "doctor"])
   Testing.assertReport(report, { duration: "3 seconds" })
   assertSurvives(await toPromise(Testing.crashes(alarm, input, { reset, effects })))
@@ -94,8 +94,11 @@ it("multi-choice (6): a guard skips an approval that is not needed", async () =>
     { at: "1 second", signal: "Boss" },
     { at: "5 seconds", signal: "Legal" }
   ] as const
-  Testing.assertReport(await toPromise(Testing.run(deal, 10, { signals })), { outcome: "Signed", duration: "1 second" })
-  Testing.assertReport(await toPromise(Testing.run(deal, 5000, { signals })), {
+  Testing.assertReport(await toPromise(Testing.runDurable(deal, 10, { signals })), {
+    outcome: "Signed",
+    duration: "1 second"
+  })
+  Testing.assertReport(await toPromise(Testing.runDurable(deal, 5000, { signals })), {
     outcome: "Signed",
     duration: "5 seconds"
   })

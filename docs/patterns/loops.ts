@@ -54,7 +54,7 @@ it("recursion (22): a workflow calls itself", async () => {
       Workflow.call(Tree, ({ payload }) => payload - 1)
     ).join(Join.all, ({ results, to }) => to.Counted(results.reduce((sum, { payload }) => sum + payload, 1)))
   })
-  expect((await toPromise(Testing.run(tree, 3))).outcome?.payload).toEqual(15)
+  expect((await toPromise(Testing.runDurable(tree, 3))).outcome?.payload).toEqual(15)
   await using trees = await open(tree, { journal: newJournal(), concurrency: 2 })
   expect((await trees.wait(await trees.start(4))).payload).toEqual(31)
   assertSurvives(await toPromise(Testing.crashes(tree, 1)))

@@ -26,9 +26,11 @@ const Next = Poll.task("Next", ({ run, to }) => Effect.as(work("next", 1, run), 
 
 it("cancelling discriminator and partial joins (29, 32, 35): the losers are interrupted and undone", async () => {
   const branches = Poll.split("Ask", { a: () => work("a", 1), b: () => work("b", 3), c: () => work("c", 9) })
-  await toPromise(Testing.run(Poll.implement({ Next, Ask: branches.join(Join.any, ({ to }) => to.Next()) }), 0))
+  await toPromise(Testing.runDurable(Poll.implement({ Next, Ask: branches.join(Join.any, ({ to }) => to.Next()) }), 0))
   expect(trace.splice(0).sort()).toEqual(["a 0-1", "b stopped at 1", "c stopped at 1", "next 1-2"])
-  await toPromise(Testing.run(Poll.implement({ Next, Ask: branches.join(Join.atLeast(2), ({ to }) => to.Next()) }), 0))
+  await toPromise(
+    Testing.runDurable(Poll.implement({ Next, Ask: branches.join(Join.atLeast(2), ({ to }) => to.Next()) }), 0)
+  )
   expect(trace.splice(0)).toEqual(["a 0-1", "b 0-3", "c stopped at 3", "next 3-4"])
 
   const poll = Poll.implement({

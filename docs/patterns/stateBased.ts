@@ -26,8 +26,8 @@ it("deferred choice (16): the first signal or timer chooses the path", async () 
     { at: "1 second", signal: "Write" },
     { at: "2 seconds", signal: "Call" }
   ] as const
-  expect((await toPromise(Testing.run(complaint, undefined, { signals }))).outcome?.payload).toEqual("write")
-  expect((await toPromise(Testing.run(complaint, undefined))).outcome?.payload).toEqual("late")
+  expect((await toPromise(Testing.runDurable(complaint, undefined, { signals }))).outcome?.payload).toEqual("write")
+  expect((await toPromise(Testing.runDurable(complaint, undefined))).outcome?.payload).toEqual("late")
   assertSurvives(await toPromise(Testing.crashes(complaint, undefined, { signals })))
 })
 
@@ -81,7 +81,7 @@ it("milestone (18): a signal has an effect only while the run is in one state", 
     signal: "Reroute" as const,
     payload
   }))
-  await toPromise(Testing.run(trip, undefined, { signals }))
+  await toPromise(Testing.runDurable(trip, undefined, { signals }))
   expect(trace).toEqual(["book 0-5", "timely 7-8", "hold 5-10", "issue 10-15"])
 })
 

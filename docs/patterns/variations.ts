@@ -86,7 +86,7 @@ it("each item of a dependency graph waits until the store lists what it needs", 
       .journal(Schema.Void)
       .join(Join.all, ({ payload, to }) => (payload ? to.Done() : to.Undone()))
   })
-  await toPromise(Testing.run(build, true))
+  await toPromise(Testing.runDurable(build, true))
   expect(trace).toEqual(["a 0-1", "c 1-3", "b 0-5", "d 5-6"])
   for (const keep of [true, false]) {
     const report = await toPromise(Testing.crashes(build, keep, { reset, effects }))

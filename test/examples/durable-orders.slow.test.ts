@@ -45,7 +45,7 @@ describe("the order workflow", () => {
   it.effect("an approved order is shipped, and each call to a supplier has its own idempotency key", () =>
     Effect.gen(function* () {
       const { asked, layer } = suppliers()
-      const report = yield* Testing.run(order, lamp, {
+      const report = yield* Testing.runDurable(order, lamp, {
         id: "7",
         signals: [{ at: "71 hours", signal: "Approval", payload: { by: "Ada" } }]
       }).pipe(Effect.provide(layer))
@@ -59,7 +59,7 @@ describe("the order workflow", () => {
     () =>
       Effect.gen(function* () {
         const { asked, layer } = suppliers()
-        const report = yield* Testing.run(order, lamp, { id: "7" }).pipe(Effect.provide(layer))
+        const report = yield* Testing.runDurable(order, lamp, { id: "7" }).pipe(Effect.provide(layer))
         Testing.assertReport(report, {
           outcome: { _tag: "Cancelled", payload: { reason: "nobody approved it" } },
           compensations: ["Charge", "Reserve"],
@@ -74,11 +74,13 @@ describe("the order workflow", () => {
     () =>
       Effect.gen(function* () {
         const late = suppliers(12)
-        const report = yield* Testing.run(order, lamp, { id: "7", limit: "4 days" }).pipe(Effect.provide(late.layer))
+        const report = yield* Testing.runDurable(order, lamp, { id: "7", limit: "4 days" }).pipe(
+          Effect.provide(late.layer)
+        )
         expect(late.asked[0]).toBe("reservations 7/0")
         Testing.assertReport(report, { path: ["Reserve", "Charge", "Approve", "Cancelled"] })
 
-        const away = yield* Testing.run(order, lamp).pipe(Effect.provide(suppliers(13).layer))
+        const away = yield* Testing.runDurable(order, lamp).pipe(Effect.provide(suppliers(13).layer))
         Testing.assertReport(away, {
           outcome: { _tag: "Cancelled", payload: { reason: "closed" } },
           duration: "4095 seconds"

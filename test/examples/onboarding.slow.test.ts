@@ -36,7 +36,7 @@ const neighbours = (unwilling?: Neighbour) => {
 
 /** Runs a registration that is confirmed in its last hour, after an attempt with a wrong token. */
 const confirmed = (layer: Layer.Layer<Neighbours>) =>
-  Testing.run(onboarding, ada, {
+  Testing.runDurable(onboarding, ada, {
     id: "ada",
     stubs: { Register: ({ to }) => to.Write({ token: Redacted.make("secret"), mails: 0 }) },
     signals: [
@@ -49,7 +49,7 @@ describe("the registration workflow", () => {
   it.effect("a registration that nobody confirms sends two reminders, and expires after three days", () =>
     Effect.gen(function* () {
       const { asked, layer } = neighbours()
-      const report = yield* Testing.run(onboarding, ada, { id: "ada" }).pipe(Effect.provide(layer))
+      const report = yield* Testing.runDurable(onboarding, ada, { id: "ada" }).pipe(Effect.provide(layer))
       Testing.assertReport(report, { outcome: { _tag: "Expired", payload: undefined }, duration: "3 days" })
       expect(asked).toEqual(["mails ada/1", "mails ada/3", "mails ada/5"])
     })

@@ -136,7 +136,7 @@ it("a chat stays open after five failed attempts to reach the language model", a
     { at: "1 hour", signal: "Stop" },
     { at: "2 hours", signal: "Message", payload: "Hi?" }
   ] as const
-  const { outcome } = await toPromise(Testing.run(chat, undefined, { signals, limit: "40 days" }))
+  const { outcome } = await toPromise(Testing.runDurable(chat, undefined, { signals, limit: "40 days" }))
   expect(asked).toEqual([1, 1, 1, 1, 1, 3])
   expect(outcome?._tag).toBe("Closed")
 })
@@ -167,7 +167,7 @@ it.each([
   "the customer is told whether a refund request was declined or expired without a decision (delay before the `Decline` signal: %s)",
   async (at, result) => {
     ledger.clear()
-    await toPromise(Testing.run(refund, claim, { signals: [{ at, signal: "Decline" }] }))
+    await toPromise(Testing.runDurable(refund, claim, { signals: [{ at, signal: "Decline" }] }))
     expect([...ledger.values()]).toEqual([`The refund of order 17 was ${result}.`])
   }
 )
