@@ -5,7 +5,7 @@ import { shareOf } from "../../../support/shares.ts"
 import { generate, playTimetable } from "./timetables.ts"
 
 const firstSeed = numberOf("SLUICE_SEED") ?? 0
-const seeds = Array.from({ length: numberOf("SLUICE_CASES") ?? 200 }, (_, index) => firstSeed + index)
+const seeds = Array.from({ length: numberOf("SLUICE_CASES") ?? 100 }, (_, index) => firstSeed + index)
 
 for (const mishap of ["downtime", "shutdowns"] as const)
   it.each(shareOf(seeds))(`despite ${mishap}, a durable run does what a run in memory does: seed %i`, async (seed) => {

@@ -47,7 +47,7 @@ const signalNames = ["A", "B", "C", "D"]
 const maxSignals = 9
 
 const kinds = {
-  downtime: ["wait", "wait", "all", "all", "any"],
+  downtime: ["wait", "wait", "wait", "all", "all", "any"],
   shutdowns: ["task", "task", "task", "wait", "all", "any"]
 } as const
 
@@ -62,11 +62,11 @@ const randomState = (dice: Dice, index: number, mishap: Mishap): State => {
   const names = shuffled(dice, signalNames)
   const casesOf = (some: ReadonlyArray<string>): Cases =>
     Object.fromEntries(some.map((name, position) => [name, position > 0 && dice.next() < 0.6]))
-  const others = names.slice(2).filter(() => dice.next() < 0.5)
+  const others = names.slice(2).filter(() => dice.next() < 0.7)
   // Dates lie between the signals. The later one comes first, because a wait's first `.after` fires after the state's
   // other overdue timers, as `rare-cases.md` says.
   const timers = [25, 15].map((seconds) => ({
-    atSeconds: seconds + 20 * index,
+    atSeconds: seconds + 10 * index,
     stays: dice.next() < 0.3,
     isComputed: dice.next() < 0.5
   }))
@@ -92,7 +92,7 @@ export const generate = (seed: number, mishap: Mishap): Timetable => {
     mishap,
     early: Object.fromEntries(signalNames.map((name) => [name, modeOf(name)])),
     states,
-    sent: dice.some(5, maxSignals, () => (last = dice.next() < 0.3 ? last : dice.pick(signalNames))),
+    sent: dice.some(5, maxSignals, () => (last = dice.next() < 0.45 ? last : dice.pick(signalNames))),
     undisturbed: dice.pick([0, 0, 1, 2])
   }
 }
@@ -103,6 +103,8 @@ interface Context {
   readonly stay: () => unknown
   readonly to: Record<string, () => unknown>
 }
+
+const cleanUpSlowly = Effect.addFinalizer(() => Effect.sleep("1 second"))
 
 const build = ({ early, states }: Timetable, calls: Array<string>) => {
   const declared = Object.entries(early).map(([name, early]) => [name, { payload: Schema.Int, early }])
@@ -126,7 +128,7 @@ const build = ({ early, states }: Timetable, calls: Array<string>) => {
       kind === "wait"
         ? Definition.wait(name, handlersOf(own))
         : kind === "task"
-          ? Definition.task(name, () => Effect.onInterrupt(Effect.never, () => Effect.sleep("1 second")))
+          ? Definition.task(name, () => Effect.andThen(cleanUpSlowly, Effect.never))
           : Definition.split(name, Object.fromEntries(branches)).join(Join[kind], react("join", false))
     const timed = timers.reduce((step, { atSeconds, isComputed, stays }) => {
       const date = new Date(atSeconds * 1000)
