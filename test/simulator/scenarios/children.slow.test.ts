@@ -536,3 +536,25 @@ it.each([
       expect(await play({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
     })
 )
+
+itHoldsOnceSettled({
+  // A process takes over a parent after a shutdown, and cancels it just as its next child is due.
+  "the simulator allows for the journal calls between a process's own cancellation and a child's first step": {
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        child: { steps: [{ id: "S0a", child: { steps: [{ id: "S0ab" }, { id: "S0az" }] }, guard: "delay" }] },
+        remind: true,
+        concurrency: 1
+      }
+    ],
+    lag: 40,
+    events: [
+      { act: "stop", of: "S0", step: "S0", on: "pay", nth: 3 },
+      { act: "cancel", step: "S0az", after: 3000 }
+    ],
+    forward: "retry",
+    grace: 0
+  }
+})
