@@ -16,6 +16,7 @@ import { withoutPhaseDelays, withPhaseDelay } from "./phaseDelays.ts"
 import { withPhases } from "./phases.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
+import { withRecoveries } from "./recoveries.ts"
 import { withRefundOutage } from "./refundOutages.ts"
 import { withShop } from "./shops.ts"
 import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
@@ -127,13 +128,23 @@ export const firstSeedWithPhases = 5_900_000_000
  */
 export const firstSeedWithPhaseDelays = 6_500_000_000
 
-/**
- * Seeds from here on send bursts of `dropInTurn` signals to a separate workflow. `--without bursts` leaves them out.
- * Random seeds begin here.
- */
+/** Seeds from here on send bursts of `dropInTurn` signals to a separate workflow. `--without bursts` leaves them out. */
 export const firstSeedWithBursts = 7_100_000_000
 
+/**
+ * Seeds from here on retry a parent and its child in turn, or let an old process claim a run that only a new one can read.
+ * `--without retriesInTurn,mixedFleet` leaves that out. Random seeds begin here.
+ */
+export const firstSeedWithRecoveries = 7_700_000_000
+
 export const generate = (seed: number, choices: Choices = {}): Life => {
+  const life = generateWithBursts(seed, choices)
+  return seed < firstSeedWithRecoveries
+    ? life
+    : withRecoveries(life, new Dice(seed ^ 0x36363636, choices.without ?? []))
+}
+
+const generateWithBursts = (seed: number, choices: Choices): Life => {
   const life = generateWithPhaseDelays(seed, choices)
   return seed < firstSeedWithBursts ? life : withBursts(life, new Dice(seed ^ 0x63636363, choices.without ?? []))
 }
