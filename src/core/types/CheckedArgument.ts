@@ -65,3 +65,9 @@ export type OnceResolved<T, Then> = {
   readonly [resolved: number]: Then
   readonly unresolved: never
 }[[T] extends [unknown] ? Unchecked : "unresolved"]
+
+/**
+ * The same union of messages, without a name. The compiler prints a union by the name of the alias that produced it, so
+ * two mistakes would show only something like `StorageProblem<Definition<...>>`.
+ */
+export type Unnamed<Messages> = (Messages extends unknown ? [Messages] : never)[0]

@@ -66,9 +66,3 @@ export type IsUnchecked<T> = [0] extends [1 & T] ? true : false
  */
 export type NoProblem<Message> =
   IsUnchecked<Message> extends true ? unknown : [Message] extends [never] ? unknown : Problem<Message>
-
-/**
- * The same union of messages, without a name. The compiler prints a union by the name of the alias that produced it, so
- * two mistakes would show only something like `StorageProblem<Definition<...>>`.
- */
-export type Unnamed<Messages> = (Messages extends unknown ? [Messages] : never)[0]

@@ -22,7 +22,7 @@ export class Inbox extends Workflow.define("Inbox")
   .start("Open") {}
 
 export const latest = <A>(Value: Schema.Codec<A, unknown>) => {
-  class Latest extends Workflow.define("Latest").signal("Set", Value).state("Open", Schema.Void, []).start("Open") {}
+  const Latest = Workflow.define("Latest").signal("Set", Value).state("Open", Schema.Void, []).start("Open")
   return Latest.implement({
     Open: Latest.wait("Open", { Set: ({ signal, stay }) => Effect.as(Effect.log(signal), stay()) })
   }).fork()
