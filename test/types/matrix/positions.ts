@@ -488,7 +488,7 @@ export const withoutPosition = {
     "promise.toPromise",
     "promise.work"
   ],
-  "It takes stubs with the same types as `Testing.run`": ["testing.crashes", "testing.runFrom"],
+  "It takes stubs with the same types as `Testing.run`": ["testing.crashes", "testing.runDurable", "testing.runFrom"],
   "It is a deprecated form of a method that has a position": [
     "Join.partialResults",
     "Join.partialTimeout",
