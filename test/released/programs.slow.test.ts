@@ -14,7 +14,7 @@ import { compareTypeParameters, readTypeParameters } from "./typeParameters.ts"
 
 const all = globSync("*.tar.gz", { cwd: import.meta.dirname }).map((name) => name.replace(".tar.gz", ""))
 
-const lastRelease = "0.11.0"
+const lastRelease = all.toSorted(new Intl.Collator("en", { numeric: true }).compare).at(-1)!
 
 /** CI has the first release, which uses most of the replaced names, and the last one, which uses most of the others. */
 const releases = isLong ? all : ["0.1.0a", lastRelease]

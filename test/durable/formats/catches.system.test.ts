@@ -4,19 +4,20 @@ import * as Durable from "sluice/durable"
 import { serverOfTests } from "../postgres.ts"
 import { Sale, salesWith } from "./catches/runs.ts"
 import { quietly } from "./continued.ts"
-import { inFile, inServer } from "./copies.ts"
+import { copiesFrom } from "./copies.ts"
 
-const stored = { name: "format-7-catches", written: "2026-12-30T01:27:04Z" }
 const server = serverOfTests()
 
-it.live.each([
-  ["SQLite", inFile(stored, "25 days")],
-  ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
-] as const)("a saved run finishes its refund and calls its catch, without charging again (database: %s)", ([, copy]) =>
-  Effect.gen(function* () {
-    const keys: Array<string> = []
-    const sales = salesWith((key) => Effect.sync(() => void keys.push(key)))
-    const outcome = yield* Effect.provide(Durable.wait(Sale, "s"), Layer.provide(sales, yield* copy))
-    expect([outcome, keys]).toEqual([{ _tag: "Unpaid", payload: "no answer" }, [expect.stringMatching(/\/0\/refund$/)]])
-  }).pipe(Effect.scoped, quietly)
+it.live.each(copiesFrom("catches", "25 days", server))(
+  "a saved run finishes its refund and calls its catch, without charging again (database: %s)",
+  ([, copy]) =>
+    Effect.gen(function* () {
+      const keys: Array<string> = []
+      const sales = salesWith((key) => Effect.sync(() => void keys.push(key)))
+      const outcome = yield* Effect.provide(Durable.wait(Sale, "s"), Layer.provide(sales, yield* copy))
+      expect([outcome, keys]).toEqual([
+        { _tag: "Unpaid", payload: "no answer" },
+        [expect.stringMatching(/\/0\/refund$/)]
+      ])
+    }).pipe(Effect.scoped, quietly)
 )

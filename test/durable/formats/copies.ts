@@ -9,25 +9,22 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { newFile } from "../files.ts"
 import { connect } from "../postgres.ts"
-
-/** Stored runs: the name of their files, and when these were written. */
-export interface Stored {
-  readonly name: string
-  readonly written: string
-}
+import { type Stored, savedFrom } from "./manifest.ts"
 
 const pathOf = (name: string, ending: "db" | "sql" | "storage" | "object.sql") =>
   join(import.meta.dirname, "journals", `${name}.${ending}`)
 
 /** Gives a text with all its times moved, which are milliseconds since 1970. */
-const moving = ({ written }: Stored, age: Duration.Input) => {
+const moving = (written: string, age: Duration.Input) => {
   const later = Date.now() - Duration.toMillis(Duration.fromInputUnsafe(age)) - Date.parse(written)
   return (text: string) => text.replace(/\b1[789]\d{11}\b/g, (time) => String(Number(time) + later))
 }
 
 /** The text of a server, of browser storage, or of a Durable Object. */
-export const textOf = (stored: Stored, age: Duration.Input, ending: "sql" | "storage" | "object.sql"): string =>
-  moving(stored, age)(readFileSync(pathOf(stored.name, ending), "utf8"))
+export const textOf = (stored: Stored, age: Duration.Input, ending: "sql" | "storage" | "object.sql"): string => {
+  const written = ending === "sql" ? stored.written : (stored.textsWritten ?? stored.written)
+  return moving(written, age)(readFileSync(pathOf(stored.name, ending), "utf8"))
+}
 
 /** A journal in a browser storage that begins with a text. */
 export const inStorage = (text: string) =>
@@ -46,7 +43,7 @@ export const copyOf = (stored: Stored, age: Duration.Input) =>
   Effect.map(newFile, (filename) => {
     copyFileSync(pathOf(stored.name, "db"), filename)
     const db = new DatabaseSync(filename)
-    const moved = moving(stored, age)
+    const moved = moving(stored.written, age)
     db.function("moved", (value) => {
       if (typeof value === "string") return moved(value)
       return typeof value === "number" ? Number(moved(String(value))) : value
@@ -78,3 +75,14 @@ export const inServer = (stored: Stored, age: Duration.Input, url: string, name 
     ).pipe(Effect.provide(client))
     return Layer.provideMerge(PostgresJournal.layer(), client)
   })
+
+/** The cases of a test that runs on each journal of a folder, in both databases. Each has a label, a copy and the saved file. */
+export const copiesFrom = (folder: string, age: Duration.Input, server: () => { readonly url: string }) =>
+  savedFrom(folder).flatMap((stored) => [
+    [`SQLite, fixture: ${stored.name}`, inFile(stored, age), pathOf(stored.name, "db")] as const,
+    [
+      `PostgreSQL, fixture: ${stored.name}`,
+      Effect.suspend(() => inServer(stored, age, server().url)),
+      pathOf(stored.name, "sql")
+    ] as const
+  ])

@@ -3,10 +3,9 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import { serverOfTests } from "../postgres.ts"
-import { inFile, inServer } from "./copies.ts"
+import { copiesFrom } from "./copies.ts"
 import { Tour, tours } from "./joins/runs.ts"
 
-const stored = { name: "format-7-joins", written: "2026-12-29T10:49:48Z" }
 const server = serverOfTests()
 
 const outcomes = Effect.map(Durable.history(Tour, "t", { joins: true }), (visits) =>
@@ -15,10 +14,7 @@ const outcomes = Effect.map(Durable.history(Tour, "t", { joins: true }), (visits
   )
 )
 
-it.live.each([
-  ["SQLite", inFile(stored, "1 day")],
-  ["PostgreSQL", Effect.suspend(() => inServer(stored, "1 day", server().url))]
-] as const)(
+it.live.each(copiesFrom("joins", "1 day", server))(
   "`Durable.history` reports the branch outcomes that an earlier Sluice release stored, both before and after the run resumes (database: %s)",
   ([, copy]) =>
     Effect.gen(function* () {

@@ -3,16 +3,12 @@ import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import { serverOfTests } from "../postgres.ts"
 import { quietly } from "./continued.ts"
-import { inFile, inServer } from "./copies.ts"
+import { copiesFrom } from "./copies.ts"
 import { Sale, salesWith } from "./late/runs.ts"
 
-const stored = { name: "format-7-0.4.0-late", written: "2026-12-30T02:08:10Z" }
 const server = serverOfTests()
 
-it.live.each([
-  ["SQLite", inFile(stored, "25 days")],
-  ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
-] as const)(
+it.live.each(copiesFrom("late", "25 days", server))(
   "a saved run that times out refunds the charge that a shutdown left pending, and keeps it in `toUndo` (database: %s)",
   ([, copy]) =>
     Effect.gen(function* () {

@@ -3,17 +3,13 @@ import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import { serverOfTests } from "../postgres.ts"
 import { quietly } from "./continued.ts"
-import { inFile, inServer } from "./copies.ts"
+import { copiesFrom } from "./copies.ts"
 import { service } from "./names/service.ts"
 import { Sale, sales, states } from "./reasons/runs.ts"
 
-const stored = { name: "format-7-reasons", written: "2027-01-01T16:47:18Z" }
 const server = serverOfTests()
 
-it.live.each([
-  ["SQLite", inFile(stored, "25 days")],
-  ["PostgreSQL", Effect.suspend(() => inServer(stored, "25 days", server().url))]
-] as const)(
+it.live.each(copiesFrom("reasons", "25 days", server))(
   "saved runs that were killed after a decision keep it, and finish their refunds (database: %s)",
   ([, copy]) =>
     Effect.gen(function* () {

@@ -1,6 +1,6 @@
 /**
  * Writes the stored runs of a release into `journals`: `node test/durable/formats/write.ts format-2` makes `format-2.db` and
- * `format-2.sql`, with the package as it was built last. It needs `pg_dump`, which comes with PostgreSQL.
+ * `format-2.sql`, with the package as it was built last, and records them in the manifest. It needs `pg_dump`, which comes with PostgreSQL.
  * A second argument names a folder whose `runs.ts` leaves the runs in place of `leave.ts`, such as `names`.
  */
 import { execFileSync, spawnSync } from "node:child_process"
@@ -9,6 +9,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { startServer } from "../server.ts"
+import { record } from "./manifest.ts"
 
 const [name, ...runs] = process.argv.slice(2)
 if (name === undefined) throw new Error("Name the files, such as `format-2`")
@@ -44,6 +45,7 @@ try {
   leave(server.url)
   const options = ["--inserts", "--no-owner", "--no-privileges", `--dbname=${server.url}`]
   writeFileSync(`${path}.sql`, statementsOf(execFileSync("pg_dump", options, { encoding: "utf8" })))
+  record({ name, folder: runs[0], written: new Date().toISOString() })
 } finally {
   await server.end()
   rmSync(folder, { recursive: true })

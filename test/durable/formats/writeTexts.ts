@@ -1,16 +1,19 @@
 /**
  * Writes the runs of a folder as browser storage and as a Durable Object: `node test/durable/formats/writeTexts.ts format-8-marks marks`
- * makes `format-8-marks.storage` and `format-8-marks.object.sql`. Build the package first.
+ * makes `format-8-marks.storage` and `format-8-marks.object.sql`. Run `write.ts` with the same arguments first.
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { Effect, Layer, Scope } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
+import { record, savedAs } from "./manifest.ts"
 import { startObject } from "./withObject.ts"
 
 const [name, folder] = process.argv.slice(2)
-if (folder !== "marks" && folder !== "situations") throw new Error("Name the files, and then `marks` or `situations`")
+if (name === undefined || (folder !== "marks" && folder !== "situations"))
+  throw new Error("Name the files, and then `marks` or `situations`")
+const stored = savedAs(name)
 
 /** Long enough for the writes that follow the last request. */
 const lastWrites = () => setTimeout(1000)
@@ -51,5 +54,6 @@ const ofStorage = async (): Promise<string> => {
 // What a release has stored is never replaced.
 writeFileSync(join(import.meta.dirname, "journals", `${name}.object.sql`), await ofObject(), { flag: "wx" })
 writeFileSync(join(import.meta.dirname, "journals", `${name}.storage`), await ofStorage(), { flag: "wx" })
+record({ ...stored, textsWritten: new Date().toISOString() })
 // Some runs are still at work.
 process.exit()
