@@ -109,21 +109,23 @@ export const boot = <A, E, R>(workers: Layer.Layer<A, E, R>) =>
 export const orderAfter = (delay: Duration.Input, id = "o") => Effect.delay(Durable.get(Order, id), delay)
 export const batchAfter = (delay: Duration.Input) => Effect.delay(Durable.get(Batch, "b"), delay)
 
-interface World {
+export interface World {
   readonly bank: Bank
   readonly memory: MemoryDatabase
   readonly warnings: ReadonlyArray<string>
 }
 
-export const play = (
-  scenario: (world: World) => Effect.fn.Return<void, unknown, Batch | Order | Durable.Journal | Scope.Scope>
-) => {
-  const [memory, warnings] = [new MemoryDatabase(), [] as Array<string>]
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
-  const clients = Layer.provideMerge(
-    Layer.merge(Durable.client(Batch), Durable.client(Order)),
-    Layer.succeed(Durable.Journal, make(memory))
-  )
-  const playing = Effect.scoped(Effect.gen(() => scenario({ bank: new Bank(), memory, warnings })))
-  return passing(Effect.provide(Effect.timeout(playing, "2 hours"), [clients, Logger.layer([logger])]))
-}
+export type Scenario<A, R, W = World> = (world: W) => Effect.fn.Return<A, unknown, R | Durable.Journal | Scope.Scope>
+
+/** Makes a `play` with other services, such as the clients of a test's own workflows, or with another limit of virtual time. */
+export const playWith =
+  <R>(services: Layer.Layer<R, unknown, Durable.Journal>, timeout: Duration.Input = "2 hours") =>
+  <A>(scenario: Scenario<A, R>) => {
+    const [memory, warnings] = [new MemoryDatabase(), [] as Array<string>]
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+    const all = Layer.provideMerge(services, Layer.succeed(Durable.Journal, make(memory)))
+    const playing = Effect.scoped(Effect.gen(() => scenario({ bank: new Bank(), memory, warnings })))
+    return passing(Effect.provide(Effect.timeout(playing, timeout), all)).pipe(Effect.provide(Logger.layer([logger])))
+  }
+
+export const play = playWith(Layer.merge(Durable.client(Batch), Durable.client(Order)))
