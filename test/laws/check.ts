@@ -8,7 +8,7 @@ import { isDistinct } from "./circumstances.ts"
 import { disturbances } from "./disturbances.ts"
 import { journals, type NextJournal } from "./journals.ts"
 import { type Breach, judge } from "./laws.ts"
-import { type Play, play } from "./play.ts"
+import { type Play, playCell } from "./play.ts"
 
 export interface Fault extends Breach {
   readonly cell: Cell
@@ -40,7 +40,7 @@ export const addTo = (sum: Result, { faults, missed, plays }: Result): void => {
 }
 
 const playIn = (next: NextJournal, cell: Cell, moment?: string) =>
-  Effect.flatMap(next, (journal) => Effect.promise(() => play(cell, journal, moment)))
+  Effect.flatMap(next, (journal) => Effect.promise(() => playCell(cell, journal, moment)))
 
 const momentsCache = new Map<string, ReadonlyArray<string>>()
 

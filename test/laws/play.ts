@@ -67,7 +67,7 @@ const direct = (world: World, scenario: Scenario, journal: Journal | undefined, 
     return yield* service.read
   }).pipe(Effect.scoped)
 
-export const play = async (scenario: Scenario, journal: Journal | undefined, moment?: string): Promise<Play> => {
+export const playCell = async (scenario: Scenario, journal: Journal | undefined, moment?: string): Promise<Play> => {
   const world = new World()
   const exit = await world.time.run(direct(world, scenario, journal, moment))
   const broken = (reason: string): End => ({ result: "broken", reason, booked: [] })

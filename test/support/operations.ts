@@ -18,7 +18,7 @@ export interface Moment {
   readonly budget: number
 }
 
-/** The result of `play`. */
+/** The result of `runWithEvent`. */
 export interface Played<A, E> {
   readonly exit: Exit.Exit<A, E>
   /** Whether the run had enough operations for the event to be injected. */
@@ -97,7 +97,7 @@ class CountingScheduler implements Scheduler.Scheduler {
  * Runs an Effect and injects the given event. Once nothing can make progress and `isParked` returns true, the Effect is
  * interrupted.
  */
-export const play = <A, E>(
+export const runWithEvent = <A, E>(
   effect: Effect.Effect<A, E>,
   { budget, operation, what }: Moment,
   isParked: () => boolean

@@ -8,7 +8,7 @@ import * as fc from "fast-check"
 import { Join, Workflow } from "sluice"
 import type { Task } from "sluice/types"
 import { untyped } from "../../support/loose.ts"
-import { play } from "../../support/operations.ts"
+import { runWithEvent } from "../../support/operations.ts"
 import { numberOf, seeds } from "../../support/seeds.ts"
 
 const states = ["A", "B", "C"] as const
@@ -171,7 +171,7 @@ const check = ({ calls, exit, isForked, moment, plans, route }: Scenario): numbe
   const run = isForked
     ? Effect.scoped(Effect.flatMap(walk.fork(input), (run) => Effect.flatten(run.await)))
     : walk.run(input)
-  const { exit: end } = play(Effect.provide(run, Logger.layer([])), moment, () => false)
+  const { exit: end } = runWithEvent(Effect.provide(run, Logger.layer([])), moment, () => false)
 
   if (Exit.isSuccess(end)) {
     inspect(end.value.payload, "failure")

@@ -28,10 +28,10 @@ export interface PolicedEnd extends Ended {
 
 /** Predicts how a branch ends if nothing stops it. */
 export const foresee = (branch: Policed, start: number): PolicedEnd =>
-  play(new Timeline(false), branch, start, Number.POSITIVE_INFINITY)
+  simulateBranch(new Timeline(false), branch, start, Number.POSITIVE_INFINITY)
 
 /** Simulates a branch that starts at `start` and is interrupted at `limit`. */
-export const play = (timeline: Timeline, branch: Policed, start: number, limit: number): PolicedEnd => {
+export const simulateBranch = (timeline: Timeline, branch: Policed, start: number, limit: number): PolicedEnd => {
   const { attempt, given, name, policies, script, state, told, value } = branch
   const acquired: Array<Acquired> = []
   let retries = 0

@@ -10,7 +10,7 @@ import { type Context, Effect, Fiber, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { Journal } from "../../support/journal.ts"
 import { type LooseDefinition, type LooseHandler, untyped } from "../../support/loose.ts"
-import { type Moment, play } from "../../support/operations.ts"
+import { type Moment, runWithEvent } from "../../support/operations.ts"
 import { forms } from "../../support/saga.ts"
 import { type Watcher, watchers } from "../../support/watchers.ts"
 
@@ -465,7 +465,7 @@ const problemsOf = (variant: Variant, services: Context.Context<never>): Readonl
     journal = new Journal(inOrder)
     isParked = false
     const moment = { ...happening, operation }
-    const played = play(Effect.provideContext(run, services), moment, () => {
+    const played = runWithEvent(Effect.provideContext(run, services), moment, () => {
       if (isParked) journal.rests()
       return isParked
     })

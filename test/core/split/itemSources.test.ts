@@ -6,7 +6,7 @@ import { Readable } from "node:stream"
 import { Effect, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
-import { done, Job, leftList, play } from "../../support/job.ts"
+import { done, Job, leftList, resultAndWarnings } from "../../support/job.ts"
 
 type Items = Iterable<unknown> | AsyncIterable<unknown>
 
@@ -45,10 +45,10 @@ describe("retrying a `forEach`", () => {
           .retry({ times: 1 })
       }).run(0)
     const source = open()
-    const again = play(reading(() => source))
+    const again = resultAndWarnings(reading(() => source))
     if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
     else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-    expect(await play(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+    expect(await resultAndWarnings(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
   // The first attempt reads from the iterator, and the retry gets the same iterator.
@@ -67,11 +67,14 @@ describe("retrying a `forEach`", () => {
       () => mirrors,
       () => 1
     ).join(Join.any, commit)
-    expect(await play(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({
+    expect(await resultAndWarnings(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({
       result: 2,
       warnings: [expect.stringContaining(leftList)]
     })
-    expect(await play(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({ result: 2, warnings: [] })
+    expect(await resultAndWarnings(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({
+      result: 2,
+      warnings: []
+    })
   })
 
   it("if the items come from a queue that redelivers a failed message, the second attempt starts with that message", async () => {
@@ -85,7 +88,7 @@ describe("retrying a `forEach`", () => {
     )
       .join(Join.all, done)
       .retry({ times: 1 })
-    expect((await play(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
+    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
   it("under `Join.atLeast`, a warning is logged if the second attempt gets its items from a generator that the first attempt consumed", async () => {
@@ -97,7 +100,9 @@ describe("retrying a `forEach`", () => {
     )
       .join(Join.atLeast("50%"), done)
       .retry({ times: 1 })
-    expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).warnings).toEqual([
+      expect.stringContaining(leftList)
+    ])
   })
 
   // The warning is logged even though no handler reads an idempotency key.
@@ -111,7 +116,9 @@ describe("retrying a `forEach`", () => {
       )
         .join(Join.allSettled({ failures: 0 }), done)
         .retry({ times: 1 })
-      expect((await play(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
+      expect((await resultAndWarnings(Job.implement({ Work }).run(0))).warnings).toEqual([
+        expect.stringContaining(leftList)
+      ])
     }
   )
 
@@ -126,8 +133,9 @@ describe("retrying a `forEach`", () => {
     ).retry({ times: 1 })
     const warningsOf = async (Work: ReturnType<typeof flaky>) => {
       const called = Effect.provide(Parent.implement({ Call }).run(), Workflow.layer(Job.implement({ Work })))
-      return (await play(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called))
-        .warnings
+      return (
+        await resultAndWarnings(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called)
+      ).warnings
     }
 
     it("a retry warns about skipped work if the first attempt used up the generator of items", async () => {
@@ -190,7 +198,7 @@ it("every `forEach` item gets its own idempotency key, even if some items are eq
     () => ["a", "a", "a~2", "b~2", "b", "b"],
     ({ run }) => run.idempotencyKey
   ).join(Join.all, ({ results, to }) => to.Done(new Set(results).size))
-  expect((await play(Job.implement({ Work }).run(0))).result).toBe(6)
+  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(6)
 })
 
 describe("`forEach` items from an async generator", () => {
@@ -209,8 +217,8 @@ describe("`forEach` items from an async generator", () => {
 
   // A failing `store.get` that is not awaited still fails the run.
   it("the generator can update the run's store without awaiting the update", async () => {
-    expect((await play(counting("sum"))).result).toEqual([11])
-    await expect(play(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
+    expect((await resultAndWarnings(counting("sum"))).result).toEqual([11])
+    await expect(resultAndWarnings(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
   })
 
   it.each([true, false])(
@@ -229,7 +237,7 @@ describe("`forEach` items from an async generator", () => {
         Join.atLeast(() => (hangs ? 1 : "100%")),
         done
       )
-      await play(Job.implement({ Work }).run(0))
+      await resultAndWarnings(Job.implement({ Work }).run(0))
       expect(signal?.aborted).toBe(hangs)
     }
   )
@@ -244,5 +252,5 @@ it("calling `store.update` in the `items` function changes nothing unless the re
     },
     ({ item }) => item
   ).join(Join.all, ({ store, to }) => Effect.map(store.get("sum"), to.Done))
-  expect((await play(Job.implement({ Work }).run(0))).result).toBe(0)
+  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(0)
 })

@@ -12,7 +12,7 @@ import * as Durable from "sluice/durable"
 import { inCalls } from "../calls.ts"
 import { type Cell, cellsIn, isPossible, nameOf, pairwise, shuffled } from "../cells.ts"
 import { check } from "../check.ts"
-import { play } from "../play.ts"
+import { playCell } from "../play.ts"
 import { playStory } from "./playStory.ts"
 import { type Recorded, Recording } from "./Recording.ts"
 import { stories } from "./stories.ts"
@@ -59,7 +59,7 @@ export const record = async ({ moment, name }: Named): Promise<Recorded> => {
   const cell = cells.get(name)
   if (cell === undefined) throw new Error(`The trace has the play '${name}', which is neither a cell nor a story`)
   const journal = cell.journal === "none" ? undefined : recording.journal()
-  const { world } = await play(
+  const { world } = await playCell(
     cell,
     journal && cell.journal === "calls" ? inCalls(journal) : journal,
     moment || undefined

@@ -14,7 +14,7 @@ import {
   hourly,
   opaque,
   Parcel,
-  play,
+  playWithCarriers,
   Shipment,
   send,
   start,
@@ -193,7 +193,7 @@ const kept: Record<string, Form> = {
 }
 
 const observe = (form: Form, concurrency: number, ending: string) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const retries: Array<string> = []
     const observer = Observer.layer((event) => {
       if (event._tag === "BranchRetried") retries.push(`${event.branch} ${Math.round(event.duration / 60_000)}`)
@@ -225,7 +225,7 @@ describe.each(["recovers", "keeps failing", "is cancelled"])(
 )
 
 it.live("healthy runs get every slot, however many activities wait", () =>
-  play(function* ({ carriers, warnings }) {
+  playWithCarriers(function* ({ carriers, warnings }) {
     yield* boot(workerOf(forms["an activity"](carriers), 5))
     for (let n = 0; n < 23; n++) yield* Effect.delay(start(`p${n}`), 100)
     yield* Effect.sleep("1 minute")
@@ -242,7 +242,7 @@ it.live.each([
   ["a distant `within`", "done", [0, 60]]
 ] as const)("a pause has the same effect on a full worker, with %s", ([name, ...expected]) =>
   Effect.forEach([2, 1], (concurrency) =>
-    play(function* ({ carriers, warnings }) {
+    playWithCarriers(function* ({ carriers, warnings }) {
       yield* Effect.all([boot(workerOf(parked[name]!(carriers), concurrency)), start(), Effect.sleep("5 minutes")])
       carriers.isDown = false
       yield* Durable.pause(Parcel, "p")
@@ -253,7 +253,7 @@ it.live.each([
 )
 
 it.live("the time that a parked run queues for a slot does not use up its schedule", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const Book = Workflow.perform(Parcel, "Book", {
       a: carriers.activity
         .policy((work) =>
@@ -270,7 +270,7 @@ it.live("the time that a parked run queues for a slot does not use up its schedu
 )
 
 it.live("a finished sibling does not queue at its bulkhead again", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const desk = yield* Semaphore.make(1)
     const Book = storedPair(carriers, "up")
       .policy({ a: (work) => work.retry(hourly), b: (work) => work.guard(Guard.bulkhead(Desk)).timeout(5000) })
@@ -283,7 +283,7 @@ it.live("a finished sibling does not queue at its bulkhead again", () =>
 )
 
 it.live("a run whose own timeout is near stays in memory", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* boot(workerOf(forms["an activity"](carriers), 1))
     yield* Durable.start(Parcel, "down", { id: "p", timeout: "119 minutes" })
     expect(yield* statusAfter(5)).toBe("running")
@@ -310,7 +310,7 @@ describe.each([
   }
   for (const isElsewhere of [false, true])
     it.live.each(Object.entries(parents))(`%s${isElsewhere ? ", read from the journal" : ""}`, ([, Book]) =>
-      play(function* ({ carriers }) {
+      playWithCarriers(function* ({ carriers }) {
         const journal = yield* Durable.Journal
         // Workers know each other's runs only if they have the same journal object.
         const ofChild = Layer.succeed(Durable.Journal, isElsewhere ? { ...journal } : journal)
@@ -326,7 +326,7 @@ it.live.each([
   [2, []],
   [1, ["BranchInterrupted", "AttemptInterrupted", "RunParked", "RunResumed"]]
 ] as const)("observers see the events of a pause only if the worker is full (%#)", ([concurrency, expected]) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const seen: Array<string> = []
     const observer = Observer.layer(({ _tag }) => void seen.push(_tag))
     yield* boot(Layer.provide(workerOf(forms["an activity"](carriers), concurrency), observer))
@@ -338,7 +338,7 @@ it.live.each([
 )
 
 it.live("a step that keeps failing warns once, although its branches fail for the fourth time in different loads", () =>
-  play(function* ({ carriers, warnings }) {
+  playWithCarriers(function* ({ carriers, warnings }) {
     const Book = storedPair(carriers, "down too")
       .policy({ a: (work) => work.retry({ ...hourly, times: 9 }), b: (work) => work.retry({ ...often, times: 99 }) })
       .join(Join.all, send)

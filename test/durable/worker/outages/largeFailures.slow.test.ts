@@ -5,7 +5,7 @@ import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot } from "../../../support/business.ts"
-import { hourly, play } from "./parcels.ts"
+import { hourly, playWithCarriers } from "./parcels.ts"
 
 class Refused extends Schema.TaggedError<Refused>()("Refused", { body: Schema.String }) {}
 
@@ -19,7 +19,7 @@ it.live.each([
   { length: 100, during: "waiting" },
   { length: 3000, during: "running" }
 ])("a split whose two failures have $length characters each is $during, and repeats neither", ({ during, length }) =>
-  play(function* () {
+  playWithCarriers(function* () {
     const calls: Array<string> = []
     const refuse = (name: string, body: string) => () =>
       Effect.andThen(

@@ -1,10 +1,8 @@
 /** Parcels that are booked with carriers which may be down, in every form of work that can wait for its next attempt. */
-import { Clock, Effect, Layer, Logger, Schema, type Scope } from "effect"
+import { Clock, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { Down } from "../../../support/business.ts"
-import { passing } from "../../../support/processes.ts"
+import { Down, playWith, type Scenario, type World } from "../../../support/business.ts"
 
 export class Parcel extends Workflow.durable("Parcel", { timeout: "7 days" })
   .signal("Note")
@@ -123,22 +121,8 @@ export const retryNow = (id = "p") =>
     onFailure: ({ message }) => message
   })
 
-interface World {
-  readonly carriers: Carriers
-  readonly memory: MemoryDatabase
-  readonly warnings: ReadonlyArray<string>
-}
+const playWithParcels = playWith(Layer.merge(Durable.client(Parcel), Durable.client(Shipment)), "60 days")
 
-export const play = <A>(
-  scenario: (world: World) => Effect.fn.Return<A, unknown, Parcel | Shipment | Durable.Journal | Scope.Scope>
-) => {
-  const memory = new MemoryDatabase()
-  const warnings: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
-  const clients = Layer.provideMerge(
-    Layer.merge(Durable.client(Parcel), Durable.client(Shipment)),
-    Layer.succeed(Durable.Journal, make(memory))
-  )
-  const playing = Effect.scoped(Effect.gen(() => scenario({ carriers: new Carriers(), memory, warnings })))
-  return passing(Effect.provide(playing, [clients, Logger.layer([logger])]))
-}
+export const playWithCarriers = <A>(
+  scenario: Scenario<A, Parcel | Shipment, World & { readonly carriers: Carriers }>
+) => playWithParcels((world) => scenario({ ...world, carriers: new Carriers() }))

@@ -5,10 +5,10 @@ import { Array, Effect, Layer } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot } from "../../../support/business.ts"
-import { forms, Parcel, play, Shipment, send, workerOf } from "./parcels.ts"
+import { forms, Parcel, playWithCarriers, Shipment, send, workerOf } from "./parcels.ts"
 
 it.live("fifty children that park within a second share the reads of a parent in another process", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const journal = yield* Durable.Journal
     let reads = 0
     // Workers know each other's runs only if they have the same journal object.

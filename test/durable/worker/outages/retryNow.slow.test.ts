@@ -13,7 +13,7 @@ import {
   forms,
   hourly,
   Parcel,
-  play,
+  playWithCarriers,
   retryNow,
   Shipment,
   send,
@@ -52,7 +52,7 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
   it.live.each(["with room", "full", "stopped", "restarted"])(
     "keeps its key, its count and its later delays (worker %s)",
     (worker) =>
-      play(function* ({ carriers }) {
+      playWithCarriers(function* ({ carriers }) {
         const stop = yield* begin(form(carriers), worker === "full" ? 1 : undefined)
         if (worker === "stopped" || worker === "restarted") yield* stop
         if (worker === "restarted") yield* boot(workerOf(form(carriers)))
@@ -74,7 +74,7 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
   )
 
   it.live("shows its next attempt until that begins", () =>
-    play(function* ({ carriers }) {
+    playWithCarriers(function* ({ carriers }) {
       const shown = Effect.map(Durable.get(Parcel, "p"), ({ retrying, wakeAt }) => [
         wakeAt && Math.round(DateTime.toEpochMillis(wakeAt) / 60_000),
         retrying
@@ -88,7 +88,7 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
   )
 
   it.live("does not get its delay back after a crash during the early attempt", () =>
-    play(function* ({ carriers }) {
+    playWithCarriers(function* ({ carriers }) {
       const { inWorker, kill } = yield* bootMortal(form(carriers))
       yield* Effect.andThen(inWorker(start()), Effect.sleep("2 minutes"))
       Object.assign(carriers, { isDown: false, millis: 5000 })
@@ -99,7 +99,7 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
   )
 
   it.live.each([false, true])("is reached by a client that lacks the journal's codec (%#)", (isStopped) =>
-    play(function* ({ carriers, memory }) {
+    playWithCarriers(function* ({ carriers, memory }) {
       const journal = encodedJournal(make(memory), { encode: encodeURIComponent, decode: decodeURIComponent })
       const worker = Layer.provide(workerOf(form(carriers)), Layer.succeed(Durable.Journal, journal))
       const stop = yield* Effect.tap(boot(worker), Effect.andThen(start(), Effect.sleep("2 minutes")))
@@ -125,7 +125,7 @@ it.live.each<[string, Form]>([
   ["a block", (c) => c.task],
   ["the run's end", () => Parcel.task("Book", send)]
 ])("`now` is refused, and changes nothing, at %s", ([, form]) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* begin(form(carriers))
     const before = [yield* Durable.get(Parcel, "p"), carriers.calls.length]
     expect(yield* Effect.provideService(retryNow(), Durable.Operator, "Ada")).toEqual(refusal)
@@ -135,7 +135,7 @@ it.live.each<[string, Form]>([
 )
 
 it.live.each([false, true])("`now` does not end the grace period after a crash (%#)", (isStopped) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const Book = carriers.task.undo(carriers.cancel, { grace: "10 minutes", retry: hourly })
     const { inWorker, kill } = yield* bootMortal(Book)
     carriers.millis = 5000
@@ -160,7 +160,7 @@ describe.each<[string, Form]>([
   ["`within`", (c) => c.split.join(Join.allSettled({ within: "30 minutes" }), send).on({ Note: ({ stay }) => stay() })]
 ])("%s", (_, form) => {
   it.live("keeps its time, and admits an early attempt that would have missed it", () =>
-    play(function* ({ carriers }) {
+    playWithCarriers(function* ({ carriers }) {
       yield* yield* begin(form(carriers))
       yield* Effect.andThen(boot(workerOf(form(carriers))), Durable.signal(Parcel, "p", { signal: "Note" }))
       expect(yield* Effect.delay(retryNow(), 1000)).toBe("accepted")
@@ -170,7 +170,7 @@ describe.each<[string, Form]>([
   )
 
   it.live("makes `now` fail once it has expired, even if no worker has noticed", () =>
-    play(function* ({ carriers }) {
+    playWithCarriers(function* ({ carriers }) {
       yield* yield* begin(form(carriers))
       expect(yield* Effect.delay(retryNow(), "30 minutes")).toEqual(refusal)
     })
@@ -178,7 +178,7 @@ describe.each<[string, Form]>([
 })
 
 it.live.each(["pause", "cancel"] as const)("`now` is refused after a `%s` that no worker has seen", (command) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* yield* begin(forms["an activity"](carriers))
     yield* (command === "pause" ? Durable.pause : Durable.cancel)(Parcel, "p")
     expect(yield* retryNow()).toContain("no further attempt")
@@ -186,7 +186,7 @@ it.live.each(["pause", "cancel"] as const)("`now` is refused after a `%s` that n
 )
 
 it.live("`now` waits for a signal handler that has woken a parked run", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* begin(carriers.task.retry(hourly).on({ Note: ({ stay }) => Effect.as(Effect.sleep(500), stay()) }))
     yield* Durable.signal(Parcel, "p", { signal: "Note" })
     expect([yield* Effect.delay(retryNow(), 100), yield* statusAfter(1), carriers.minutesOf()]).toEqual([
@@ -198,7 +198,7 @@ it.live("`now` waits for a signal handler that has woken a parked run", () =>
 )
 
 it.live("`now` reaches a branch while its sibling is working", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* begin(
       Workflow.perform(Parcel, "Book", { a: carriers.retried.with(() => "down"), b: () => Effect.never }).join(
         Join.any,
@@ -211,7 +211,7 @@ it.live("`now` reaches a branch while its sibling is working", () =>
 )
 
 it.live("a parent names its waiting child, which refuses `now` once its branch has timed out", () =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     const Book = Shipment.split("Book", { a: Workflow.call(Parcel, () => "down") })
       .policy({ a: (work) => work.timeout("10 minutes") })
       .join(Join.all, send)
@@ -229,7 +229,7 @@ it.live("a parent names its waiting child, which refuses `now` once its branch h
 )
 
 it.live("a request that the worker never sees is no success, and its successor discards it", () =>
-  play(function* ({ carriers, memory }) {
+  playWithCarriers(function* ({ carriers, memory }) {
     const deaf: Durable.Journal = { ...make(memory), messagesSince: () => Effect.succeed([]) }
     const stop = yield* boot(Layer.provide(workerOf(forms["an item"](carriers)), Layer.succeed(Durable.Journal, deaf)))
     yield* start()
@@ -240,7 +240,7 @@ it.live("a request that the worker never sees is no success, and its successor d
 )
 
 it.live("a slow request does not restore the attempt count from before another operator's", () =>
-  play(function* ({ carriers, memory }) {
+  playWithCarriers(function* ({ carriers, memory }) {
     yield* begin(forms["a task"](carriers))
     const journal = make(memory)
     const slow = through({ ...journal, revise: (...args) => Effect.delay(journal.revise(...args), 4000) })
@@ -253,7 +253,7 @@ it.live("a slow request does not restore the attempt count from before another o
 it.live.each(["a task", "a guarded task", "an activity"] as const)(
   "releasing many runs of %s respects `concurrency`",
   (name) =>
-    play(function* ({ carriers }) {
+    playWithCarriers(function* ({ carriers }) {
       yield* boot(workerOf(forms[name](carriers), 4))
       const ids = yield* Effect.forEach(Array(30).keys(), (n) => start(`p${n}`))
       yield* Effect.sleep("1 minute")
@@ -267,7 +267,7 @@ it.live.each(["a task", "a guarded task", "an activity"] as const)(
 it.live.each([{ visit: 0 }, { skipSignal: true }, { from: { Book: "" } }])(
   "`now` cannot be combined with %o",
   (other) =>
-    play(function* () {
+    playWithCarriers(function* () {
       const defect = yield* Effect.catchDefect(Durable.retry(Parcel, "p", { now: true, ...other }), Effect.succeed)
       expect(defect).toMatchObject({ _tag: "InvalidOptions" })
     })

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { workersFor } from "../../../../src/durable/worker/Worker.ts"
 import { boot } from "../../../support/business.ts"
-import { type Form, forms, opaque, Parcel, play, Shipment, send, start, workerOf } from "./parcels.ts"
+import { type Form, forms, opaque, Parcel, playWithCarriers, Shipment, send, start, workerOf } from "./parcels.ts"
 
 const page = readFileSync(new URL("../../../../docs/reference/queues.md", import.meta.url), "utf8")
 const table = page.split("### Which runs count")[1]!.split("\n#")[0]!
@@ -64,7 +64,7 @@ const examples: Record<string, ReadonlyArray<Form>> = {
 }
 
 const takenSlots = (form: Form, concurrency: number | undefined) =>
-  play(function* ({ carriers }) {
+  playWithCarriers(function* ({ carriers }) {
     yield* boot(workerOf(form(carriers), concurrency))
     yield* Effect.andThen(start(), Effect.sleep("10 seconds"))
     expect((yield* Durable.get(Parcel, "p")).status).toMatch(/running|waiting|undoing/)
@@ -86,7 +86,7 @@ it.live.each(rows)("%s", ([wait, counts]) =>
 it.live.each(["an item", "a compensation", "a guarded activity"] as const)(
   "a worker logs once that it is full of runs that wait to retry %s",
   (name) =>
-    play(function* ({ carriers, warnings }) {
+    playWithCarriers(function* ({ carriers, warnings }) {
       yield* boot(workerOf(forms[name](carriers), 3))
       yield* Effect.all([start("1"), start("2"), Effect.sleep("1 minute")])
       expect(warnings).toEqual([])

@@ -146,7 +146,7 @@ export class Deploy {
   }
 
   /** Runs a scenario in virtual time, or in real time on SQLite, whose `database` the CLI can read afterwards. */
-  async play<A>(
+  async playReleases<A>(
     scenario: (old: Release, now: Release) => Effect.fn.Return<A, unknown, Durable.Journal | Scope.Scope>,
     backend: "memory" | "sqlite" = "memory"
   ): Promise<A> {

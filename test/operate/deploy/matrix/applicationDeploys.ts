@@ -152,7 +152,7 @@ export const deployApplication = async (name: string): Promise<Outcome> => {
   const [, before, after] = applicationChanges.get(name)!
   const deploy = await Deploy.of(preamble + before, preamble + after)
   const play = (choose: (old: Release, now: Release) => readonly [Release, Release]) =>
-    deploy.play(function* (old, now) {
+    deploy.playReleases(function* (old, now) {
       return yield* playAcross(deploy.world, old, ...choose(old, now))
     })
   const actual = await play((old, now) => [old, now])

@@ -138,7 +138,7 @@ export const deployGraphs = async (before: Shop, after: Shop): Promise<Outcome> 
     )
     return skipped && `${id} skips ${skipped}`
   }
-  const harms = await deploy.play(function* (old, now) {
+  const harms = await deploy.playReleases(function* (old, now) {
     for (const { id } of reminded) yield* old.start(id, 1)
     yield* old.work("36 hours")
     for (const { id } of waiting) yield* old.start(id, 1)

@@ -263,7 +263,7 @@ describe("with a journal", () => {
     "a handler that now throws counts as a difference, whatever its policies (%s)",
     async (policy) => {
       const deploy = await Deploy.of(code("500", policy), code("(payload.coupon.length > 0 ? 900 : 500)", policy))
-      await deploy.play(function* (old) {
+      await deploy.playReleases(function* (old) {
         yield* old.start("plain", { cents: 100 })
         yield* old.start("vip", { cents: 100, coupon: "VIP" })
         yield* old.workUntilIdle()

@@ -137,7 +137,7 @@ describe("transitions", () => {
       { id: "in-wallet", declinedBy: "Card", step: "pay" },
       { id: "in-ship", declinedBy: "Card", step: "ship" }
     ]
-    await deploy.play(function* (old, now) {
+    await deploy.playReleases(function* (old, now) {
       for (const { declinedBy, id, step } of orders) {
         deploy.world.unanswered.add(`${id} ${step}`)
         yield* old.start(id, declinedBy)
@@ -161,7 +161,7 @@ describe("transitions", () => {
         Hold: Order.wait("Hold", { Go: (c) => c.to.Done() })
       })`
     const deploy = await Deploy.of(code('"free"', "Hold"), code('"free", "team"', "Screen"))
-    const statuses = await deploy.play(function* (old, now) {
+    const statuses = await deploy.playReleases(function* (old, now) {
       const ids = ["free", "team"]
       for (const id of ids) yield* now.start(id, { plan: id })
       yield* now.work("1 second")
@@ -297,7 +297,7 @@ describe("with `--db`, unchanged code passes despite older troubles", () => {
     const deploy = await Deploy.of(code("z.int()"), code("z.int()"))
     deploy.write("v0", code("z.number()"))
     const ancient = await deploy.load("v0")
-    await deploy.play(function* (old) {
+    await deploy.playReleases(function* (old) {
       yield* ancient.start("unreadable", { cents: 1.5 })
       for (const cents of [100, 900]) yield* old.start(`o-${cents}`, { cents })
       yield* old.signal("o-100", "Go")
@@ -321,14 +321,14 @@ describe("with `--db`, unchanged code passes despite older troubles", () => {
     const deploy = await Deploy.of(code("z.int()", ""), code("z.int()", ""))
     deploy.write("v0", code("z.number()", ".undo(undo)"))
     const ancient = await deploy.load("v0")
-    await deploy.play(function* (old) {
+    await deploy.playReleases(function* (old) {
       yield* ancient.start("o-1", undefined)
       yield* ancient.workUntilIdle()
       yield* ancient.signal("o-1", "Rate", 4.5)
       yield* old.workUntilIdle()
     }, "sqlite")
     expect((await deploy.check("--db", deploy.database)).code).toBe(0)
-    const status = await deploy.play(function* (_, now) {
+    const status = await deploy.playReleases(function* (_, now) {
       yield* now.signal("o-1", "Go")
       yield* now.signal("o-1", "Rate", 4)
       yield* now.workUntilIdle()

@@ -102,7 +102,7 @@ export const prepareSchemas = (change: SchemaCase): Promise<Deploy> =>
 export const deploySchemas = async (change: SchemaCase): Promise<Outcome> => {
   const deploy = await prepareSchemas(change)
   const { world } = deploy
-  const harms = await deploy.play(function* (old, now) {
+  const harms = await deploy.playReleases(function* (old, now) {
     const values: ReadonlyArray<unknown> = old.module.values()
     world.values = values
     for (const [n, value] of values.entries()) {
