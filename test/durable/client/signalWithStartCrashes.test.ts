@@ -6,8 +6,8 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { keepUp, passing } from "../../support/processes.ts"
+import { playWith } from "../../support/business.ts"
+import { keepUp } from "../../support/processes.ts"
 
 class Till extends Workflow.define("Till")
   .signal("Pay")
@@ -16,26 +16,25 @@ class Till extends Workflow.define("Till")
   .exit("Closed")
   .start("Open") {}
 
-const play = Effect.fnUntraced(function* (sent: "before the crash" | "after the timeout", ending: "timeout" | "timer") {
-  const keys: Array<string> = []
-  const waiting = Till.wait("Open", {
-    Look: ({ stay }) => Effect.as(Effect.sleep(50), stay()),
-    *Pay({ run, to }) {
-      keys.push(run.idempotencyKey)
-      yield* Effect.sleep(50)
-      return to.Closed()
-    }
-  })
-  const till =
-    ending === "timeout"
-      ? Till.implement({ Open: waiting.timeout("1 minute").catch(({ to }) => to.Closed()) })
-      : Till.implement({ Open: waiting.after("1 minute", ({ to }) => to.Closed()) })
-  const memory = new MemoryDatabase()
-  let processes = 0
-  const late = Effect.suspend(() => Effect.sleep(processes++ * 600_000))
-  const kill = yield* keepUp(memory, Layer.unwrap(Effect.as(late, Durable.layer(till))))
-  const pay = Durable.signal(Till, "t", { signal: "Pay", payload: undefined, start: { input: undefined } })
-  return yield* Effect.gen(function* () {
+const payAroundCrash = (sent: "before the crash" | "after the timeout", ending: "timeout" | "timer") =>
+  playWith(Durable.client(Till))(function* ({ memory }) {
+    const keys: Array<string> = []
+    const waiting = Till.wait("Open", {
+      Look: ({ stay }) => Effect.as(Effect.sleep(50), stay()),
+      *Pay({ run, to }) {
+        keys.push(run.idempotencyKey)
+        yield* Effect.sleep(50)
+        return to.Closed()
+      }
+    })
+    const till =
+      ending === "timeout"
+        ? Till.implement({ Open: waiting.timeout("1 minute").catch(({ to }) => to.Closed()) })
+        : Till.implement({ Open: waiting.after("1 minute", ({ to }) => to.Closed()) })
+    let processes = 0
+    const late = Effect.suspend(() => Effect.sleep(processes++ * 600_000))
+    const kill = yield* keepUp(memory, Layer.unwrap(Effect.as(late, Durable.layer(till))))
+    const pay = Durable.signal(Till, "t", { signal: "Pay", payload: undefined, start: { input: undefined } })
     yield* Durable.start(Till, undefined, { id: "t" })
     yield* Effect.sleep("30 seconds")
     yield* sent === "before the crash" ? pay : Till.signal("t", "Look")
@@ -45,8 +44,7 @@ const play = Effect.fnUntraced(function* (sent: "before the crash" | "after the 
     yield* Effect.sleep("1 hour")
     const { leftOver = [] } = yield* Durable.get(Till, "t")
     return { keys: new Set(keys).size, runs: (yield* Durable.list(Till)).length, leftOver: leftOver.length }
-  }).pipe(Effect.provide(Layer.provide(Durable.client(Till), Layer.succeed(Durable.Journal, make(memory)))))
-}, passing)
+  })
 
 // The signal has the `start` option, so passing it to a new run would give its handler a second key.
 it.effect.each([
@@ -57,5 +55,5 @@ it.effect.each([
 ] as const)(
   "a worker crash does not give a signal's handler a second idempotency key (time of the signal and kind of deadline: %s, %s)",
   ([sent, ending, expected]) =>
-    Effect.map(play(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
+    Effect.map(payAroundCrash(sent, ending), (result) => expect(result).toEqual({ keys: 1, ...expected }))
 )

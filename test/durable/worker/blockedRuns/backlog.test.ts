@@ -1,6 +1,6 @@
 /** What happens when many runs are blocked: observers learn of each, and retrying them respects the rate limit of their tag. */
 import { describe, expect, it } from "@effect/vitest"
-import { Array, Clock, Effect, Layer, Logger, Metric, Schema, type Scope } from "effect"
+import { Array, Clock, Effect, Layer, Metric, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
 import { Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
@@ -8,14 +8,14 @@ import * as Durable from "sluice/durable"
 import * as Metrics from "sluice/metrics"
 import * as Observer from "sluice/observer"
 import type { RunEvent } from "sluice/types"
-import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passing } from "../../../support/processes.ts"
+import { type MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { playWith, type Scenario } from "../../../support/business.ts"
 import { peakOf } from "../../../support/rates.ts"
 
 const block = { onFailure: "block" } as const
 
-const play = (name: string, scenario: (memory: MemoryDatabase) => Effect.fn.Return<void, unknown, Scope.Scope>) =>
-  it.live(name, () => passing(Effect.gen(() => scenario(new MemoryDatabase()))).pipe(Effect.provide(Logger.layer([]))))
+const itForDays = (name: string, scenario: Scenario<void, never>) =>
+  it.live(name, () => playWith(Layer.empty, "60 days")(scenario))
 
 const inProcess = <A, E>(memory: MemoryDatabase, layer: Layer.Layer<A, E, Durable.Journal>) =>
   Layer.fresh(Layer.provide(layer, Layer.succeed(Durable.Journal, make(memory))))
@@ -52,26 +52,26 @@ describe("retrying blocked runs", () => {
   })
 
   for (const concurrency of [1, 50])
-    play(
+    itForDays(
       `retrying 50 blocked runs, ${concurrency} at a time, exceeds their tag's rate limit by at most one run`,
-      function* (memory) {
+      function* ({ memory }) {
         const times = yield* retryAll(memory, { rate }, Array.replicate("north", 50), { concurrency })
         expect(peakOf(times, 3_600_000)).toBeLessThanOrEqual(11)
         expect(Math.max(...times)).toBeLessThan(4.1 * 3_600_000)
       }
     )
 
-  play(
+  itForDays(
     "the only blocked run of a tag value continues immediately, even if its own start used up the rate limit",
-    function* (memory) {
+    function* ({ memory }) {
       const times = yield* retryAll(memory, { rate: { ...rate, limit: 1 } }, ["north", "south"], { outage: 60_000 })
       expect(times).toEqual([0, 0])
     }
   )
 
-  play(
+  itForDays(
     "runs that are retried directly at an exit end immediately, even though their tag's rate limit is used up",
-    function* (memory) {
+    function* ({ memory }) {
       class Payment extends Workflow.define("Payment")
         .tag("bank", Schema.String, { rate: { ...rate, limit: 3 } })
         .failure(Schema.String)
@@ -89,12 +89,15 @@ describe("retrying blocked runs", () => {
     }
   )
 
-  play("a retried run keeps its slot under its tag's `concurrency`, so no queued run overtakes it", function* (memory) {
-    const limits = { concurrency: 2, rate: { ...rate, limit: 2 } }
-    const times = yield* retryAll(memory, limits, Array.replicate("north", 3), { outage: 60_000 })
-    expect(times.slice(0, 2)).toEqual([0, 0])
-    expect(times[2]).toBeGreaterThan(0)
-  })
+  itForDays(
+    "a retried run keeps its slot under its tag's `concurrency`, so no queued run overtakes it",
+    function* ({ memory }) {
+      const limits = { concurrency: 2, rate: { ...rate, limit: 2 } }
+      const times = yield* retryAll(memory, limits, Array.replicate("north", 3), { outage: 60_000 })
+      expect(times.slice(0, 2)).toEqual([0, 0])
+      expect(times[2]).toBeGreaterThan(0)
+    }
+  )
 })
 
 class Bill extends Workflow.define("Bill")
@@ -106,31 +109,34 @@ class Bill extends Workflow.define("Bill")
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.fail("declined"), 1000), to.Paid()))
 const declined = Bill.implement({ Pay }, block)
 
-play("retrying a parent that waits for a blocked child fails with an error that names the child", function* (memory) {
-  class Order extends Workflow.define("Order")
-    .failure(Schema.Unknown)
-    .state("Settle", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Settle") {}
-  const order = Order.implement({ Settle: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
-  yield* Effect.gen(function* () {
-    yield* Durable.start(Order, undefined, { id: "o" })
-    yield* Effect.sleep(5000)
-    const [child] = yield* Durable.list(Bill)
-    expect((yield* Effect.flip(Durable.retry(Order, "o"))).message).toBe(
-      `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is failed, blocked or cancelled. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
-    )
-  }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
-})
+itForDays(
+  "retrying a parent that waits for a blocked child fails with an error that names the child",
+  function* ({ memory }) {
+    class Order extends Workflow.define("Order")
+      .failure(Schema.Unknown)
+      .state("Settle", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Settle") {}
+    const order = Order.implement({ Settle: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+    yield* Effect.gen(function* () {
+      yield* Durable.start(Order, undefined, { id: "o" })
+      yield* Effect.sleep(5000)
+      const [child] = yield* Durable.list(Bill)
+      expect((yield* Effect.flip(Durable.retry(Order, "o"))).message).toBe(
+        `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is failed, blocked or cancelled. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
+      )
+    }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
+  }
+)
 
 describe("the `RunParked` event of a blocked run", () => {
   const observed = <A, E>(events: Array<RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>
     Layer.provide(layer, [Observer.layer((event) => void events.push(event)), Metrics.layer])
   const parks = (events: ReadonlyArray<RunEvent>) => events.filter((event) => event._tag === "RunParked")
 
-  play(
+  itForDays(
     "the event carries the reason for the block, and is emitted after the journal has stored the status",
-    function* (memory) {
+    function* ({ memory }) {
       const journal = make(memory)
       const slow = {
         ...journal,
@@ -148,23 +154,26 @@ describe("the `RunParked` event of a blocked run", () => {
     }
   )
 
-  play("the event has no `blocked` field if the run is cancelled before the block is written", function* (memory) {
-    const journal = make(memory)
-    const cancel = Effect.orDie(Effect.provide(Durable.cancel(Bill, "b"), inProcess(memory, Durable.client(Bill))))
-    const commit: typeof journal.commit = (change) =>
-      Effect.andThen(change.standing?.status === "blocked" ? cancel : Effect.void, journal.commit(change))
-    const events: Array<RunEvent> = []
-    const bills = Layer.provide(
-      observed(events, Durable.layer(declined)),
-      Layer.succeed(Durable.Journal, { ...journal, commit })
-    )
-    const started = Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.delay(Durable.get(Bill, "b"), 5000))
-    expect((yield* Effect.provide(started, bills)).status).toBe("cancelled")
-    expect(parks(events)).toHaveLength(1)
-    expect(parks(events)[0]).not.toHaveProperty("blocked")
-  })
+  itForDays(
+    "the event has no `blocked` field if the run is cancelled before the block is written",
+    function* ({ memory }) {
+      const journal = make(memory)
+      const cancel = Effect.orDie(Effect.provide(Durable.cancel(Bill, "b"), inProcess(memory, Durable.client(Bill))))
+      const commit: typeof journal.commit = (change) =>
+        Effect.andThen(change.standing?.status === "blocked" ? cancel : Effect.void, journal.commit(change))
+      const events: Array<RunEvent> = []
+      const bills = Layer.provide(
+        observed(events, Durable.layer(declined)),
+        Layer.succeed(Durable.Journal, { ...journal, commit })
+      )
+      const started = Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.delay(Durable.get(Bill, "b"), 5000))
+      expect((yield* Effect.provide(started, bills)).status).toBe("cancelled")
+      expect(parks(events)).toHaveLength(1)
+      expect(parks(events)[0]).not.toHaveProperty("blocked")
+    }
+  )
 
-  play("a diagram built from the events shows the run as blocked until it is retried", function* (memory) {
+  itForDays("a diagram built from the events shows the run as blocked until it is retried", function* ({ memory }) {
     const events: Array<RunEvent> = []
     yield* Effect.gen(function* () {
       yield* Effect.andThen(Durable.start(Bill, 1, { id: "b" }), Effect.sleep(5000))
@@ -174,7 +183,7 @@ describe("the `RunParked` event of a blocked run", () => {
     }).pipe(Effect.provide(inProcess(memory, observed(events, Durable.layer(declined)))))
   })
 
-  play("the event is emitted when a run is blocked because a deploy changed its timers", function* (memory) {
+  itForDays("the event is emitted when a run is blocked because a deploy changed its timers", function* ({ memory }) {
     class Invoice extends Workflow.define("Invoice")
       .signal("Payment")
       .state("Open", Schema.Void, ["Closed"])
@@ -198,9 +207,9 @@ describe("the `RunParked` event of a blocked run", () => {
     ])
   })
 
-  play(
+  itForDays(
     "a run blocked by a changed payload schema emits the event once, and is no longer counted as active",
-    function* (memory) {
+    function* ({ memory }) {
       class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
       yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
       const events: Array<RunEvent> = []

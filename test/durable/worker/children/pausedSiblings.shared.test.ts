@@ -1,11 +1,10 @@
 /** While a parent undoes its children one at a time, the others must not start new steps. */
 import { describe, expect, it } from "@effect/vitest"
-import { Context, Effect, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
+import { Context, Effect, Layer, Schema, Semaphore } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
-import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { passing } from "../../../support/processes.ts"
+import { playWith } from "../../../support/business.ts"
 import { local, shareOf } from "../../../support/shares.ts"
 import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
 
@@ -40,12 +39,7 @@ const hosts = {
     })
 }
 
-const play = (scenario: () => Effect.fn.Return<void, unknown, Batch | Order | Durable.Journal | Scope.Scope>) => {
-  const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-  const clients = Layer.provideMerge(Layer.merge(Durable.client(Batch), Durable.client(Order)), journal)
-  const inTime = Effect.timeout(Effect.scoped(Effect.gen(scenario)), "1 hour")
-  return passing(Effect.provide(inTime, [clients, Logger.layer([])]))
-}
+const playInShop = playWith(Layer.merge(Durable.client(Batch), Durable.client(Order)), "1 hour")
 
 const endOfBatch = Effect.andThen(
   Effect.exit(Durable.wait(Batch, "batch", { unlessBlocked: true })),
@@ -69,7 +63,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   ])(
     "a parent stops and compensates children that it no longer needs (reason: $when)",
     ({ All, cancels, end, extra, timeout }) =>
-      play(function* () {
+      playInShop(function* () {
         const shop = new Shop()
         shop.rejectsConcurrentRefunds = All !== retryEach
         yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
@@ -83,7 +77,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
 
   // The children are waiting for a signal.
   it.live("cancelling a parent compensates its children one at a time, from the last started to the first", () =>
-    play(function* () {
+    playInShop(function* () {
       const shop = new Shop()
       shop.refundTime = "10 minutes"
       yield* Durable.start(Batch, rows, { id: "batch" })
@@ -119,7 +113,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   ])(
     "cancelling a parent compensates its grandchild runs from the last started to the first (grandchildren's activity: $when)",
     ({ seconds, shipped }) =>
-      play(function* () {
+      playInShop(function* () {
         const shop = new Shop()
         yield* Durable.start(Batch, rows, { id: "batch" })
         yield* host(withAgents(shop))
@@ -130,7 +124,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
 
   // A rollback pauses the runs that it is about to undo. None of them may stay paused.
   it.live("every grandchild ends up cancelled even if the parent's rollback exceeds `compensationTimeout`", () =>
-    play(function* () {
+    playInShop(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
       yield* host(withAgents(shop))
@@ -144,7 +138,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
 
   // The operator calls `Durable.undoAgain` on the parent, which compensates the remaining children.
   it.live("an operator can resume a parent's timed-out rollback to compensate the remaining children", () =>
-    play(function* () {
+    playInShop(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
       yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
@@ -163,7 +157,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   ])(
     "a parent leaves no child paused when it fails to compensate one of them (parent's final status: $end)",
     ({ batch, end }) =>
-      play(function* () {
+      playInShop(function* () {
         const shop = new Shop()
         shop.unrefundable.add("d")
         yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
@@ -175,7 +169,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   )
 
   it.live("a parent with rollback turned off lets its other children continue when one child fails", () =>
-    play(function* () {
+    playInShop(function* () {
       const shop = new Shop()
       yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
       yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
@@ -227,7 +221,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   ] as const)(
     "cancelling a parent does not deadlock children that share a lock (lock needed by: %s)",
     ([, refundNeedsLock]) =>
-      play(function* () {
+      playInShop(function* () {
         const { refunded, workers } = withLock(refundNeedsLock)
         yield* Durable.start(Batch, rows, { id: "batch" })
         yield* host(workers)
@@ -262,7 +256,7 @@ local.describe("children that share a limited resource", () => {
   ])(
     "cancelling a parent does not hang while its children compete for a resource (resource: $what)",
     ({ concurrency, guard, sharesTag }) =>
-      play(function* () {
+      playInShop(function* () {
         const [kept, shipped] = [new Set<string>(), new Set<string>()]
         const useBank = (change: () => unknown) => guard(Effect.andThen(Effect.sleep(1000), Effect.sync(change)))
         const job = Job.implement({

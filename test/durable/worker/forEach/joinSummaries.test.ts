@@ -1,12 +1,13 @@
 /** The summary of its branches that a durable run stores for operators. */
 import { describe, expect, it } from "@effect/vitest"
-import { Array, DateTime, Effect, Layer, Logger, Redacted, Schedule, Schema, type Scope } from "effect"
+import { Array, DateTime, Effect, Layer, Redacted, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { DurableOptions } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { lastJoinEntryName } from "../../../../src/durable/journal/storedNames.ts"
-import { keepUp, passing } from "../../../support/processes.ts"
+import { playWith, type Scenario } from "../../../support/business.ts"
+import { keepUp } from "../../../support/processes.ts"
 
 class Trip extends Workflow.define("Trip")
   .failure(Schema.Unknown)
@@ -23,8 +24,11 @@ const takes = (millis: number) => Effect.sleep(millis)
 const failAfter = (millis: number, error: unknown) => Effect.andThen(takes(millis), Effect.fail(error))
 
 class World {
-  readonly memory = new MemoryDatabase()
-  readonly journal = make(this.memory)
+  readonly memory: MemoryDatabase
+
+  constructor(memory: MemoryDatabase) {
+    this.memory = memory
+  }
 
   worker(trip: AnyTrip, options: Pick<DurableOptions, "keep"> = {}) {
     const journal = Layer.succeed(Durable.Journal, make(this.memory))
@@ -37,16 +41,15 @@ class World {
   }
 }
 
-const play = (name: string, scenario: (world: World) => Effect.fn.Return<void, unknown, Trip | Scope.Scope>) =>
-  it.live(name, () => {
-    const world = new World()
-    const client = Layer.provide(Durable.client(Trip), Layer.succeed(Durable.Journal, world.journal))
-    const started = Effect.andThen(
-      Durable.start(Trip, 0, { id: "t" }),
-      Effect.gen(() => scenario(world))
-    )
-    return passing(Effect.provide(Effect.scoped(started), [client, Logger.layer([])]))
-  })
+const playWithTrips = playWith(Durable.client(Trip), "60 days")
+
+const itOnTrip = (name: string, scenario: Scenario<void, Trip, World>) =>
+  it.live(name, () =>
+    playWithTrips(function* ({ memory }) {
+      yield* Durable.start(Trip, 0, { id: "t" })
+      yield* scenario(new World(memory))
+    })
+  )
 
 const lastJoin = Effect.map(Durable.get(Trip, "t"), ({ lastJoin }) => lastJoin!)
 
@@ -58,7 +61,7 @@ const lines = Effect.map(lastJoin, ({ branches }) =>
 )
 
 describe("the summary of a join's branches in `lastJoin`", () => {
-  play("the summary has the outcome, start time, duration, attempts and error of each branch", function* (world) {
+  itOnTrip("the summary has the outcome, start time, duration, attempts and error of each branch", function* (world) {
     const Book = Trip.split("Book", {
       flight: () => takes(100),
       hotel: () => failAfter(50, new RangeError("no rooms")),
@@ -84,7 +87,7 @@ describe("the summary of a join's branches in `lastJoin`", () => {
     ["failed", {}],
     ["blocked", { onFailure: "block" }]
   ] as const)
-    play(`the summary of a ${status} run shows the state's last attempt, including a defect`, function* (world) {
+    itOnTrip(`the summary of a ${status} run shows the state's last attempt, including a defect`, function* (world) {
       const Book = Trip.split("Book", {
         hotel: ({ attempt }) => (attempt === 1 ? failAfter(10, "busy") : Effect.delay(Effect.die("bug"), 30)),
         car: () => takes(9000)
@@ -96,7 +99,7 @@ describe("the summary of a join's branches in `lastJoin`", () => {
       expect(yield* lines).toEqual(["hotel failed 30 x1 bug", "car interrupted 30 x1"])
     })
 
-  play("if a guard races two copies of a `split`, the summary shows the copy that won", function* (world) {
+  itOnTrip("if a guard races two copies of a `split`, the summary shows the copy that won", function* (world) {
     const Book = Trip.split("Book", { flight: () => takes(100) })
       .join(Join.all, done)
       .guard((work) => Effect.race(work, Effect.delay(work, 50)))
@@ -104,25 +107,28 @@ describe("the summary of a join's branches in `lastJoin`", () => {
     expect(yield* lines).toEqual(["flight succeeded 100 x1"])
   })
 
-  play("a summary of 1,000 items counts them all, but lists only five per outcome and stays small", function* (world) {
-    const Book = Trip.forEach(
-      "Book",
-      () => Array.range(0, 999),
-      ({ item }) => (item % 10 === 0 ? failAfter(1, "x".repeat(10_000)) : takes(item)),
-      { name: ({ item }) => `${item}`.padEnd(500, "n") }
-    ).join(Join.allSettled({ within: 900.5 }), done)
-    yield* world.work(Trip.implement({ Book }))
-    const { branches, counts } = yield* lastJoin
-    expect(counts).toEqual({ succeeded: 810, failed: 100, interrupted: 90, running: 0 })
-    const itemsThat = (outcome: string) =>
-      branches.flatMap((branch) => (branch.outcome === outcome ? Number.parseInt(`${branch.name}`, 10) : []))
-    expect(itemsThat("succeeded")).toEqual([895, 896, 897, 898, 899])
-    expect(itemsThat("failed")).toEqual([0, 10, 20, 30, 40])
-    expect(itemsThat("interrupted")).toHaveLength(5)
-    expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]!.length).toBeLessThan(2500)
-  })
+  itOnTrip(
+    "a summary of 1,000 items counts them all, but lists only five per outcome and stays small",
+    function* (world) {
+      const Book = Trip.forEach(
+        "Book",
+        () => Array.range(0, 999),
+        ({ item }) => (item % 10 === 0 ? failAfter(1, "x".repeat(10_000)) : takes(item)),
+        { name: ({ item }) => `${item}`.padEnd(500, "n") }
+      ).join(Join.allSettled({ within: 900.5 }), done)
+      yield* world.work(Trip.implement({ Book }))
+      const { branches, counts } = yield* lastJoin
+      expect(counts).toEqual({ succeeded: 810, failed: 100, interrupted: 90, running: 0 })
+      const itemsThat = (outcome: string) =>
+        branches.flatMap((branch) => (branch.outcome === outcome ? Number.parseInt(`${branch.name}`, 10) : []))
+      expect(itemsThat("succeeded")).toEqual([895, 896, 897, 898, 899])
+      expect(itemsThat("failed")).toEqual([0, 10, 20, 30, 40])
+      expect(itemsThat("interrupted")).toHaveLength(5)
+      expect((yield* make(world.memory).find("Trip", "t"))!.cells[lastJoinEntryName]!.length).toBeLessThan(2500)
+    }
+  )
 
-  play(
+  itOnTrip(
     "the summary contains no secrets, even if an error or name is truncated in the middle of a secret",
     function* (world) {
       const url = `https://ada:hunter2${"x".repeat(200)}@bank.example/pay`
@@ -142,14 +148,14 @@ describe("the summary of a join's branches in `lastJoin`", () => {
         }
       ).join(Join.allSettled, done)
       yield* world.work(Trip.implement({ Book }))
-      expect((yield* world.journal.find("Trip", "t"))!.cells[lastJoinEntryName]).not.toContain("hunter")
+      expect((yield* make(world.memory).find("Trip", "t"))!.cells[lastJoinEntryName]).not.toContain("hunter")
       expect((yield* lines)[1]).toBe(
         "1 https://<redacted>@bank.example/pay failed 0 x1 POST https://bank.example/pay?<redacted> failed"
       )
     }
   )
 
-  play("the summary is stored together with the transition, without an extra journal write", function* (world) {
+  itOnTrip("the summary is stored together with the transition, without an extra journal write", function* (world) {
     const changes: Array<unknown> = []
     const journal = make(world.memory)
     const commit: typeof journal.commit = (change) => {
@@ -170,7 +176,7 @@ describe("the summary of a join's branches across restarts", () => {
       .join(Join.all, done)
   })
 
-  play("the summary keeps the timings of branches that ended before the run parked", function* (world) {
+  itOnTrip("the summary keeps the timings of branches that ended before the run parked", function* (world) {
     yield* world.work(voting)
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote running ? x1"])
     yield* Durable.signal(Trip, "t", { signal: "Vote", payload: "yes" })
@@ -178,13 +184,13 @@ describe("the summary of a join's branches across restarts", () => {
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote succeeded 60000 x1"])
   })
 
-  play("the summary shows a waiting branch as interrupted once the run is cancelled", function* (world) {
+  itOnTrip("the summary shows a waiting branch as interrupted once the run is cancelled", function* (world) {
     yield* world.work(voting)
     yield* Effect.andThen(Durable.cancel(Trip, "t"), world.work(voting))
     expect(yield* lines).toEqual(["flight succeeded 100 x1", "vote interrupted ? x1"])
   })
 
-  play("the summary counts a branch's attempts correctly across shutdowns", function* (world) {
+  itOnTrip("the summary counts a branch's attempts correctly across shutdowns", function* (world) {
     const attempts: Array<number> = []
     const trip = Trip.implement({
       Book: Trip.split("Book", { hotel: ({ attempt }) => Effect.fail(`attempt ${attempts.push(attempt)}`) })
@@ -198,7 +204,7 @@ describe("the summary of a join's branches across restarts", () => {
     expect(yield* lines).toEqual(["hotel failed 75000 x4 attempt 4"])
   })
 
-  play(
+  itOnTrip(
     "the summary is available while the run is idle in its process, before the join has finished",
     function* (world) {
       const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => Effect.fail("busy") })
@@ -210,16 +216,19 @@ describe("the summary of a join's branches across restarts", () => {
     }
   )
 
-  play("the summary has no duration for a branch that was completed by a process that then crashed", function* (world) {
-    const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => takes(3000) })
-      .journal({ flight: Schema.Void })
-      .join(Join.all, done)
-    const kill = yield* keepUp(world.memory, Durable.layer(Trip.implement({ Book })))
-    yield* Effect.andThen(Effect.delay(Effect.sync(kill), 1000), Durable.wait(Trip, "t"))
-    expect(yield* lines).toEqual(["flight succeeded ? x1", "hotel succeeded 3000 x1"])
-  })
+  itOnTrip(
+    "the summary has no duration for a branch that was completed by a process that then crashed",
+    function* (world) {
+      const Book = Trip.split("Book", { flight: () => takes(100), hotel: () => takes(3000) })
+        .journal({ flight: Schema.Void })
+        .join(Join.all, done)
+      const kill = yield* keepUp(world.memory, Durable.layer(Trip.implement({ Book })))
+      yield* Effect.andThen(Effect.delay(Effect.sync(kill), 1000), Durable.wait(Trip, "t"))
+      expect(yield* lines).toEqual(["flight succeeded ? x1", "hotel succeeded 3000 x1"])
+    }
+  )
 
-  play("the summary is updated when an operator retries the step", function* (world) {
+  itOnTrip("the summary is updated when an operator retries the step", function* (world) {
     let isDown = true
     const Book = Trip.split("Book", {
       flight: () => takes(100),
@@ -247,7 +256,7 @@ describe("`history` with `joins`", () => {
   const itemsOf = (id: string, options: Parameters<typeof Durable.history>[2]) =>
     Effect.map(Durable.history(Trip, id, options), (visits) => visits.map(({ join }) => join?.counts.succeeded))
 
-  play("`history` returns each step's own summary, but only if `joins` is set", function* (world) {
+  itOnTrip("`history` returns each step's own summary, but only if `joins` is set", function* (world) {
     yield* world.work(looping)
     expect(yield* itemsOf("t", { joins: true })).toEqual([1, 2, 3, 4, undefined])
     expect(yield* itemsOf("t", { joins: true, from: 1, limit: 2 })).toEqual([2, 3])
@@ -255,7 +264,7 @@ describe("`history` with `joins`", () => {
     expect(yield* itemsOf("t", { limit: 2 })).toEqual([undefined, undefined])
   })
 
-  play("a fork does not inherit the summaries of the original run", function* (world) {
+  itOnTrip("a fork does not inherit the summaries of the original run", function* (world) {
     yield* world.work(looping)
     const id = yield* Durable.fork(Trip, "t", { from: 2 })
     expect(yield* Durable.get(Trip, id)).not.toHaveProperty("lastJoin")

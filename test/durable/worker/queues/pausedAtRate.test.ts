@@ -1,11 +1,10 @@
 /** Pausing a run that waits for `Guard.sharedRate`: it stops calling the service, unless parking it would break it. */
 import { describe, expect, it } from "@effect/vitest"
-import { Array, DateTime, Deferred, Effect, Layer, Logger, Random, Schema } from "effect"
+import { Array, DateTime, Deferred, Effect, Layer, Random, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
-import { passing } from "../../../support/processes.ts"
+import { playWith, type Scenario } from "../../../support/business.ts"
 
 class Document extends Workflow.define("Document")
   .failure(Schema.Unknown)
@@ -39,18 +38,10 @@ const reading = (millis = 100) => {
   return { call, calls, pages, task }
 }
 
-const play = <E>(
+const playWithWorker = <E>(
   workflow: Workflow.Workflow<typeof Document, E, Cover>,
-  scenario: () => Effect.fn.Return<void, unknown, Document>
-) =>
-  Effect.gen(scenario).pipe(
-    Effect.provide(
-      Durable.layer(workflow).pipe(Layer.provide(Durable.layer(cover)), Layer.provide(MemoryJournal.layer))
-    ),
-    Effect.provide(Logger.layer([])),
-    passing,
-    Random.withSeed(1)
-  )
+  scenario: Scenario<void, Document>
+) => playWith(Layer.provide(Durable.layer(workflow), Durable.layer(cover)))(scenario).pipe(Random.withSeed(1))
 
 const get = (id: string) => Effect.map(Durable.get(Document, id), ({ state, status }) => `${status} in ${state}`)
 
@@ -73,7 +64,7 @@ describe("pausing a rate-limited run", () => {
       `a paused run does not execute its rate-limited task until the run is resumed (run's start time: ${when})`,
       () => {
         const { calls, task } = reading()
-        return play(Document.implement({ Read: task.guard(everySecond), File }), function* () {
+        return playWithWorker(Document.implement({ Read: task.guard(everySecond), File }), function* () {
           const ids = yield* Effect.forEach(Array.range(1, 10), (n) => Durable.start(Document, n, { at }))
           yield* Effect.sleep(2900)
           const waiting = ids.slice(3)
@@ -97,7 +88,7 @@ describe("pausing a rate-limited run", () => {
           .policy((page) => page.timeout("30 seconds").guard(everySecond))
           .journal(Schema.Int)
           .join(Join.all, toFile)
-        return play(Document.implement({ Read, File }), function* () {
+        return playWithWorker(Document.implement({ Read, File }), function* () {
           expect(yield* pauseSoon(20)).toBe("paused in Read")
           expect(calls).toEqual([1, 2, 3])
           yield* resume
@@ -112,7 +103,7 @@ describe("pausing a rate-limited run", () => {
       .guard(everySecond)
       .retry({ times: 5 })
       .catch(toFile)
-    return play(Document.implement({ Read, File }), function* () {
+    return playWithWorker(Document.implement({ Read, File }), function* () {
       expect([yield* pauseSoon(1), attempts]).toEqual(["paused in Read", [1, 2, 3]])
       yield* resume
       expect(attempts).toEqual([1, 2, 3, 4, 5, 6])
@@ -148,7 +139,7 @@ describe("pause requests during rate-limit waits", () => {
       `a run finishes a rate-limited \`forEach\` before pausing if the \`forEach\` could not be resumed midway (obstacle: ${what})`,
       () => {
         const parts = reading()
-        return play(Document.implement({ Read: handlerOf(parts), File }), function* () {
+        return playWithWorker(Document.implement({ Read: handlerOf(parts), File }), function* () {
           expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
         })
       }
@@ -168,7 +159,7 @@ describe("pause requests during rate-limit waits", () => {
         .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
         .journal({ a: Schema.Int, b: Schema.Int })
         .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
+      return playWithWorker(Document.implement({ Read, File }), function* () {
         expect([yield* pauseSoon(1), calls]).toEqual(["paused in File", [1, 2]])
       })
     }
@@ -188,7 +179,7 @@ describe("pause requests during rate-limit waits", () => {
         .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
         .journal({ a: Schema.Int, b: Schema.Int, index: Schema.Void })
         .join(Join.all, toFile)
-      return play(Document.implement({ Read, File }), function* () {
+      return playWithWorker(Document.implement({ Read, File }), function* () {
         expect(yield* pauseSoon(1)).toBe("paused in File")
       })
     }
