@@ -31,7 +31,7 @@ const { localStorage } = globalThis as unknown as { readonly localStorage: Memor
 
 /** Submits a closed form, one that loads immediately, and one that never finishes loading. */
 const submitAll = (isDurable: boolean): Promise<ReadonlyArray<string>> => {
-  const play = (opens: boolean, load: () => Promise<unknown>, name: string) => {
+  const submitForm = (opens: boolean, load: () => Promise<unknown>, name: string) => {
     const form = formWith(load)
     const stored = Layer.provide(
       Durable.layer(form, { shutdownTimeout: 0 }),
@@ -40,7 +40,9 @@ const submitAll = (isDurable: boolean): Promise<ReadonlyArray<string>> => {
     return Effect.provide(submit(opens), isDurable ? stored : Workflow.layer(form))
   }
   const [ready, never] = [async () => {}, () => new Promise(() => {})]
-  return Effect.runPromise(Effect.all([play(false, ready, "a"), play(true, ready, "b"), play(true, never, "c")]))
+  return Effect.runPromise(
+    Effect.all([submitForm(false, ready, "a"), submitForm(true, ready, "b"), submitForm(true, never, "c")])
+  )
 }
 
 Object.assign(globalThis, { submitAll })

@@ -18,12 +18,12 @@ const concurrently = { concurrency: "unbounded" } as const
 const flood = (count: number, options: SharedRateOptions = { limits: { calls } }) =>
   Effect.replicateEffect(Guard.sharedRate("model", () => options)(Clock.currentTimeMillis), count, concurrently)
 
-const play = <A>(name: string, scenario: () => Effect.fn.Return<A, unknown>) =>
+const itSeeded = <A>(name: string, scenario: () => Effect.fn.Return<A, unknown>) =>
   it.live(name, () => passing(Effect.gen(scenario)).pipe(Random.withSeed(1), Effect.provide(Logger.layer([]))))
 
 describe("Guard.sharedRate", () => {
   for (const limit of [1, 7, 40])
-    play(
+    itSeeded(
       `without a journal, calls never exceed a limit of ${limit} per second, and reach at least 95% of that rate`,
       function* () {
         const times = yield* flood(5 * limit, { limits: { calls: { ...calls, limit } } })
@@ -32,11 +32,11 @@ describe("Guard.sharedRate", () => {
       }
     )
 
-  play("when both calls and tokens are limited, the tighter limit applies", function* () {
+  itSeeded("when both calls and tokens are limited, the tighter limit applies", function* () {
     expect(peakOf(yield* flood(30, { limits: { calls, tokens: { ...calls, limit: 1000, tokens: 100 } } }))).toBe(10)
   })
 
-  play("a call can consume a fraction of a token", function* () {
+  itSeeded("a call can consume a fraction of a token", function* () {
     expect(peakOf(yield* flood(30, { limits: { tokens: { ...calls, limit: 2, tokens: 0.25 } } }))).toBe(8)
   })
 
@@ -48,7 +48,7 @@ describe("Guard.sharedRate", () => {
     })
   )
 
-  play("a tenant with a low `perTenant` limit leaves the rest of the shared limit to other tenants", function* () {
+  itSeeded("a tenant with a low `perTenant` limit leaves the rest of the shared limit to other tenants", function* () {
     const withPlan = (limit: number) =>
       flood(4 * limit, { tenant: `${limit}`, limits: { calls, plan: { ...calls, limit, perTenant: true } } })
     const [small, large] = yield* Effect.all([withPlan(2), withPlan(50)], concurrently)
@@ -56,13 +56,13 @@ describe("Guard.sharedRate", () => {
     expect(Math.max(...small, ...large)).toBeLessThan(5600)
   })
 
-  play("a new tenant's calls do not wait behind another tenant's backlog", function* () {
+  itSeeded("a new tenant's calls do not wait behind another tenant's backlog", function* () {
     yield* Effect.forkChild(flood(500))
     yield* Effect.sleep(1000)
     expect(Math.max(...(yield* flood(3, { tenant: "small", limits: { calls } })))).toBeLessThan(1400)
   })
 
-  play("capacity reserved by interrupted calls becomes available to later calls", function* () {
+  itSeeded("capacity reserved by interrupted calls becomes available to later calls", function* () {
     yield* Effect.timeoutOption(flood(500), 1000)
     expect(Math.max(...(yield* flood(1)))).toBeLessThan(1200)
   })
@@ -74,12 +74,15 @@ describe("Guard.sharedRate", () => {
     [{ tokens: -0.5 }, "`calls.tokens` must be a finite number of at least 0"],
     [{ tokens: 41 }, "a call takes 41 tokens of 'calls', whose limit is 40"]
   ] as const)
-    play(`an invalid limit fails only the call that specifies it, with an error that mentions ${words}`, function* () {
-      const others = yield* Effect.forkChild(flood(10), { startImmediately: true })
-      const cause = yield* Effect.flip(Effect.sandbox(flood(1, { limits: { calls: { ...calls, ...wrong } } })))
-      expect(Cause.pretty(cause)).toContain(words)
-      expect(yield* Fiber.join(others)).toHaveLength(10)
-    })
+    itSeeded(
+      `an invalid limit fails only the call that specifies it, with an error that mentions ${words}`,
+      function* () {
+        const others = yield* Effect.forkChild(flood(10), { startImmediately: true })
+        const cause = yield* Effect.flip(Effect.sandbox(flood(1, { limits: { calls: { ...calls, ...wrong } } })))
+        expect(Cause.pretty(cause)).toContain(words)
+        expect(yield* Fiber.join(others)).toHaveLength(10)
+      }
+    )
 })
 
 describe("Guard.sharedRate with a journal", () => {
@@ -97,14 +100,14 @@ describe("Guard.sharedRate with a journal", () => {
     )
 
   for (const latency of [1, 50])
-    play(`three processes share the limit fairly when the journal has ${latency} ms of latency`, function* () {
+    itSeeded(`three processes share the limit fairly when the journal has ${latency} ms of latency`, function* () {
       const times = yield* fromThree(Effect.sleep(latency))
       expect(peakOf(times.flat())).toBeLessThanOrEqual(latency === 1 ? 41 : 43)
       expect(Math.max(...times.flat())).toBeLessThan(6000 / 0.9)
       for (const own of times) expect(own.filter((at) => at < 3000).length).toBeGreaterThan(25)
     })
 
-  play("calls wait while the journal is down, and do not burst past the limit when it recovers", function* () {
+  itSeeded("calls wait while the journal is down, and do not burst past the limit when it recovers", function* () {
     const outage = Effect.flatMap(Clock.currentTimeMillis, (now) =>
       now > 1000 && now < 9000 ? Effect.fail(new JournalUnavailable({ reason: "down" })) : Effect.void
     )
@@ -113,7 +116,7 @@ describe("Guard.sharedRate with a journal", () => {
     expect(peakOf(times)).toBeLessThanOrEqual(41)
   })
 
-  play("the journal stores no tenant names, and expired counters are removed", function* () {
+  itSeeded("the journal stores no tenant names, and expired counters are removed", function* () {
     const journal = make(new MemoryDatabase())
     for (const tenant of ["north", "south"]) {
       yield* Effect.sleep(1000)

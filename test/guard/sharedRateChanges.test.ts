@@ -25,7 +25,7 @@ const flood = (count: number, optionsOf: () => SharedRateOptions) =>
 const countBetween = (times: ReadonlyArray<number>, from: number, to: number) =>
   times.filter((at) => at >= from && at < to).length
 
-const play = <A>(name: string, scenario: (warnings: Array<string>) => Effect.fn.Return<A, unknown>) =>
+const itSeeded = <A>(name: string, scenario: (warnings: Array<string>) => Effect.fn.Return<A, unknown>) =>
   it.live(name, () => {
     const warnings: Array<string> = []
     const logger = Logger.make(({ message }) => void warnings.push(String(message)))
@@ -43,7 +43,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
   const reject = (error: unknown, options: SharedRateOptions = { limits: { calls } }) =>
     Effect.flip(Guard.sharedRate("model", () => options)(Effect.fail(error)))
 
-  play(
+  itSeeded(
     "a `retryAfter` delay pauses waiting calls in every process, except for calls that another process had already reserved",
     function* () {
       const memory = new MemoryDatabase()
@@ -61,7 +61,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
     }
   )
 
-  play("on a `perTenant` limit, the delay pauses only the tenant whose call was rejected", function* () {
+  itSeeded("on a `perTenant` limit, the delay pauses only the tenant whose call was rejected", function* () {
     const of = (tenant: string) => ({ tenant, limits: { all: perSecond(40), plan: { ...calls, perTenant: true } } })
     yield* reject(5000, of("north"))
     const [north, south] = yield* Effect.all([flood(1, () => of("north")), flood(1, () => of("south"))], together)
@@ -77,7 +77,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
     [1e12, 3_600_000, 3_600_200],
     [Number.POSITIVE_INFINITY, 3_600_000, 3_600_200]
   ] as const)
-    play(
+    itSeeded(
       `after a call fails with ${error} as its requested delay, the next call starts after ${from} ms`,
       function* () {
         yield* reject(error)
@@ -85,7 +85,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
       }
     )
 
-  play("a later, shorter delay does not cut short a longer delay", function* () {
+  itSeeded("a later, shorter delay does not cut short a longer delay", function* () {
     const slowly = Guard.sharedRate("model", () => ({ limits: { calls } }))(Effect.delay(Effect.fail(1000), 500))
     yield* Effect.all([Effect.flip(slowly), reject(60_000)], together)
     expect((yield* flood(1, () => ({ limits: { calls } })))[0]).toBeGreaterThan(60_000)
@@ -96,7 +96,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
     "returns NaN": () => Number("Wed, 21 Oct 2026 07:28:00 GMT") * 1000,
     "returns no duration": () => "soon" as Duration.Input
   }))
-    play(
+    itSeeded(
       `a \`retryAfter\` function that ${mistake} logs a warning, and the call fails with its original error`,
       function* (warnings) {
         expect(yield* reject("429", { limits: { calls: { ...calls, retryAfter } } })).toBe("429")
@@ -104,7 +104,7 @@ describe("the `retryAfter` option of a shared rate limit", () => {
       }
     )
 
-  play("the delay still applies in the local process if the journal is down and cannot store it", function* () {
+  itSeeded("the delay still applies in the local process if the journal is down and cannot store it", function* () {
     const journal = make(new MemoryDatabase())
     let isDown = false
     const down = Effect.fail(new JournalUnavailable({ reason: "down" }))
@@ -137,7 +137,7 @@ describe("dynamic rate limits", () => {
     ["a lower limit", () => ({ limits: { calls: perSecond(2) } }), 4],
     ["a longer window", () => ({ limits: { calls: { limit: 10, window: 5000 } } }), 4]
   ] as const)
-    play(`calls that are already waiting adapt to ${what}`, function* () {
+    itSeeded(`calls that are already waiting adapt to ${what}`, function* () {
       expect(Math.abs((yield* callsAfter(change)) - expected)).toBeLessThanOrEqual(2)
     })
 
@@ -148,7 +148,7 @@ describe("dynamic rate limits", () => {
     "omits the limit": () => ({ limits: {} }),
     "changes the token count": () => ({ limits: { calls: { ...perSecond(10), tokens: 5 } } })
   }))
-    play(`waiting calls keep their previous rate if the options function later ${what}`, function* () {
+    itSeeded(`waiting calls keep their previous rate if the options function later ${what}`, function* () {
       expect(yield* callsAfter(change)).toBe(19)
     })
 
@@ -187,7 +187,7 @@ describe("clock skew between processes that share a rate limit", () => {
     })
 
   for (const skew of [3000, 3_600_000])
-    play(
+    itSeeded(
       `a process whose clock is ${skew} ms ahead neither starves another process nor breaks the limit`,
       function* () {
         const memory = new MemoryDatabase()
@@ -206,14 +206,14 @@ describe("clock skew between processes that share a rate limit", () => {
       }
     )
 
-  play("one call from a process whose clock is an hour ahead does not delay a later process", function* () {
+  itSeeded("one call from a process whose clock is an hour ahead does not delay a later process", function* () {
     const memory = new MemoryDatabase()
     yield* floodAhead(memory, 1, () => 3_600_000)
     expect(Math.max(...(yield* floodAhead(memory, 5, () => 0)))).toBeLessThan(500)
   })
 
   for (const correctedAt of [500, 530, 560, 590])
-    play(
+    itSeeded(
       `a process whose fast clock is corrected after ${correctedAt} ms does not stall its waiting calls`,
       function* () {
         let skew = 3_600_000
@@ -224,14 +224,17 @@ describe("clock skew between processes that share a rate limit", () => {
       }
     )
 
-  play("the rate state in the journal can be read by version 0.3, and state written by 0.3 is respected", function* () {
-    const memory = new MemoryDatabase()
-    const journal = make(memory)
-    yield* floodAhead(memory, 1, () => 0)
-    const text = (yield* journal.note(rateNoteName("model")))!
-    const [[name, usedUntil]] = [...new Map<string, number>(JSON.parse(text))] as [[string, number]]
-    expect(usedUntil).toBe(53.5)
-    yield* journal.replaceNote(rateNoteName("model"), text, JSON.stringify([[name, 5050]]))
-    expect(yield* floodAhead(memory, 1, () => 0)).toEqual([5000])
-  })
+  itSeeded(
+    "the rate state in the journal can be read by version 0.3, and state written by 0.3 is respected",
+    function* () {
+      const memory = new MemoryDatabase()
+      const journal = make(memory)
+      yield* floodAhead(memory, 1, () => 0)
+      const text = (yield* journal.note(rateNoteName("model")))!
+      const [[name, usedUntil]] = [...new Map<string, number>(JSON.parse(text))] as [[string, number]]
+      expect(usedUntil).toBe(53.5)
+      yield* journal.replaceNote(rateNoteName("model"), text, JSON.stringify([[name, 5050]]))
+      expect(yield* floodAhead(memory, 1, () => 0)).toEqual([5000])
+    }
+  )
 })

@@ -43,7 +43,7 @@ const hold = Booking.task("Hold", ({ run, to }) =>
 )
 const guarded = hold.guard(breaker).undo(release)
 
-const play = (name: string, scenario: () => Effect.fn.Return<void, unknown, Services | Scope.Scope>) =>
+const itWithGuards = (name: string, scenario: () => Effect.fn.Return<void, unknown, Services | Scope.Scope>) =>
   it.live(name, () => {
     ledger = []
     const guards = [
@@ -117,13 +117,13 @@ const durableModes = ["durable", "child of a durable run"]
 
 describe.each(["in memory", ...durableModes])("guards that admit no call (%s)", (mode) => {
   for (const [name, [handler, expected]] of Object.entries(chains))
-    play(name, function* () {
+    itWithGuards(name, function* () {
       yield* openBreaker
       yield* start(mode, () => handler)
       expect(yield* settled).toEqual(expected)
     })
 
-  play("an attempt that opened the breaker is released, although its retry is rejected", function* () {
+  itWithGuards("an attempt that opened the breaker is released, although its retry is rejected", function* () {
     yield* start(mode, () => hold.guard(breaker).retry({ times: 1, delay: "10 seconds" }).undo(release))
     expect(yield* settled).toEqual(["hold 0", "release 0"])
   })
@@ -131,7 +131,7 @@ describe.each(["in memory", ...durableModes])("guards that admit no call (%s)", 
 
 describe.each(durableModes)("a breaker that rejects the repetition of a crashed attempt (%s)", (mode) => {
   for (const [name, before] of Object.entries<Hold>({ "already had": guarded, "did not yet have": hold }))
-    play(`the hold is released if the step ${name} an undo`, function* () {
+    itWithGuards(`the hold is released if the step ${name} an undo`, function* () {
       let deployed = before
       const crash = yield* start(mode, () => deployed)
       yield* Effect.delay(openBreaker, 500)
@@ -140,7 +140,7 @@ describe.each(durableModes)("a breaker that rejects the repetition of a crashed 
       expect(yield* settled).toEqual(["hold 0", "release 0"])
     })
 
-  play("the hold is released if it had a later key", function* () {
+  itWithGuards("the hold is released if it had a later key", function* () {
     const lenient = Guard.circuitBreaker({ key: "hotel", classify: () => CircuitBreaker.success })
     const crash = yield* start(mode, () => hold.guard(lenient).undo(release).retry({ times: 1 }))
     yield* Effect.delay(openBreaker, 1500)
@@ -149,7 +149,7 @@ describe.each(durableModes)("a breaker that rejects the repetition of a crashed 
   })
 })
 
-play("the catch of a rejected call has a single key, wherever the process crashes", function* () {
+itWithGuards("the catch of a rejected call has a single key, wherever the process crashes", function* () {
   yield* openBreaker
   // Unlike the breaker's error, a string is stored exactly, which `Workflow.define` requires.
   const handler = guarded.guard(Effect.mapError(() => "rejected")).catch(apologize)
@@ -172,14 +172,14 @@ play("the catch of a rejected call has a single key, wherever the process crashe
   expect(boundaries).toBeGreaterThan(8)
 })
 
-play("a user's guard can tell a branch that returned nothing from its own `undefined`", function* () {
+itWithGuards("a user's guard can tell a branch that returned nothing from its own `undefined`", function* () {
   const Hold = Booking.split("Hold", { a: () => Effect.void })
     .policy({ a: (work) => work.guard((call) => Effect.filterOrFail(call, (result) => result !== undefined)) })
     .join(Join.all, ({ to }) => to.Done())
   expect(yield* Booking.implement({ Hold }).run()).toMatchObject({ _tag: "Done" })
 })
 
-play("a child's failed catch is undone with the rejected work of its parent's second call", function* () {
+itWithGuards("a child's failed catch is undone with the rejected work of its parent's second call", function* () {
   const Hold = guarded.catch((context) => Effect.tap(apologize(context), Effect.fail("down")))
   const Book = Trip.task(
     "Book",

@@ -322,7 +322,13 @@ const life = fc.record({
 // Each scheduled run must be executed, queued or counted as missed.
 it("a job accounts for every scheduled run across random restarts and crashes", async () => {
   const seen = { billed: 0, missed: 0 }
-  const play = ({ failing, missed, overlap, steps, takes }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
+  const checkTicks = ({
+    failing,
+    missed,
+    overlap,
+    steps,
+    takes
+  }: typeof life extends fc.Arbitrary<infer A> ? A : never) =>
     Effect.gen(function* () {
       const { billed, deploy, memory } = setUp(takes * minute, (tick) => failing.includes(tick))
       const { Jobs, on, up, work } = deploy({ missed, overlap, backoff: Schedule.spaced("12 minutes") })
@@ -355,7 +361,7 @@ it("a job accounts for every scheduled run across random restarts and crashes", 
       seen.missed += status.missed
     }).pipe(Effect.provide([patientClock, Logger.layer([])]))
   await fc.assert(
-    fc.asyncProperty(life, (life) => Effect.runPromise(play(life))),
+    fc.asyncProperty(life, (life) => Effect.runPromise(checkTicks(life))),
     { numRuns: 40 }
   )
   expect(Math.min(seen.billed, seen.missed)).toBeGreaterThan(20)

@@ -26,7 +26,7 @@ const scenario = fc.record({
 
 type Scenario = typeof scenario extends fc.Arbitrary<infer A> ? A : never
 
-const play = ({ asked, backoff, overlap, runs, trip, within }: Scenario) =>
+const runScheduler = ({ asked, backoff, overlap, runs, trip, within }: Scenario) =>
   Effect.gen(function* () {
     class Jobs extends Scheduler.define("Jobs", {
       job: Scheduler.job(Work, {
@@ -75,7 +75,7 @@ const checked = { runs: 0, triggers: 0 }
 /** Checks the invariants that must hold in every scenario. */
 const check = (scenario: Scenario) =>
   Effect.gen(function* () {
-    const { active, begun, history, mostActive, status, triggers } = yield* play(scenario)
+    const { active, begun, history, mostActive, status, triggers } = yield* runScheduler(scenario)
     checked.runs += history.length
     checked.triggers += triggers.length
     expect(mostActive).toBeLessThanOrEqual(1)

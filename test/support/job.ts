@@ -15,7 +15,7 @@ export const done = ({ results, to }: Workflow.Context<typeof Job, "Work"> & { r
 /** Part of the warning that is logged when items disappear from a `forEach` list between attempts. */
 export const leftList = "state 'Work' had items in an earlier attempt that have left its list"
 
-export const resultAndWarnings = async (run: Effect.Effect<{ readonly payload: unknown }, unknown>) => {
+export const runLogged = async (run: Effect.Effect<{ readonly payload: unknown }, unknown>) => {
   const warnings: Array<string> = []
   const logger = Logger.make(({ message }) => void warnings.push(String(message)))
   const { payload } = await Effect.runPromise(Effect.provide(run, Logger.layer([logger])))

@@ -36,7 +36,7 @@ const offersOf = ({ events }: Effect.Success<ReturnType<typeof search>>, handle:
     Stream.runCollect
   )
 
-const play = (
+const itWarns = (
   name: string,
   warningCount: number,
   scenario: () => Effect.fn.Return<void, never, Effect.Services<ReturnType<typeof search>>>
@@ -56,40 +56,40 @@ const later = Effect.sleep(10)
 /** Of the last 1,024 events, 23 end the branches, the join, the state and the run. */
 const bufferedOffers = 1001
 
-play("every waiting consumer gets each burst completely and in order", 0, function* () {
+itWarns("every waiting consumer gets each burst completely and in order", 0, function* () {
   const run = yield* search([later, 2000], [later, 2000])
   const all = Array.range(1, 4000)
   expect(yield* Effect.all([offersOf(run), offersOf(run)], { concurrency: 2 })).toEqual([all, all])
 })
 
-play("a consumer gets the rest of a burst that continues while it handles the first events", 0, function* () {
+itWarns("a consumer gets the rest of a burst that continues while it handles the first events", 0, function* () {
   const run = yield* search([later, 20], [Effect.yieldNow, 2000], [Effect.yieldNow, 2000])
   expect(yield* offersOf(run, Effect.sleep(1000))).toEqual(Array.range(1, 4020))
 })
 
-play("a stalled consumer holds no more than 65,536 events of a burst", 1, function* () {
+itWarns("a stalled consumer holds no more than 65,536 events of a burst", 1, function* () {
   const offers = yield* offersOf(yield* search([later, 20], [Effect.yieldNow, 70_000]), Effect.sleep(1000))
   expect(offers[65_535]).toBe(65_536)
   expect(offers.at(-1)).toBe(70_020)
   expect(offers.length).toBeLessThanOrEqual(20 + 65_536 + 1024)
 })
 
-play("a busy consumer gets the end of each burst and causes one warning", 1, function* () {
+itWarns("a busy consumer gets the end of each burst and causes one warning", 1, function* () {
   const run = yield* search([later, 20], [later, 2000], [Effect.sleep(1000), 2000])
   expect((yield* offersOf(run, Effect.sleep(1000))).length).toBeLessThan(20 + 2 * 1024)
 })
 
-play("a burst that overflows before `fork` returns causes a warning", 1, function* () {
+itWarns("a burst that overflows before `fork` returns causes a warning", 1, function* () {
   expect((yield* offersOf(yield* search([Effect.void, 2000]))).length).toBeLessThan(1024)
 })
 
-play("a consumer that subscribes late gets the last events without a warning", 0, function* () {
+itWarns("a consumer that subscribes late gets the last events without a warning", 0, function* () {
   const run = yield* search([later, 2000])
   yield* run.await
   expect((yield* offersOf(run)).slice(-bufferedOffers)).toEqual(Array.range(2001 - bufferedOffers, 2000))
 })
 
-play("a slow consumer of `changes` skips snapshots without a warning", 0, function* () {
+itWarns("a slow consumer of `changes` skips snapshots without a warning", 0, function* () {
   const run = yield* search([later, 2000])
   yield* Stream.runForEach(run.changes, () => Effect.sleep(1000))
 })

@@ -36,7 +36,7 @@ class Offer extends Workflow.define("Offer")
 
 type Context = Workflow.Context<typeof Offer, "Open">
 const take = ({ to }: Pick<Context, "to">) => to.Taken()
-const play = (Open: unknown, script: Script) =>
+const snapshotsOf = (Open: unknown, script: Script) =>
   Effect.flatMap(Offer.implement({ Open: untyped<typeof take>(Open) }).fork(), (run) => describeSteps(run, script))
 
 const wait = Offer.wait("Open", { Accept: take })
@@ -69,7 +69,7 @@ describe("`wakeAt`", () => {
         .join(Join.all, take)
     ]
   ])("is the earliest time at which the wait can end (%s)", ([_, Open]) =>
-    Effect.map(play(Open, [1]), ([line]) => expect(line).toMatch(/^waiting .* until 10$/))
+    Effect.map(snapshotsOf(Open, [1]), ([line]) => expect(line).toMatch(/^waiting .* until 10$/))
   )
 
   it.effect("follows the timeout of each attempt, and the timeout around them", () =>
@@ -78,7 +78,7 @@ describe("`wakeAt`", () => {
         .timeout("10 seconds")
         .retry({ schedule: Schedule.spaced("5 seconds") })
         .timeout("28 seconds")
-      expect(yield* play(Open, [1, 10, 5, 10, 5])).toEqual([
+      expect(yield* snapshotsOf(Open, [1, 10, 5, 10, 5])).toEqual([
         "waiting in Open for Accept until 10",
         "waiting in Open until 15",
         "waiting in Open for Accept until 25",
@@ -91,7 +91,7 @@ describe("`wakeAt`", () => {
   it.effect("follows a timer that is set again", () =>
     Effect.gen(function* () {
       const Open = pinged.after("10 seconds", ({ stay }) => stay.after("5 seconds"))
-      const times = (yield* play(Open, [1, "Ping", 10, 5])).map((line) => line.split(" ").at(-1))
+      const times = (yield* snapshotsOf(Open, [1, "Ping", 10, 5])).map((line) => line.split(" ").at(-1))
       expect(times).toEqual(["10", "10", "15", "20"])
     })
   )
@@ -99,7 +99,7 @@ describe("`wakeAt`", () => {
   it.effect("forgets a timer whose slow handler has stayed", () =>
     Effect.gen(function* () {
       const Open = pinged.after("10 seconds", ({ stay }) => Effect.as(Effect.sleep("3 seconds"), stay()))
-      expect((yield* play(Open, Array(14).fill(1))).at(-1)).toBe("waiting in Open for Accept,Ping")
+      expect((yield* snapshotsOf(Open, Array(14).fill(1))).at(-1)).toBe("waiting in Open for Accept,Ping")
     })
   )
 })
@@ -129,7 +129,7 @@ describe("`waitsFor`", () => {
       })
         .join(Join.all, ({ to }) => Effect.as(Effect.sleep("5 seconds"), to.Taken()))
         .on({ Ping: ({ stay }) => stay() })
-      expect(yield* play(Open, [1, "Accept", 5, "Sign", 5])).toEqual([
+      expect(yield* snapshotsOf(Open, [1, "Accept", 5, "Sign", 5])).toEqual([
         "running in Open for Accept,Sign,Ping",
         "running in Open for Sign,Ping",
         "waiting in Open for Sign,Ping",
@@ -146,7 +146,7 @@ describe("`waitsFor`", () => {
         { work: () => Effect.sleep("5 seconds"), a: Workflow.signal("Accept") },
         { concurrency: 1 }
       ).join(Join.all, take)
-      expect(yield* play(Open, [1, 5])).toEqual(["running in Open", "waiting in Open for Accept"])
+      expect(yield* snapshotsOf(Open, [1, 5])).toEqual(["running in Open", "waiting in Open for Accept"])
     })
   )
 

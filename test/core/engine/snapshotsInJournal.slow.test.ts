@@ -104,7 +104,7 @@ const kindOf = ({ states }: Plan, state: string) => states.find(({ name }) => na
  * Like a screen, sends `Go` and `Sign` only while the snapshot offers them. `Go` is also sent once during the delay into
  * a wait, where it holds back a deadline. `screen` has the snapshots to go by, if not the run's own.
  */
-const play = (plan: Plan, script: Script, where: "memory" | "journal", screen?: ReadonlyArray<Shown>) => {
+const followScreen = (plan: Plan, script: Script, where: "memory" | "journal", screen?: ReadonlyArray<Shown>) => {
   const { Watched, child, workflow } = build(plan)
   const layer =
     where === "memory"
@@ -144,8 +144,8 @@ const play = (plan: Plan, script: Script, where: "memory" | "journal", screen?: 
 it("a run's snapshots in memory and in a journal differ only where the reference says so", async () => {
   const seen = new Set<Difference>()
   const property = fc.asyncProperty(anyPlan, anyScript, async (plan, script) => {
-    const inMemory = await play(plan, script, "memory")
-    const inJournal = await play(plan, script, "journal", inMemory)
+    const inMemory = await followScreen(plan, script, "memory")
+    const inJournal = await followScreen(plan, script, "journal", inMemory)
     for (const [index, memory] of inMemory.entries()) {
       const journal = inJournal[index]!
       const moment = { memory, journal, plan, kind: kindOf(plan, memory.state) }

@@ -18,7 +18,7 @@ import {
 } from "./driver.ts"
 import { kinds, policies, type SeatOptions, seatOf } from "./seat.ts"
 
-const play = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
+const driveSeat = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
   const log: Array<string> = []
   return drive(where, seatOf(log, seat), log, options)
 }
@@ -35,13 +35,13 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
     async (kind) => {
       for (const policy of policies)
         for (const isFromOutside of [false, true])
-          expect(await play(where, { kind, policy, isFromOutside, isFinal: true }), policy).toEqual(released)
+          expect(await driveSeat(where, { kind, policy, isFromOutside, isFinal: true }), policy).toEqual(released)
     }
   )
 
   it.each(shapes)("a deadline at or after the delay's end stays where it is: $kind with $policy", async (shape) => {
-    expect(await play(where, shape, { input: 60 })).toEqual(["lapsed 60", "undone"])
-    expect(await play(where, shape, { input: 70 })).toEqual(
+    expect(await driveSeat(where, shape, { input: 60 })).toEqual(["lapsed 60", "undone"])
+    expect(await driveSeat(where, shape, { input: 70 })).toEqual(
       shape.kind === "task" ? ["booked 60"] : ["lapsed 70", "undone"]
     )
   })
@@ -54,18 +54,18 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
         keys.push(run.idempotencyKey.replace(/^run\/\w+/, ""))
         return result
       }
-      await play(where, { ...shape, lapse })
-      await play(where, { ...shape, lapse, isByHand: true })
+      await driveSeat(where, { ...shape, lapse })
+      await driveSeat(where, { ...shape, lapse, isByHand: true })
       expect(keys).toEqual([keys[1], keys[0]])
     }
   )
 
   it.each(plain)("a copy by hand still fires when the delay ends: $kind", async (shape) => {
-    expect(await play(where, { ...shape, isByHand: true })).toEqual(["lapsed 60", "undone"])
+    expect(await driveSeat(where, { ...shape, isByHand: true })).toEqual(["lapsed 60", "undone"])
   })
 
   it.each(waits)("a signal that was sent in time is handled when the delay ends: $policy", async (shape) => {
-    const log = await play(where, shape, {
+    const log = await driveSeat(where, shape, {
       script: [
         [10, "Next"],
         [11, "Ping"],
@@ -77,14 +77,14 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
 
   it.each(listening)("`.on` handlers run until the deadline: $kind with $policy", async (shape) => {
     expect(
-      await play(where, shape, {
+      await driveSeat(where, shape, {
         script: [
           [5, "Ping"],
           [20, "Ping"]
         ]
       })
     ).toEqual(["ping 5", ...released])
-    expect(await play(where, shape, { script: [[5, "Quit"]] })).toEqual(["quit 5", "undone"])
+    expect(await driveSeat(where, shape, { script: [[5, "Quit"]] })).toEqual(["quit 5", "undone"])
   })
 
   it.each(shapes)(
@@ -106,7 +106,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
           )
       // In memory, `.on` has always started the timers with the delay.
       const earlier = where === "memory" && shape.policy !== "after" ? "earlier 12" : "earlier 15"
-      expect(await play(where, { ...shape, review })).toEqual([earlier, ...released])
+      expect(await driveSeat(where, { ...shape, review })).toEqual([earlier, ...released])
     }
   )
 
@@ -116,8 +116,8 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
         () => dateAt(12),
         logging("approved", ({ to }) => to.Booked!())
       )
-    expect(await play(where, { kind: "task", review })).toEqual(["approved 15"])
-    expect(await play(where, { kind: "wait", review })).toEqual(released)
+    expect(await driveSeat(where, { kind: "task", review })).toEqual(["approved 15"])
+    expect(await driveSeat(where, { kind: "wait", review })).toEqual(released)
   })
 
   it("the member's own timers still start when the delay ends, if the deadline comes later", async () => {
@@ -131,7 +131,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
           (context: Context) => dateAt(minutesOf(context) + 10),
           logging("second", ({ stay }) => stay())
         )
-    expect(await play(where, { kind: "wait", review }, { input: 80 })).toEqual([
+    expect(await driveSeat(where, { kind: "wait", review }, { input: 80 })).toEqual([
       "first 65",
       "second 70",
       "lapsed 80",
@@ -145,8 +145,8 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
       const seat = { ...shape, isFromOutside: true }
       for (const signal of ["Next", "Quit"] as const) {
         const options: DriveOptions = { input: -1, script: [[20, signal]] }
-        const log = await play(where, seat, options)
-        expect(log).toEqual(await play(where, { ...seat, isByHand: true }, options))
+        const log = await driveSeat(where, seat, options)
+        expect(log).toEqual(await driveSeat(where, { ...seat, isByHand: true }, options))
         if (signal === "Next" || shape.policy !== "after, on") expect(log[0]).toMatch(/^lapsed/)
       }
     }
@@ -154,7 +154,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
 
   it.each(plain)("a date that is read from the run's clock starts no work early: $kind", async (shape) => {
     const date = ({ store }: Context) => dateAt(minutesOf({ store }) + 15)
-    expect(await play(where, { ...shape, date }, { script: [[40, "Next"]] })).toEqual(["booked 60"])
+    expect(await driveSeat(where, { ...shape, date }, { script: [[40, "Next"]] })).toEqual(["booked 60"])
   })
 
   it.each(plain)("the function is asked again on waking, and its new answer counts: $kind", async (shape) => {
@@ -167,7 +167,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
         [10, () => void answers.unshift(later)],
         [40, "Next"]
       ]
-      expect(await play(where, { ...shape, date: () => dateAt(answers[0]!) }, { script })).toEqual(expected)
+      expect(await driveSeat(where, { ...shape, date: () => dateAt(answers[0]!) }, { script })).toEqual(expected)
     }
   })
 
@@ -180,7 +180,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
     ]) {
       let calls = 0
       const date = () => dateAt(answers[calls++ % answers.length]!)
-      const log = await play(where, { ...shape, date, isFromOutside: true }, { script: [[25, "Next"]] })
+      const log = await driveSeat(where, { ...shape, date, isFromOutside: true }, { script: [[25, "Next"]] })
       expect(log, answers.join()).toEqual([expect.stringMatching(/^lapsed (15|2[024])$/), "undone"])
     }
   })
@@ -192,7 +192,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
       [20, "Ping"],
       [59, () => void known.push(dateAt(15))]
     ]
-    const log = await play(where, { ...shape, date, isFromOutside: true }, { script })
+    const log = await driveSeat(where, { ...shape, date, isFromOutside: true }, { script })
     expect(log).toEqual([...(shape.policy === "after" ? [] : ["ping 20"]), "lapsed 60", "undone"])
   })
 
@@ -202,7 +202,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
       seen.add(`${state} ${input} ${run.idempotencyKey}`)
       return dateAt(input)
     }
-    await play(where, { kind: "wait", date, isFromOutside: true }, { input: 70 })
+    await driveSeat(where, { kind: "wait", date, isFromOutside: true }, { input: 70 })
     expect([...seen]).toEqual([expect.stringMatching(/^Review 70 run/)])
   })
 
@@ -243,7 +243,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
     let failures = 1
     const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
     const options = { policy: (step: LooseHandler) => step.retry({ times: 1, delay: "2 minutes" }) }
-    const log = await play(where, { kind: "wait", lapse, options, isFinal: true }, { script: [[16, "Next"]] })
+    const log = await driveSeat(where, { kind: "wait", lapse, options, isFinal: true }, { script: [[16, "Next"]] })
     expect(log).toEqual(["lapsed 15", "lapsed 17", "undone"])
   })
 })
@@ -255,7 +255,7 @@ local.it(
     const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
     const date = () => dateAt(failures > 0 ? 15 : 80)
     const options = { policy: (step: LooseHandler) => step.retry({ times: 1, delay: "2 minutes" }) }
-    const log = await play("memory", { kind: "wait", date, lapse, options }, { script: [[16, "Next"]] })
+    const log = await driveSeat("memory", { kind: "wait", date, lapse, options }, { script: [[16, "Next"]] })
     expect(log).toEqual(["lapsed 15", "lapsed 17", "undone"])
   }
 )
@@ -268,7 +268,7 @@ describe("a durable run", () => {
     "a worker that starts after the delay keeps the order, and still undoes: $kind with $policy",
     async (shape) => {
       const after = (minutes: number, signal: "Next" | "Quit") =>
-        play(
+        driveSeat(
           where,
           { ...shape, isFinal: true },
           {
@@ -288,7 +288,7 @@ describe("a durable run", () => {
 
   it.each(sampled)("a paused run meets its deadline when it is resumed: $kind with $policy", async (shape) => {
     const resumedAt = (minutes: number) =>
-      play(where, shape, {
+      driveSeat(where, shape, {
         script: [
           [5, "pause"],
           [minutes, "resume"]
@@ -308,7 +308,7 @@ describe("a durable run", () => {
       const policy = (step: LooseHandler) => step.retry({ times: 1, delay: "10 seconds" })
       const seat = { ...shape, lapse, isFinal: true, options: { onFailure: "block", policy } }
       expect(
-        await play(where, seat, {
+        await driveSeat(where, seat, {
           script: [
             [20, "Next"],
             [30, "retry"]
@@ -326,7 +326,7 @@ describe("a durable run", () => {
         [30, "resume"]
       ]
     }
-    expect(await play(where, { ...shape, startsInReview: true }, options)).toEqual(["lapsed 60"])
+    expect(await driveSeat(where, { ...shape, startsInReview: true }, options)).toEqual(["lapsed 60"])
   })
 
   system.it.each(shapes)("a crash at any write changes nothing: $kind with $policy", async (shape) => {
@@ -346,7 +346,7 @@ describe("a durable run", () => {
     const workerJournal = slowBy(2000, ["take", "commit", "inbox"])
 
     it.each(shapes)("the deadline is late only by the journal's own delay: $kind with $policy", async (shape) => {
-      expect(await play(where, { ...shape, isFinal: true }, { workerJournal })).toEqual(released)
+      expect(await driveSeat(where, { ...shape, isFinal: true }, { workerJournal })).toEqual(released)
     })
 
     it.each(waits)(
@@ -356,7 +356,7 @@ describe("a durable run", () => {
         for (let seconds = 0; seconds <= 16; seconds += 2) {
           const senderJournal = slowBy(seconds * 1000 + 500, ["send"])
           outcomes.add(
-            (await play(where, shape, { workerJournal, senderJournal, script: [[15 - 1 / 60, "Next"]] })).join()
+            (await driveSeat(where, shape, { workerJournal, senderJournal, script: [[15 - 1 / 60, "Next"]] })).join()
           )
         }
         expect([...outcomes]).toEqual(["booked 60", released.join()])

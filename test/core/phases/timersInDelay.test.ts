@@ -8,7 +8,7 @@ import { define, type LooseHandler, phase } from "../../support/loose.ts"
 import { type Context, type DriveOptions, dateAt, drive, minute, minutesOf, type Where } from "./driver.ts"
 import { type SeatOptions, seatOf } from "./seat.ts"
 
-const play = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
+const driveSeat = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
   const log: Array<string> = []
   return drive(where, seatOf(log, { isFromOutside: true, ...seat }), log, options)
 }
@@ -55,7 +55,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
           dates.unshift(moved)
           return stayed
         }
-        const log = await play(where, { ...shape, ping, date: () => dateAt(dates[0]!) }, { script: [[5, "Ping"]] })
+        const log = await driveSeat(where, { ...shape, ping, date: () => dateAt(dates[0]!) }, { script: [[5, "Ping"]] })
         expect(log, shape.policy).toEqual(["ping 5", `lapsed ${expected}`, "undone"])
       }
     }
@@ -65,7 +65,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
     "the deadline fires at the date that its function names for the delay's end: $kind with $policy",
     async (shape) => {
       const date = (context: Context) => dateAt(minutesOf(context) === 60 ? 15 : 80)
-      expect(await play(where, { ...shape, date })).toEqual(["lapsed 15", "undone"])
+      expect(await driveSeat(where, { ...shape, date })).toEqual(["lapsed 15", "undone"])
     }
   )
 
@@ -73,14 +73,14 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
     "a function that still throws when the delay ends fails the run: $kind with $policy",
     async (shape) => {
       const date = () => expect.unreachable("never known")
-      expect(await play(where, { ...shape, date }, { script: [[70, "Next"]] })).toEqual(["undone"])
+      expect(await driveSeat(where, { ...shape, date }, { script: [[70, "Next"]] })).toEqual(["undone"])
     }
   )
 
   it.each(shapes)(
     "a deadline at the very end of the delay finds the earlier steps final: $kind with $policy",
     async (shape) => {
-      expect(await play(where, { ...shape, isFinal: true }, { input: 60 })).toEqual(["lapsed 60"])
+      expect(await driveSeat(where, { ...shape, isFinal: true }, { input: 60 })).toEqual(["lapsed 60"])
     }
   )
 
@@ -99,7 +99,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
   })
 
   it("a later `.on` signal does not overtake a wait's own deadline that a guard holds up", async () => {
-    const log = await play(where, { ...ownDeadline, options: guarded }, { script: [[16, "Quit"]] })
+    const log = await driveSeat(where, { ...ownDeadline, options: guarded }, { script: [[16, "Quit"]] })
     expect(log).toEqual(["lapsed 17", "undone"])
   })
 
@@ -107,7 +107,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
     let failures = 1
     const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
     const options = { policy: (step: LooseHandler) => step.retry({ times: 1, delay: "2 minutes" }) }
-    const log = await play(where, { ...ownDeadline, lapse, options }, { script: [[16, "Ping"]] })
+    const log = await driveSeat(where, { ...ownDeadline, lapse, options }, { script: [[16, "Ping"]] })
     expect(log).toEqual(["lapsed 15", "ping 16", "lapsed 17", "undone"])
   })
 
@@ -167,7 +167,7 @@ describe("a durable run", () => {
         ping: (stayed: unknown) => taking(60, stayed)
       } as const
       expect(
-        await play(where, seat, {
+        await driveSeat(where, seat, {
           input: 100,
           script: [
             [20, "Ping"],
@@ -179,7 +179,7 @@ describe("a durable run", () => {
   )
 
   it("an `.on` signal that is stored late does not overtake a wait's own deadline that a guard holds up", async () => {
-    const log = await play(where, { ...ownDeadline, options: guarded }, { senderLag, script: [[16, "Quit"]] })
+    const log = await driveSeat(where, { ...ownDeadline, options: guarded }, { senderLag, script: [[16, "Quit"]] })
     expect(log).toEqual(["lapsed 17", "undone"])
   })
 
@@ -201,7 +201,7 @@ describe("a durable run", () => {
       const seat = { ...shape, lapse, date: () => dateAt(dates[0]!) }
       for (const signal of ["Next", "Quit"] as const) {
         dates.unshift(15)
-        const log = await play(where, seat, {
+        const log = await driveSeat(where, seat, {
           senderLag,
           script: [
             [16, signal],
@@ -221,7 +221,7 @@ describe("a durable run", () => {
       [6, "stop"],
       [80, "boot"]
     ]
-    expect(await play(where, { ...concurrentDeadline, review }, { input: 100, script })).toEqual([
+    expect(await driveSeat(where, { ...concurrentDeadline, review }, { input: 100, script })).toEqual([
       "ping 5",
       "duration 85"
     ])
@@ -237,7 +237,7 @@ describe("a durable run", () => {
         [10, "Next"],
         [20, "Ping"]
       ]
-      expect(await play(where, seat, { script })).toEqual(["ping 20", "booked 80"])
+      expect(await driveSeat(where, seat, { script })).toEqual(["ping 20", "booked 80"])
     }
   )
 })

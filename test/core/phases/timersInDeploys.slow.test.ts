@@ -111,7 +111,7 @@ describe("a waiting run", () => {
 })
 
 describe.each(["cF|", "cF|O"])("without a deploy, the timers of %s", (timers) => {
-  const play = async (limit: (context: Context) => unknown, script: Script) => {
+  const driveOffer = async (limit: (context: Context) => unknown, script: Script) => {
     const log: Array<string> = []
     const own = { c: (context: Context) => dateAt((Math.floor(minutesOf(context) / 10) + 1) * 10), F: limit }
     const offer = offerOf(timers, log, (letter) => ({ ...limits, ...own })[letter])
@@ -124,7 +124,7 @@ describe.each(["cF|", "cF|O"])("without a deploy, the timers of %s", (timers) =>
       [25, "resume"],
       [35, "Ping"]
     ]
-    expect(await play(() => "30 minutes", script)).toEqual(["c 10", "F 40"])
+    expect(await driveOffer(() => "30 minutes", script)).toEqual(["c 10", "F 40"])
   })
 
   it("keep their places if a setting changes", async () => {
@@ -133,7 +133,7 @@ describe.each(["cF|", "cF|O"])("without a deploy, the timers of %s", (timers) =>
       [25, () => void closingTimes.unshift(20)],
       [25, "Ping"]
     ]
-    expect(await play(() => dateAt(closingTimes[0]!), script)).toEqual(["c 10", "F 30"])
+    expect(await driveOffer(() => dateAt(closingTimes[0]!), script)).toEqual(["c 10", "F 30"])
   })
 })
 

@@ -4,7 +4,7 @@
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
-import { done, Job, resultAndWarnings } from "../../support/job.ts"
+import { done, Job, runLogged } from "../../support/job.ts"
 
 class Hotel extends Workflow.define("Hotel")
   .failure(Schema.Unknown)
@@ -34,9 +34,7 @@ const asking = (first: string) =>
 it("a parent fails if a child's compensation fails, even when another branch could win the `Join.any` race", async () => {
   const refunds: Array<string> = []
   const race = (first: string) =>
-    resultAndWarnings(
-      Effect.provide(Job.implement({ Work: asking(first).join(Join.any, done) }).run(0), hotel(refunds))
-    )
+    runLogged(Effect.provide(Job.implement({ Work: asking(first).join(Join.any, done) }).run(0), hotel(refunds)))
   expect(await race("full")).toMatchObject({ result: { item: "free" }, warnings: [] })
   await expect(race("stuck")).rejects.toMatchObject({
     _tag: "CompensationFailed",
@@ -55,9 +53,9 @@ it("a child's failed compensation is logged as a warning if the parent handles t
       .join(Join.all, done)
       .catch(({ error, to }) => to.Done(error))
   })
-  expect(await resultAndWarnings(Effect.provide(settled.run(0), hotel()))).toMatchObject({
+  expect(await runLogged(Effect.provide(settled.run(0), hotel()))).toMatchObject({
     result: { failures: [{ error }] },
     warnings
   })
-  expect(await resultAndWarnings(Effect.provide(caught.run(0), hotel()))).toMatchObject({ result: error, warnings })
+  expect(await runLogged(Effect.provide(caught.run(0), hotel()))).toMatchObject({ result: error, warnings })
 })

@@ -56,7 +56,7 @@ interface Child {
   readonly isDurable?: true
 }
 
-const play = (around: keyof typeof searches, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
+const hedgeChild = (around: keyof typeof searches, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
   Effect.gen(function* () {
     const keys = new Set<string>()
     const warnings: Array<string> = []
@@ -90,7 +90,7 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
     describe.each(["memory", "journal"] as const)("duplicate child workflows (parent's storage: %s)", (parent) => {
       // A run begins a side effect by reading its idempotency key.
       it.effect("a parent uses the faster copy of a child if neither copy has begun a side effect", () =>
-        Effect.map(play(around, parent, { asks: [60, 1] }), (played) =>
+        Effect.map(hedgeChild(around, parent, { asks: [60, 1] }), (played) =>
           expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
         )
       )
@@ -99,27 +99,29 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
       it.effect(
         "a parent uses the duplicate child if the duplicate begins a side effect before the original does",
         () =>
-          Effect.map(play(around, parent, { asks: [3, 1], charges: true }), (played) =>
+          Effect.map(hedgeChild(around, parent, { asks: [3, 1], charges: true }), (played) =>
             expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
           )
       )
 
       // A run begins a side effect by reading its idempotency key.
       it.effect("a parent uses the original child if the original begins a side effect before the duplicate does", () =>
-        Effect.map(play(around, parent, { asks: [2, 2], charges: true }), (played) =>
+        Effect.map(hedgeChild(around, parent, { asks: [2, 2], charges: true }), (played) =>
           expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
         )
       )
 
       // A run begins a side effect by reading its idempotency key, and only one of the two may obtain a key.
       it.effect("a side effect happens once when two copies of a child reach it at the same moment", () =>
-        Effect.map(play(around, parent, { asks: [2, 1], charges: true }), ({ charges }) => expect(charges).toBe(1))
+        Effect.map(hedgeChild(around, parent, { asks: [2, 1], charges: true }), ({ charges }) =>
+          expect(charges).toBe(1)
+        )
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
       it.effect("Sluice warns instead of starting a second copy of a durable child", () =>
-        Effect.map(play(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
+        Effect.map(hedgeChild(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
         )
       )

@@ -11,7 +11,7 @@ class Order extends Workflow.define("Order").state("Pay", Schema.Void, ["Paid"])
 
 const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
 
-const play = (undo: "nothing" | "completed work" | "unfinished work") =>
+const hedgeTwoOrders = (undo: "nothing" | "completed work" | "unfinished work") =>
   Effect.gen(function* () {
     const charges = new Set<string>()
     const warnings: Array<string> = []
@@ -39,7 +39,9 @@ describe("racing two attempts of a step", () => {
   ] as const)(
     "overlapping attempts of a step share one idempotency key (what the step can compensate: %s)",
     ([undo, warnings]) =>
-      Effect.map(play(undo), (played) => expect([played.charges, played.warnings.length]).toEqual([2, warnings]))
+      Effect.map(hedgeTwoOrders(undo), (played) =>
+        expect([played.charges, played.warnings.length]).toEqual([2, warnings])
+      )
   )
 
   // The workflow runs twice, but the warning is logged once.
@@ -48,7 +50,7 @@ describe("racing two attempts of a step", () => {
   it.effect(
     "Sluice warns about racing two attempts of a step whose compensation does not cover interrupted attempts",
     () =>
-      Effect.map(play("completed work"), ({ warnings }) =>
+      Effect.map(hedgeTwoOrders("completed work"), ({ warnings }) =>
         expect(warnings).toEqual([
           expect.stringMatching(/state 'Pay' in workflow 'Order' starts work again.* `.retry`/)
         ])

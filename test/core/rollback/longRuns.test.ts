@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
-import { Job, resultAndWarnings } from "../../support/job.ts"
+import { Job, runLogged } from "../../support/job.ts"
 
 // The `unfinished` option makes the failed items undoable. The order must also hold on the retry.
 it("a rollback compensates failed `forEach` items before completed ones, even with hundreds of items", async () => {
@@ -18,7 +18,7 @@ it("a rollback compensates failed `forEach` items before completed ones, even wi
     .compensate(({ item }) => void undone.push(item), { unfinished: true })
     .join(Join.allSettled, ({ to }) => Effect.map(Effect.fail("no"), to.Done))
     .retry({ times: 1 })
-  await expect(resultAndWarnings(Job.implement({ Work }).run(0))).rejects.toBe("no")
+  await expect(runLogged(Job.implement({ Work }).run(0))).rejects.toBe("no")
   const once = [...items.filter((item) => !fails(item)), ...items.filter(fails)].reverse()
   expect(undone).toEqual([...once, ...once])
 })
@@ -40,6 +40,6 @@ it.each([1, 3])(
         return payload % period === 0 ? Promise.resolve(next) : next
       }
     })
-    expect((await resultAndWarnings(loop.run(0))).result).toBe(true)
+    expect((await runLogged(loop.run(0))).result).toBe(true)
   }
 )

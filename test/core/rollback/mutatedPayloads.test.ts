@@ -5,7 +5,7 @@
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
-import { done, Job, resultAndWarnings } from "../../support/job.ts"
+import { done, Job, runLogged } from "../../support/job.ts"
 
 describe("payloads mutated before a rollback", () => {
   type Paid = { receipt: string; card: { hold: string }; parts: Array<string>; tracking: string | null }
@@ -35,7 +35,7 @@ describe("payloads mutated before a rollback", () => {
           return to.Cancelled()
         }
       })
-      const { warnings } = await resultAndWarnings(order.run())
+      const { warnings } = await runLogged(order.run())
       expect(warnings).toEqual(
         field ? [expect.stringContaining(`'Pay' has changed since that step, in \`${field}\``)] : []
       )
@@ -63,7 +63,7 @@ describe("payloads mutated before a rollback", () => {
           return to.Cancelled()
         }
       })
-      expect((await resultAndWarnings(order.run())).warnings).toHaveLength(count)
+      expect((await runLogged(order.run())).warnings).toHaveLength(count)
     }
   )
 
@@ -82,7 +82,7 @@ describe("payloads mutated before a rollback", () => {
           return to.Cancelled()
         })
     })
-    expect((await resultAndWarnings(order.run())).warnings).toEqual([expect.stringContaining("in `id`, `receipt`")])
+    expect((await runLogged(order.run())).warnings).toEqual([expect.stringContaining("in `id`, `receipt`")])
   })
 })
 
@@ -93,7 +93,7 @@ describe("store updates that are not awaited", () => {
       while (++cents <= 3) store.update("sum", (sum) => sum + cents)
       return to.Done(await store.get("sum"))
     })
-    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(6)
+    expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(6)
   })
 
   it("Sluice warns if a compensation discards the Effect from `store.set`", async () => {
@@ -101,7 +101,7 @@ describe("store updates that are not awaited", () => {
       .compensate({ paid: ({ store }) => void store.set("sum", 1) })
       .join(Join.all, done)
       .catch(({ to }) => to.Done(0))
-    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).warnings).toEqual([
+    expect((await runLogged(Job.implement({ Work }).run(0))).warnings).toEqual([
       expect.stringContaining("does nothing there")
     ])
   })
@@ -122,9 +122,9 @@ it("a step is compensated when it fails and is interrupted at the same time", as
   const guarded = Job.task("Work", ({ to }) => to.Done(1))
     .compensate({ Done: undo("guarded") })
     .guard((work) => Effect.tap(work, lost))
-  await resultAndWarnings(Job.implement({ Work: branches.catch(({ to }) => to.Done(0)) }).run(0))
-  await resultAndWarnings(Job.implement({ Work: task.catch(({ to }) => to.Done(0)) }).run(0))
-  await resultAndWarnings(Job.implement({ Work: guarded.catch(({ to }) => to.Done(0)) }).run(0))
+  await runLogged(Job.implement({ Work: branches.catch(({ to }) => to.Done(0)) }).run(0))
+  await runLogged(Job.implement({ Work: task.catch(({ to }) => to.Done(0)) }).run(0))
+  await runLogged(Job.implement({ Work: guarded.catch(({ to }) => to.Done(0)) }).run(0))
   expect(undone).toEqual(["branch", "unfinished", "guarded"])
 })
 
@@ -155,7 +155,7 @@ it.each([true, false])(
       "Work",
       Workflow.call(Sale, () => undefined, { Sold: ({ to }) => to.Done(0) })
     ).retry({ times: 1 })
-    const { warnings } = await resultAndWarnings(Effect.provide(Job.implement({ Work }).run(0), Workflow.layer(sale)))
+    const { warnings } = await runLogged(Effect.provide(Job.implement({ Work }).run(0), Workflow.layer(sale)))
     expect(warnings).toEqual(paysOut ? [expect.stringContaining("has another payload")] : [])
   }
 )

@@ -31,7 +31,7 @@ const makeBank = () => {
       Effect.flatMap(Effect.forkDetach(Effect.delay(record(`charge ${key}`), seconds * 1000)), Fiber.join),
     refund: ({ run }: { readonly run: UndoRunInfo }) => record(`refund ${run.workKey} as ${run.idempotencyKey}`),
     /** Runs for an hour, and interrupts the run after one second if asked to. */
-    play: <A, E>(run: Effect.Effect<A, E>, { interrupts = false } = {}) =>
+    runForAnHour: <A, E>(run: Effect.Effect<A, E>, { interrupts = false } = {}) =>
       Effect.gen(function* () {
         const fiber = yield* Effect.forkChild(Effect.provide(run, Logger.layer([logger])))
         yield* TestClock.adjust("1 second")
@@ -57,7 +57,7 @@ describe("compensating a step with `.undo`", () => {
     Effect.gen(function* () {
       const bank = makeBank()
       const order = Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship: FailingShip })
-      yield* bank.play(order.run(cart, { id: "o" }))
+      yield* bank.runForAnHour(order.run(cart, { id: "o" }))
       expect(bank.calls).toEqual(["1s charge o/0", "1s refund o/0 as o/0/refund"])
     })
   )
@@ -71,7 +71,7 @@ describe("compensating a step with `.undo`", () => {
         .retry({ times: 1 })
         .undo(bank.refund)
         .catch(({ to }) => to.Declined())
-      const exit = yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }))
+      const exit = yield* bank.runForAnHour(Order.implement({ Charge, Ship }).run(cart, { id: "o" }))
       expect(exit).toMatchObject({ value: { _tag: "Declined" } })
       expect(bank.calls).toEqual(["1s charge o/0", "2s charge o/0", "2s refund o/0 as o/0/refund"])
     })
@@ -80,7 +80,9 @@ describe("compensating a step with `.undo`", () => {
   it.effect("the undo function is not called when the run reaches a normal exit", () =>
     Effect.gen(function* () {
       const bank = makeBank()
-      yield* bank.play(Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship }).run(cart, { id: "o" }))
+      yield* bank.runForAnHour(
+        Order.implement({ Charge: charging(bank, 1).undo(bank.refund), Ship }).run(cart, { id: "o" })
+      )
       expect(bank.calls).toEqual(["1s charge o/0"])
     })
   )
@@ -96,7 +98,7 @@ describe("compensating a step with `.undo`", () => {
         const Charge = charging(bank, 0).undo((context) => Effect.andThen(bank.refund(context), Effect.fail("down")), {
           retry
         })
-        const exit = yield* bank.play(
+        const exit = yield* bank.runForAnHour(
           Effect.flip(Order.implement({ Charge, Ship: FailingShip }).run(cart, { id: "o" }))
         )
         expect(exit).toMatchObject({ value: { _tag: "CompensationFailed" } })
@@ -142,7 +144,7 @@ describe("compensating a step with `.undo`", () => {
         Charge: Charge.undo((context) => bank.refund(context)),
         Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
       })
-      yield* bank.play(order.run(cart))
+      yield* bank.runForAnHour(order.run(cart))
       expect([bank.calls.length, bank.warnings]).toEqual([1, []])
     })
   )
@@ -182,7 +184,7 @@ describe("`.undo` on an Effect handler", () => {
         const order = Order.implement({ Charge, Ship })
         if (disturbance === "a signal") yield* Effect.forkChild(Effect.delay(order.signal("o", "Stop"), "1 second"))
         const run = order.run(cart, { id: "o", timeout: disturbance === "the run's timeout" ? "1 second" : "1 day" })
-        const exit = yield* bank.play(run, { interrupts: disturbance === "an interruption" })
+        const exit = yield* bank.runForAnHour(run, { interrupts: disturbance === "an interruption" })
         expect(exit).not.toMatchObject({ value: { _tag: "Shipped" } })
         expect([bank.calls, bank.warnings]).toEqual([refundedAfterCharge, []])
       })
@@ -209,7 +211,7 @@ describe("`.undo` on an Effect handler", () => {
               )
                 .undo(bank.refund)
                 .join(Join.any, ({ payload, to }) => (payload.cents ? to.Ship(receipt) : to.Declined()))
-        yield* bank.play(Order.implement({ Charge: racing, Ship }).run(cart, { id: "o" }))
+        yield* bank.runForAnHour(Order.implement({ Charge: racing, Ship }).run(cart, { id: "o" }))
         expect(bank.calls).toEqual([
           "1s charge o/0/1.fast",
           "10s charge o/0/1.slow",
@@ -232,7 +234,7 @@ describe("`.undo` on an Effect handler", () => {
         Charge: Charge.timeout("2 seconds").retry({ times: 1 }).undo(bank.refund),
         Ship
       })
-      expect(yield* bank.play(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
+      expect(yield* bank.runForAnHour(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
       expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
     })
   )
@@ -247,7 +249,9 @@ describe("`.undo` on an Effect handler", () => {
       Effect.gen(function* () {
         const bank = makeBank()
         const order = Order.implement({ Charge: charging(bank, 100).undo(bank.refund, { grace }), Ship })
-        expect(Exit.hasInterrupts(yield* bank.play(order.run(cart, { id: "o" }), { interrupts: true }))).toBe(true)
+        expect(Exit.hasInterrupts(yield* bank.runForAnHour(order.run(cart, { id: "o" }), { interrupts: true }))).toBe(
+          true
+        )
         expect(bank.calls).toEqual([`${refundAt}s refund o/0 as o/0/refund`, "100s charge o/0"])
         expect(bank.warnings).toEqual(warning ? [expect.stringMatching(`${warning}.*check the key 'o/\\w+/0'$`)] : [])
       })
@@ -259,7 +263,7 @@ describe("`.undo` on an Effect handler", () => {
       Effect.gen(function* () {
         const bank = makeBank()
         const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-        yield* bank.play(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
+        yield* bank.runForAnHour(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
         expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
       })
   )
@@ -271,7 +275,7 @@ describe("`.undo` on an Effect handler", () => {
         yield* Effect.forkChild(Effect.forever(bank.charge("heartbeat", 2)), { startImmediately: true })
         return payload.cents ? to.Ship(receipt) : to.Declined()
       }).undo(bank.refund)
-      yield* bank.play(
+      yield* bank.runForAnHour(
         Order.implement({ Charge, Ship: ({ to }) => Effect.as(Effect.sleep("5 seconds"), to.Shipped()) }).run(cart)
       )
       expect(bank.calls).toEqual([2, 4, 6].map((at) => `${at}s charge heartbeat`))

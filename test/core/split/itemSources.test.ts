@@ -6,7 +6,7 @@ import { Readable } from "node:stream"
 import { Effect, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import { describe, expect, it } from "vitest"
-import { done, Job, leftList, resultAndWarnings } from "../../support/job.ts"
+import { done, Job, leftList, runLogged } from "../../support/job.ts"
 
 type Items = Iterable<unknown> | AsyncIterable<unknown>
 
@@ -45,10 +45,10 @@ describe("retrying a `forEach`", () => {
           .retry({ times: 1 })
       }).run(0)
     const source = open()
-    const again = resultAndWarnings(reading(() => source))
+    const again = runLogged(reading(() => source))
     if (kind === "a stream of Node") await expect(again).rejects.toThrow("aborted")
     else expect((await again).warnings).toEqual([expect.stringContaining(leftList)])
-    expect(await resultAndWarnings(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
+    expect(await runLogged(reading(open))).toEqual({ result: [1, 2, 3], warnings: [] })
   })
 
   // The first attempt reads from the iterator, and the retry gets the same iterator.
@@ -67,11 +67,11 @@ describe("retrying a `forEach`", () => {
       () => mirrors,
       () => 1
     ).join(Join.any, commit)
-    expect(await resultAndWarnings(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({
+    expect(await runLogged(Job.implement({ Work: all.retry({ times: 1 }) }).run(0))).toEqual({
       result: 2,
       warnings: [expect.stringContaining(leftList)]
     })
-    expect(await resultAndWarnings(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({
+    expect(await runLogged(Job.implement({ Work: any.retry({ times: 1 }) }).run(0))).toEqual({
       result: 2,
       warnings: []
     })
@@ -88,7 +88,7 @@ describe("retrying a `forEach`", () => {
     )
       .join(Join.all, done)
       .retry({ times: 1 })
-    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
+    expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
   it("under `Join.atLeast`, a warning is logged if the second attempt gets its items from a generator that the first attempt consumed", async () => {
@@ -100,9 +100,7 @@ describe("retrying a `forEach`", () => {
     )
       .join(Join.atLeast("50%"), done)
       .retry({ times: 1 })
-    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).warnings).toEqual([
-      expect.stringContaining(leftList)
-    ])
+    expect((await runLogged(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
   })
 
   // The warning is logged even though no handler reads an idempotency key.
@@ -116,9 +114,7 @@ describe("retrying a `forEach`", () => {
       )
         .join(Join.allSettled({ failures: 0 }), done)
         .retry({ times: 1 })
-      expect((await resultAndWarnings(Job.implement({ Work }).run(0))).warnings).toEqual([
-        expect.stringContaining(leftList)
-      ])
+      expect((await runLogged(Job.implement({ Work }).run(0))).warnings).toEqual([expect.stringContaining(leftList)])
     }
   )
 
@@ -133,9 +129,8 @@ describe("retrying a `forEach`", () => {
     ).retry({ times: 1 })
     const warningsOf = async (Work: ReturnType<typeof flaky>) => {
       const called = Effect.provide(Parent.implement({ Call }).run(), Workflow.layer(Job.implement({ Work })))
-      return (
-        await resultAndWarnings(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called)
-      ).warnings
+      return (await runLogged(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called))
+        .warnings
     }
 
     it("a retry warns about skipped work if the first attempt used up the generator of items", async () => {
@@ -198,7 +193,7 @@ it("every `forEach` item gets its own idempotency key, even if some items are eq
     () => ["a", "a", "a~2", "b~2", "b", "b"],
     ({ run }) => run.idempotencyKey
   ).join(Join.all, ({ results, to }) => to.Done(new Set(results).size))
-  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(6)
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(6)
 })
 
 describe("`forEach` items from an async generator", () => {
@@ -217,8 +212,8 @@ describe("`forEach` items from an async generator", () => {
 
   // A failing `store.get` that is not awaited still fails the run.
   it("the generator can update the run's store without awaiting the update", async () => {
-    expect((await resultAndWarnings(counting("sum"))).result).toEqual([11])
-    await expect(resultAndWarnings(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
+    expect((await runLogged(counting("sum"))).result).toEqual([11])
+    await expect(runLogged(counting("unset"))).rejects.toMatchObject({ cause: { _tag: "StoreKeyMissing" } })
   })
 
   it.each([true, false])(
@@ -237,7 +232,7 @@ describe("`forEach` items from an async generator", () => {
         Join.atLeast(() => (hangs ? 1 : "100%")),
         done
       )
-      await resultAndWarnings(Job.implement({ Work }).run(0))
+      await runLogged(Job.implement({ Work }).run(0))
       expect(signal?.aborted).toBe(hangs)
     }
   )
@@ -252,5 +247,5 @@ it("calling `store.update` in the `items` function changes nothing unless the re
     },
     ({ item }) => item
   ).join(Join.all, ({ store, to }) => Effect.map(store.get("sum"), to.Done))
-  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(0)
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(0)
 })

@@ -5,7 +5,7 @@
 import { Effect, Redacted } from "effect"
 import { Join } from "sluice"
 import { expect, it } from "vitest"
-import { Job, leftList, resultAndWarnings } from "../../support/job.ts"
+import { Job, leftList, runLogged } from "../../support/job.ts"
 
 const [a, b, c] = [{ id: "a" }, { id: "b" }, { id: "c" }]
 const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
@@ -42,7 +42,7 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
     )
       .join(Join.all, ({ to }) => to.Done("done"))
       .retry({ times: 1 })
-    expect(await resultAndWarnings(Job.implement({ Work }).run(0))).toEqual({
+    expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({
       result: "done",
       warnings: warns ? [expect.stringContaining(leftList)] : []
     })
@@ -63,7 +63,7 @@ it("mutating a `forEach` item does not change the item's idempotency key on a re
   )
     .join(Join.all, ({ to }) => to.Done(keys.size))
     .retry({ times: 1 })
-  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(1)
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
 // The retry's list is shorter, so the second item moves into the position of the completed first one.
@@ -80,7 +80,7 @@ it("a retried `forEach` does not mistake an unfinished item for a completed item
   )
     .join(Join.all, ({ to }) => to.Done([...sent.values()]))
     .retry({ times: 1 })
-  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
 // An idempotency key is derived from its item, so this handler must not read one.
@@ -93,7 +93,7 @@ it("retrying a `forEach` does not require its items to be serializable", async (
   )
     .join(Join.all, ({ results, to }) => to.Done(results.length))
     .retry({ times: 1 })
-  expect(await resultAndWarnings(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
 })
 
 it("a retried `forEach` does not warn about lost items if its join succeeds before it has read the whole iterator", async () => {
@@ -105,5 +105,5 @@ it("a retried `forEach` does not warn about lost items if its join succeeds befo
   )
     .join(Join.any, ({ results, to }) => to.Done(results.value))
     .retry({ times: 1 })
-  expect(await resultAndWarnings(Job.implement({ Work }).run(0))).toEqual({ result: "a", warnings: [] })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: "a", warnings: [] })
 })

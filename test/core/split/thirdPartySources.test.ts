@@ -9,7 +9,7 @@ import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { expect, it, onTestFinished } from "vitest"
-import { done, Job, resultAndWarnings } from "../../support/job.ts"
+import { done, Job, runLogged } from "../../support/job.ts"
 
 it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise", async () => {
   const list = () =>
@@ -19,7 +19,7 @@ it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise",
       }
     })
   const Work = Job.forEach("Work", list, ({ item }) => item * 2).join(Join.all, done)
-  expect(await resultAndWarnings(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: [2, 4], warnings: [] })
 })
 
 it("a durable `forEach` misses no lines from `readline`, even if `Join.allSettled` is given a time limit", async () => {
@@ -39,7 +39,7 @@ it("a durable `forEach` misses no lines from `readline`, even if `Join.allSettle
     Durable.layer(Job.implement({ Work })),
     SqliteJournal.layer({ filename: join(folder, "runs.db") })
   )
-  expect((await resultAndWarnings(Effect.provide(Job.run(0), live))).result).toEqual(["a", "b"])
+  expect((await runLogged(Effect.provide(Job.run(0), live))).result).toEqual(["a", "b"])
 })
 
 // Each letter is one item. The first attempt's items are 'abc'.
@@ -67,7 +67,7 @@ it.each([
       .join(Join.all, done)
       .retry({ times: 2 })
       .catch(({ to }) => to.Done("hidden"))
-    await resultAndWarnings(Job.implement({ Work }).run(0))
+    await runLogged(Job.implement({ Work }).run(0))
     expect([...bank.values()].join("")).toBe(paid)
   }
 )

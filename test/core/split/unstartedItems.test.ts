@@ -4,7 +4,7 @@ import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { expect, it } from "vitest"
-import { done, Job, resultAndWarnings } from "../../support/job.ts"
+import { done, Job, runLogged } from "../../support/job.ts"
 
 it.each(["in memory", "durable"])(
   "a `forEach` lists items as interrupted if it read them from their source but never started them (kind of run: %s)",
@@ -23,7 +23,7 @@ it.each(["in memory", "durable"])(
       Effect.flatMap(Durable.start(Job, 0), (id) => Durable.wait(Job, id)),
       Layer.provide(Durable.layer(job), MemoryJournal.layer)
     )
-    const { result } = await resultAndWarnings(how === "durable" ? durable : job.run(0))
+    const { result } = await runLogged(how === "durable" ? durable : job.run(0))
     expect(result).toEqual([1, 4, 5, 6].map((item) => ({ item, index: item - 1 })))
   }
 )
@@ -46,7 +46,7 @@ it.each(["generator", "async generator"])(
     const Work = Job.forEach("Work", items, async () => 1, { concurrency: 2 }).join(Join.all, ({ to }) =>
       to.Done(hasTurned)
     )
-    expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toBe(true)
+    expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(true)
   }
 )
 
@@ -55,7 +55,7 @@ it("returning an array of Promises from a branch causes an error that recommends
     Join.all,
     done
   )
-  await expect(resultAndWarnings(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
+  await expect(runLogged(Job.implement({ Work }).run(0))).rejects.toThrow("use `Promise.all`")
 })
 
 it("a `forEach` still succeeds if its `name` function throws for an item that never starts", async () => {
@@ -65,5 +65,5 @@ it("a `forEach` still succeeds if its `name` function throws for an item that ne
     () => 1,
     { concurrency: 1, name: ({ item }) => String(JSON.parse(item)) }
   ).join(Join.atLeast(1), ({ results, to }) => to.Done(results.interrupted))
-  expect((await resultAndWarnings(Job.implement({ Work }).run(0))).result).toEqual([{ index: 1, item: "{" }])
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual([{ index: 1, item: "{" }])
 })

@@ -38,7 +38,7 @@ const calls: ReadonlyArray<readonly [what: string, once: Ship, twice: Ship]> = [
  * Starts the parent run "o", and plays `scenario` a minute later. The child workflow `Parcel` makes a payment, and
  * fails an hour later if the bank is down.
  */
-const play = (
+const withParent = (
   host: DurableHost,
   Ship: Ship,
   scenario: (bank: Bank, logs: ReadonlyArray<string>, keys: ReadonlyArray<string>) => Generator<Operation, void, never>,
@@ -92,7 +92,7 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
   it.effect.each(calls)(
     "retrying the cancelled parent resumes its child without repeating a side effect (kind of child: %s)",
     ([, Ship]) =>
-      play(host, Ship, function* (bank) {
+      withParent(host, Ship, function* (bank) {
         bank.isDown = false
         yield* terminated
         yield* retried
@@ -108,7 +108,7 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
   it.effect.each(calls)(
     "the parent and its child are both compensated if the parent is later retried and fails (kind of child: %s)",
     ([, Ship]) =>
-      play(host, Ship, function* (bank) {
+      withParent(host, Ship, function* (bank) {
         yield* terminated
         yield* Durable.retry(Order, "o", { visit: 1 })
         yield* ended
@@ -117,7 +117,7 @@ describe.each(durableHosts)("cancelling a parent run without compensation (worke
   )
 
   it.effect("a child stays cancelled through a retry of its parent if an operator cancelled the child directly", () =>
-    play(host, call, function* () {
+    withParent(host, call, function* () {
       yield* Durable.pause(Order, "o")
       yield* Durable.cancel(Parcel, yield* firstParcel, { compensate: false })
       yield* terminated
@@ -133,7 +133,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
     ["`visit`", Durable.retry(Order, "o", { visit: 0 })],
     ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } })]
   ])("the child cannot be retried once its parent has been retried (parent's retry options: %s)", ([, retry]) =>
-    play("one process", Ship, function* (bank) {
+    withParent("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
       yield* retry
@@ -144,7 +144,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
 
   // The child fails, and the parent's retry policy starts a new child.
   it.effect("an operator cannot retry a child run after its parent has started a new child in its place", () =>
-    play("one process", twice, function* () {
+    withParent("one process", twice, function* () {
       yield* Effect.delay(isRefused, "1 hour")
       yield* ended
       yield* isRefused
@@ -152,7 +152,7 @@ describe.each(calls)("manually retrying a child run (kind of child: %s)", (_, Sh
   )
 
   it.effect("retrying the child of a failed parent warns that the child will continue without the parent", () =>
-    play("one process", Ship, function* (bank, logs) {
+    withParent("one process", Ship, function* (bank, logs) {
       yield* ended
       bank.isDown = false
       yield* Durable.retry(Parcel, yield* firstParcel)
@@ -183,7 +183,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
 ])(
   "retrying or forking a run warns if execution would start after a step that has been compensated (operation: %s)",
   ([, operation, warns]) =>
-    play("one process", call, function* (_, logs) {
+    withParent("one process", call, function* (_, logs) {
       yield* ended
       yield* operation
       assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), warns)
@@ -193,7 +193,7 @@ it.effect.each<readonly [string, Operation, boolean]>([
 it.effect.each(calls)(
   "retrying a child run and then its parent does not repeat their side effects (kind of child: %s)",
   ([, Ship]) =>
-    play("one process", Ship, function* (bank) {
+    withParent("one process", Ship, function* (bank) {
       yield* ended
       bank.isDown = false
       yield* Durable.retry(Parcel, yield* firstParcel)
@@ -212,7 +212,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   // An operator can still force the step's compensation with `undoAgain`.
   // The fork starts after the step, and does not repeat it.
   it.effect("a run does not compensate a step whose result was reused by a successful fork of the run", () =>
-    play(host, call, function* (bank) {
+    withParent(host, call, function* (bank) {
       bank.isDown = false
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
@@ -227,7 +227,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
 
   // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
   it.effect("a run does not compensate a step whose result was reused by a fork of its fork", () =>
-    play(host, call, function* (bank) {
+    withParent(host, call, function* (bank) {
       yield* Durable.pause(Order, "o")
       const fork = yield* Durable.fork(Order, "o", { from: 1 })
       yield* Durable.cancel(Order, fork)
@@ -240,7 +240,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   )
 
   it.effect("a run still compensates its steps if a run that was forked from it has been cancelled", () =>
-    play(host, call, function* (bank) {
+    withParent(host, call, function* (bank) {
       yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
       yield* ended
       bank.check()
@@ -256,7 +256,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   ] as const)(
     "cancelling a parent compensates a child that an operator has retried (progress before the cancellation: %s)",
     ([, Ship, later]) =>
-      play(host, Ship, function* (bank) {
+      withParent(host, Ship, function* (bank) {
         yield* Effect.sleep("2 hours")
         bank.isDown = false
         yield* Durable.retry(Parcel, yield* firstParcel)
@@ -272,7 +272,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   it.effect.each(calls)(
     "cancelling a parent does not compensate its child if the parent has turned rollback off (kind of child: %s)",
     ([, Ship]) =>
-      play(
+      withParent(
         host,
         Ship,
         function* (bank) {
@@ -373,7 +373,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
 ])(
   "`Durable.retry` warns about exactly those states whose side effects may be repeated (kind of retry: %s)",
   ([, before, operation, states]) =>
-    play("one process", call, function* (_, logs) {
+    withParent("one process", call, function* (_, logs) {
       yield* before
       yield* operation
       assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
@@ -384,7 +384,7 @@ it.effect.each<readonly [string, Operation, Operation, string | undefined]>([
 it.effect.each([0, 1])(
   "forking a run warns if the fork reuses a completed step that the original run may still compensate (index of the fork's first step: %i)",
   (from) =>
-    play("one process", call, function* (_, logs) {
+    withParent("one process", call, function* (_, logs) {
       yield* Durable.fork(Order, "o", { from })
       assert.strictEqual(logs.join().includes("keeps its step in state 'Pay'"), from === 1)
     })
@@ -392,7 +392,7 @@ it.effect.each([0, 1])(
 
 // The step belongs to a child run. The operator reports the refund with `Durable.resolve`, then retries the parent.
 it.effect("a retry gives a step a new idempotency key if an operator has compensated the step by hand", () =>
-  play(
+  withParent(
     "one process",
     call,
     function* (bank, _, [workKey]) {
@@ -416,7 +416,7 @@ it.effect("an uninterruptible step can still be compensated after it outlasts a 
     bank.isDown ? Effect.fail("down") : Effect.as(Effect.delay(bank.pay("van", context), "1 hour"), context.to.Done())
   ).compensate({ Done: bank.refund }, { uninterruptible: true })
   bank.isDown = false
-  return play("one process", Ship, function* () {
+  return withParent("one process", Ship, function* () {
     yield* terminated
     bank.check("van")
     bank.isDown = true

@@ -82,7 +82,7 @@ type Case = typeof cases extends fc.Arbitrary<infer A> ? A : never
 /** Mutates a list, as careless user code might. */
 const spoil = (list: ReadonlyArray<unknown>) => void (list as Array<unknown>).splice(0, 1)
 
-const play = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies: boolean) => {
+const runPayouts = ({ list, row, values }: Case, pause: "1 second" | "1 minute", dies: boolean) => {
   const seen = new Set<string>()
   const see = (where: string, value: unknown, key = "") =>
     seen.add(`${where} ${key.replace(/^p\/\w+/, "")} ${inspect(value, { depth: null })}`)
@@ -161,10 +161,10 @@ it.each(seeds)(
   (seed) =>
     fc.assert(
       fc.asyncProperty(cases, async (given) => {
-        const undisturbed = await play(given, "1 second", false)
+        const undisturbed = await runPayouts(given, "1 second", false)
         expect(undisturbed?.filter((line) => line.startsWith("item"))).toHaveLength(given.values.length)
-        expect(await play(given, "1 minute", false)).toEqual(undisturbed)
-        expect(await play(given, "1 second", true)).toEqual(undisturbed)
+        expect(await runPayouts(given, "1 minute", false)).toEqual(undisturbed)
+        expect(await runPayouts(given, "1 second", true)).toEqual(undisturbed)
       }),
       { seed, numRuns: Math.min(numberOf("SLUICE_CASES") ?? 15, 300) }
     )

@@ -164,7 +164,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
     .start("Pay") {}
   const rows = [{ iban: "A" }, { iban: "B" }]
   const again = { times: 1, schedule: Schedule.spaced(pause) }
-  const play = (batch: Workflow.Workflow<typeof Batch, string, never>) =>
+  const runWithPing = (batch: Workflow.Workflow<typeof Batch, string, never>) =>
     Effect.gen(function* () {
       const run = yield* Batch.fork(rows)
       yield* Effect.ignore(Effect.delay(run.signal("Ping"), "1 second"))
@@ -181,7 +181,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
     const batch = Batch.implement({
       Pay: Pay.retry(again).catch(({ store, to }) => Effect.map(store.get("rows"), to.Left))
     })
-    return Effect.map(play(batch), (left) => expect(left).toEqual(rows))
+    return Effect.map(runWithPing(batch), (left) => expect(left).toEqual(rows))
   })
 
   it.effect("a `catch` handler sees the last attempt's changes to the payload", () => {
@@ -190,7 +190,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
       return Effect.fail("busy")
     })
     const batch = Batch.implement({ Pay: Pay.retry(again).catch(({ payload, to }) => to.Left(payload)) })
-    return Effect.map(play(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
+    return Effect.map(runWithPing(batch), (left) => expect(left).toEqual([{ iban: "B" }]))
   })
 
   // A signal is handled while the items are running.
@@ -204,7 +204,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
       )
         .join(Join.all, ({ input, results, to }) => to.Left(input.filter((row) => !results.includes(row))))
         .on({ Ping: ({ stay }) => stay() })
-      return Effect.map(play(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
+      return Effect.map(runWithPing(Batch.implement({ Pay })), (left) => expect(left).toEqual([]))
     }
   )
 })

@@ -46,13 +46,13 @@ const ending = Effect.gen(function* () {
   return { exit: yield* Fiber.join(waiting), entries: yield* all }
 })
 
-const play = (
+const runChat = (
   worker: Worker,
   meanwhile: Effect.Effect<unknown, unknown, Chat> = Effect.void,
   journal: Journal = make(new MemoryDatabase())
 ) => start.pipe(Effect.andThen(meanwhile), Effect.andThen(ending), Effect.provide(Layer.provide(worker, over(journal))))
 
-const texts = (...given: Parameters<typeof play>) => Effect.map(play(...given), ({ entries }) => textsOf(entries))
+const texts = (...given: Parameters<typeof runChat>) => Effect.map(runChat(...given), ({ entries }) => textsOf(entries))
 
 const later = <A, E, R>(millis: number, effect: Effect.Effect<A, E, R>) =>
   Effect.andThen(TestClock.adjust(millis), effect)
@@ -179,7 +179,7 @@ describe("a run's event stream after crashes", () => {
           diesAt: ({ call }) => call === "commit" && left-- === 0
         })
         const { entries, exit } = yield* Effect.scoped(
-          Effect.andThen(processes, play(Durable.client(Chat), Effect.void, make(memory)))
+          Effect.andThen(processes, runChat(Durable.client(Chat), Effect.void, make(memory)))
         )
         const counted = (yield* exit).payload.split(" ").map((text) => `Kept ${text}`)
         expect(keptOf(entries).toSorted(), `at ${moment}`).toEqual(counted.toSorted())
@@ -272,7 +272,7 @@ describe("failures to save an event", () => {
         await emitting(emit)
         return to.Done("")
       }).retry({ times: 1 })
-      const { entries, exit } = yield* play(
+      const { entries, exit } = yield* runChat(
         Durable.layer(Chat.implement({ Think }), { payloadLimit: 1000 }),
         Effect.void,
         journal
@@ -337,7 +337,7 @@ describe("writing stream events in batches", () => {
       const journal = watching(({ batch }, commit) =>
         Effect.tap(commit, () => Effect.succeed(batch && batches.push(batch)))
       )
-      return { batches, ...(yield* play(worker, Effect.void, journal)) }
+      return { batches, ...(yield* runChat(worker, Effect.void, journal)) }
     })
 
   it.effect("the first event is written to the journal immediately, and later events are written every 50 ms", () =>

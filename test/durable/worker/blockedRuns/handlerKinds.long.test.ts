@@ -62,7 +62,7 @@ const child = Child.implement(
 
 type Work = Handler<typeof Job, "Work", "Count", unknown, ServiceOf<typeof Child>>
 
-const play = Effect.fnUntraced(
+const crashAndUnblock = Effect.fnUntraced(
   function* (Work: Work, last: "retry" | "cancel" | "skipSignal", signals: ReadonlyArray<string>) {
     const Count = Job.task("Count", ({ store, to }) => Effect.map(store.get("count"), to.Done))
     const report = yield* Testing.crashes(Job.implement({ Work, Count }, { onFailure: "block" }), undefined, {
@@ -120,11 +120,11 @@ describe.each<[string, Work, string?]>([
   const signals = signal === undefined ? [] : [signal]
 
   it.live("retrying the run completes it without repeating a side effect or a store change", () =>
-    Effect.map(play(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
+    Effect.map(crashAndUnblock(Work, "retry", signals), (end) => expect(end).toEqual([1, "late"]))
   )
 
   it.live("cancelling the run compensates the side effect that the failed step left behind", () =>
-    Effect.map(play(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
+    Effect.map(crashAndUnblock(Work, "cancel", signals), (end) => expect(end).toEqual(["cancelled"]))
   )
 })
 
@@ -137,7 +137,7 @@ it.live("retrying a blocked `split` does not repeat the effects of a successful 
       ),
     second: (c) => Effect.delay(pay("late", c), "1 second")
   }).join(Join.all, (c) => count(c))
-  return Effect.map(play(split, "retry", []), (end) => expect(end).toEqual([2, "good", "late"]))
+  return Effect.map(crashAndUnblock(split, "retry", []), (end) => expect(end).toEqual([2, "good", "late"]))
 })
 
 const accepts = (signal: string) => {
@@ -171,5 +171,7 @@ it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string
 ])(
   "retrying with `skipSignal` lets a run continue past a signal that it failed to handle (kind of handler: %s)",
   ([, Work, before, expected]) =>
-    Effect.map(play(Work, "skipSignal", [...before, "bad", "good"]), (end) => expect(end).toEqual([1, ...expected]))
+    Effect.map(crashAndUnblock(Work, "skipSignal", [...before, "bad", "good"]), (end) =>
+      expect(end).toEqual([1, ...expected])
+    )
 )

@@ -36,7 +36,7 @@ class Bank {
     Effect.sync(() => this.payments.delete(run.workKey))
 
   /** Runs the steps with a minute between them, which is enough for every run to end or block. */
-  play<D, E>(
+  runSteps<D, E>(
     workers: Layer.Layer<D, E, Durable.Journal>,
     ...steps: ReadonlyArray<Effect.Effect<unknown, unknown, NoInfer<D>>>
   ) {
@@ -76,7 +76,7 @@ describe("skipping steps in blocked runs", () => {
           Effect.map(bank.pay("ada", context), (account) => context.to[account as typeof to]())
         ).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
         bank[trouble].add("ada")
-        const run = yield* bank.play(
+        const run = yield* bank.runSteps(
           Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() }, block)),
           Durable.start(Sale, undefined, { id: "s" }),
           Durable.retry(Sale, "s", { from: { [to]: undefined } as { Ship: undefined } }),
@@ -105,7 +105,7 @@ describe("skipping steps in blocked runs", () => {
         ({ payload, to }) => to.Charge(payload + 1)
       )
       bank.losing.add(`month ${month}`)
-      const run = yield* bank.play(
+      const run = yield* bank.runSteps(
         Durable.layer(Plan.implement({ Charge, Active }, block)),
         Durable.start(Plan, 1, { id: "p" }),
         Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
@@ -141,7 +141,7 @@ describe("retrying a blocked `forEach`", () => {
           .journal(Schema.String)
           .join(Join.all, ({ to }) => to.Done())
         bank.down.add("typo")
-        yield* bank.play(
+        yield* bank.runSteps(
           Durable.layer(Batch.implement({ All }, block)),
           Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
           Durable.retry(Batch, "b", { from: { All: list } })
@@ -189,7 +189,7 @@ describe("a blocked parent whose children have failed", () => {
     Effect.gen(function* () {
       const { bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)
-      expect(yield* bank.play(workers, start(["a", "b", "c"]), bank.recover, retry, get)).toMatchObject({
+      expect(yield* bank.runSteps(workers, start(["a", "b", "c"]), bank.recover, retry, get)).toMatchObject({
         status: "done"
       })
       expect(bank.kept).toEqual(["a", "b", "c", "parcel", "parcel", "parcel"])
@@ -201,7 +201,7 @@ describe("a blocked parent whose children have failed", () => {
     Effect.gen(function* () {
       const { attempts, bank, orders } = setUp()
       const workers = Layer.provide(Durable.layer(batch), orders)
-      expect(yield* bank.play(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
+      expect(yield* bank.runSteps(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
         status: "blocked"
       })
       expect(attempts.filter((row) => row === "final")).toHaveLength(1)
@@ -222,7 +222,7 @@ describe("a blocked parent whose children have failed", () => {
           .join(Join.all, ({ to }) => to.Done())
         bank.down.add("invoice")
         const workers = Layer.provide(Durable.layer(Batch.implement({ All }, block)), orders)
-        expect(yield* bank.play(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
+        expect(yield* bank.runSteps(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
         expect(attempts).toEqual([row])
       })
   )
@@ -232,7 +232,7 @@ describe("a blocked parent whose children have failed", () => {
       const { bank, orders } = setUp()
       const rescue = Effect.flatMap(Durable.list(Order), ([child]) => Durable.retry(Order, child!.id))
       const workers = Layer.provideMerge(Durable.layer(batch), orders)
-      yield* bank.play(workers, start(["a"]), Durable.cancel(Batch, "b"), bank.recover, rescue)
+      yield* bank.runSteps(workers, start(["a"]), Durable.cancel(Batch, "b"), bank.recover, rescue)
       expect(bank.kept).toEqual(["a", "parcel"])
     })
   )
@@ -245,7 +245,7 @@ it.live("a timed-out run rejects retries and signals, telling the operator to cl
     const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
     const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
       Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))
-    const run = yield* new Bank().play(
+    const run = yield* new Bank().runSteps(
       Durable.layer(chat),
       Effect.asVoid(Durable.start(Chat, undefined, { id: "c", timeout: "1 second" })),
       expectAdvice(Durable.retry(Chat, "c")),

@@ -29,7 +29,7 @@ const chat = Chat.implement({
   LookUp: Workflow.call(Search, () => undefined, { Found: ({ to }) => to.Done() })
 })
 
-const play = <A>(journal: Durable.Journal, scenario: Effect.Effect<A, unknown, Chat>) =>
+const chatOnJournal = <A>(journal: Durable.Journal, scenario: Effect.Effect<A, unknown, Chat>) =>
   Effect.andThen(Durable.start(Chat, undefined, { id: "c" }), scenario).pipe(
     Effect.provide(Layer.provide(Durable.layer(chat), Durable.layer(search))),
     Effect.provide([Layer.succeed(Durable.Journal, journal), Logger.layer([])]),
@@ -51,12 +51,12 @@ for (const [kind, newJournal] of Object.entries({
         expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
         expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
       })
-      return play(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
+      return chatOnJournal(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
     }
   )
 
 it.live("by default, a parent's output stream stays open while the parent's child workflow is blocked", () =>
-  play(
+  chatOnJournal(
     make(new MemoryDatabase()),
     Effect.map(Effect.timeoutOption(Stream.runDrain(Durable.stream(Chat, "c")), "1 minute"), ({ _tag }) =>
       expect(_tag).toBe("None")

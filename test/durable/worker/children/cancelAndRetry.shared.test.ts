@@ -49,7 +49,7 @@ interface Story {
 const hour = 3_600_000
 
 /** Cancels the payout `stuck` after a minute. Returns the final status of the top-level run and of all `Batch` runs. */
-const play = (host: DurableHost, bank: Bank, story: Story) =>
+const cancelStuck = (host: DurableHost, bank: Bank, story: Story) =>
   Effect.gen(function* () {
     const { again, down, failsOfSecond, hasOtherInput, retries = 0, rule = Join.allSettled, top } = story
     const unlessDown = (place: Story["down"]) =>
@@ -200,7 +200,7 @@ describe.each(durableHosts)("retries after a child's cancellation (worker setup:
     ([, story, status, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
-        const [run] = (yield* play(host, bank, story))!
+        const [run] = (yield* cancelStuck(host, bank, story))!
         bank.check(...kept)
         assert.strictEqual(run.status, status)
       })
@@ -211,7 +211,12 @@ describe.each(durableHosts)("retries after a child's cancellation (worker setup:
     it.effect("a parent becomes blocked if a retry of the grandparent changes the parent's input", () =>
       Effect.gen(function* () {
         const bank = new Bank()
-        const [, batch] = (yield* play(host, bank, { top: "Month", down: "Month", retries: 1, hasOtherInput: true }))!
+        const [, batch] = (yield* cancelStuck(host, bank, {
+          top: "Month",
+          down: "Month",
+          retries: 1,
+          hasOtherInput: true
+        }))!
         assert.strictEqual(batch!.status, "blocked")
         assert.include(batch!.reason, "is about to call a child workflow whose earlier run")
       })

@@ -54,7 +54,7 @@ interface Case {
   readonly input?: () => number
 }
 
-const play = ({ input = () => 1, kind, place, trouble }: Case) => {
+const runTroubledOrder = ({ input = () => 1, kind, place, trouble }: Case) => {
   const bank = new Bank()
   const hasSteps = !/in memory/.test(kind)
   let [calls, troubled] = [0, 0]
@@ -139,7 +139,7 @@ describe.each(kinds)("children's idempotency keys (execution mode: %s)", (kind) 
     "retries (child called from: %s)",
     (place) => {
       it.effect.each(troubles)("retrying a child duplicates no side effect (failure: %s)", (trouble) =>
-        Effect.map(play({ kind, place, trouble }), (bank) =>
+        Effect.map(runTroubledOrder({ kind, place, trouble }), (bank) =>
           bank.check(...once(1), "receipt", ...(place === "nested" ? ["note"] : []))
         )
       )
@@ -156,14 +156,14 @@ describe.each(kinds)("children's idempotency keys (execution mode: %s)", (kind) 
       const callSite = kind === "journal" ? "branch" : "state"
       const others = /in memory/.test(kind) ? once(2) : ["mail 2", "fee 2", "send 2"]
       return Effect.map(
-        play({ kind, place: callSite, trouble: "callee fails", input: () => inputs.shift()! }),
+        runTroubledOrder({ kind, place: callSite, trouble: "callee fails", input: () => inputs.shift()! }),
         (bank) => bank.check(...once(1), ...others, "receipt")
       )
     })
 
   // The parent undoes the call with its `unfinished` compensation before retrying.
   it.effect("a child gets new idempotency keys after its parent compensates a failed attempt", () =>
-    Effect.map(play({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
+    Effect.map(runTroubledOrder({ kind, place: "unfinished", trouble: "callee fails" }), (bank) => {
       const earlier = /in memory/.test(kind) ? once(1) : ["mail 1", "fee 1", "send 1"]
       bank.check(...once(1), ...earlier, ...earlier, "receipt")
     })

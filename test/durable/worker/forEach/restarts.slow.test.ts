@@ -440,7 +440,11 @@ describe("recomputed `forEach` lists without processed items", () => {
     }
   }
 
-  const play = <Item>(office: Office, itemOf: (id: string) => Item, names: ReadonlyArray<(item: Item) => string>) => {
+  const crashAndRename = <Item>(
+    office: Office,
+    itemOf: (id: string) => Item,
+    names: ReadonlyArray<(item: Item) => string>
+  ) => {
     const [before, after] = names.map((name) => {
       const ids = new Map(["A", "B", "C"].map((id) => [itemOf(id), id]))
       const unpaid = () => [...ids].filter(([, id]) => id === "B" || !office.paid.has(id)).map(([item]) => item)
@@ -464,9 +468,9 @@ describe("recomputed `forEach` lists without processed items", () => {
       () =>
         Effect.gen(function* () {
           const [same, changed] = [new Office(), new Office()]
-          assert.strictEqual((yield* play(same, itemOf, [name, name])).status, "done")
+          assert.strictEqual((yield* crashAndRename(same, itemOf, [name, name])).status, "done")
           same.bank.check("A", "B", "C")
-          assertBlocked(yield* play(changed, itemOf, [name, other]), /may be the same/)
+          assertBlocked(yield* crashAndRename(changed, itemOf, [name, other]), /may be the same/)
           changed.bank.check("A", "B")
         })
     )
@@ -501,7 +505,7 @@ describe("recomputed `forEach` lists without processed items", () => {
 describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
   "fingerprinting unusual `forEach` items (item kind: %s)",
   (work) => {
-    const play = (more: unknown) =>
+    const finishWithItem = (more: unknown) =>
       Effect.gen(function* () {
         const office = new Office()
         const run = yield* office.process(
@@ -521,7 +525,7 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
             return at < 100_000 ? rowAt(at + 1) : undefined
           }
         })
-        yield* play(rowAt(0))
+        yield* finishWithItem(rowAt(0))
         assert.isBelow(reads, 2000)
       })
     )
@@ -534,13 +538,13 @@ describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const
             return ++reads
           }
         }
-        yield* play(new File(5_000_000))
+        yield* finishWithItem(new File(5_000_000))
         assert.strictEqual(reads, 0)
       })
     )
 
     it.effect("a run completes when an item contains a value that cannot be serialized", () =>
-      play(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
+      finishWithItem(Object.assign(new Date(0), { toJSON: () => assert.fail("closed") }))
     )
   }
 )

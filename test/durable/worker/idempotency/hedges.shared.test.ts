@@ -112,7 +112,7 @@ const setUp = (guard: Guard) => {
     "a split that calls": calling.join(Join.all, ship).guard(guard),
     "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
   }
-  const play = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
+  const runHedgedOrder = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
     // The cast is sound because the handlers differ only in whether they need the child workflow.
     const Pay = handlers[place] as (typeof handlers)["a call"]
     const order = Order.implement({ Pay, Ship: ({ to }) => to[end]() })
@@ -126,7 +126,7 @@ const setUp = (guard: Guard) => {
       return { effects: [...ledger.values()].sort(), requests }
     }).pipe(Effect.provide(Logger.layer([])))
   }
-  return play
+  return runHedgedOrder
 }
 
 /** For each position of the guard, the effects that the external service has applied in addition to the charge. */

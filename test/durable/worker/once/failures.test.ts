@@ -35,7 +35,9 @@ const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void
 }
 
 describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (where) => {
-  const play = Effect.fnUntraced(function* (Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>) {
+  const runWithLedger = Effect.fnUntraced(function* (
+    Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>
+  ) {
     const Sum = Bill.task("Sum", ({ store, to }) => Effect.map(store.get("total"), to.Summed))
     const bill = Bill.implement({ Book, Sum })
     const running =
@@ -58,8 +60,9 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
   ] as const)(
     "a failed transaction discards the changes that its callback made to the run's store (callback's outcome: %s)",
     ([, trouble]) =>
-      Effect.map(play(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })), (result) =>
-        expect(result).toEqual({ total: 100, lines: [100], log: [] })
+      Effect.map(
+        runWithLedger(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })),
+        (result) => expect(result).toEqual({ total: 100, lines: [100], log: [] })
       )
   )
 
@@ -75,7 +78,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
         { Sum: credit },
         { timeout: "1 minute", retry: { times: 1 } }
       )
-      return Effect.map(play(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
+      return Effect.map(runWithLedger(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
     }
   )
 
@@ -92,7 +95,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
           )
         )
       const kept = { total: 205, log: [expect.stringContaining("keeps the changes of the store")] }
-      return Effect.map(play(Book), (result) =>
+      return Effect.map(runWithLedger(Book), (result) =>
         expect(result).toMatchObject(where === "memory" ? kept : { total: 105, log: [] })
       )
     }
@@ -107,7 +110,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
         return yield* Durable.once(({ to }: Context) => Effect.as(insert(2), to.Sum()))(context)
       })
       for (const Book of [made, inline])
-        expect(String(yield* Effect.exit(play(Book)))).toMatch(/Die.*has not written the SQL/s)
+        expect(String(yield* Effect.exit(runWithLedger(Book)))).toMatch(/Die.*has not written the SQL/s)
     })
   )
 
@@ -120,7 +123,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
         Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
       )
       const log = [expect.stringContaining("has not written the SQL")]
-      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log }))
+      return Effect.map(runWithLedger(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log }))
     }
   )
 
@@ -130,7 +133,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
         Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
     })
     const warning = expect.stringContaining("has not written the SQL")
-    return Effect.map(play(Book), (result) =>
+    return Effect.map(runWithLedger(Book), (result) =>
       expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
     )
   })
@@ -141,7 +144,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
       let attempts = 0
       const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
       const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
-      return Effect.map(play(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
+      return Effect.map(runWithLedger(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
     }
   )
 })

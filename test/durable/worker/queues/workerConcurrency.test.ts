@@ -103,7 +103,7 @@ describe.each([1, 2, 5])("a worker's concurrency limit (limit: %i)", (concurrenc
 
 describe("retries of steps with `.guard`", () => {
   /** Run 0 fails once and retries after 10 seconds. Run 1 takes the only slot meanwhile, and works for a minute. */
-  const play = (guard: <A, E, R>(work: Effect.Effect<A, E, R>, run: number) => Effect.Effect<A, E, R>) => {
+  const retryWhileFull = (guard: <A, E, R>(work: Effect.Effect<A, E, R>, run: number) => Effect.Effect<A, E, R>) => {
     const meter = makeMeter()
     const render = Render.implement({
       Draw: Render.task("Draw", ({ attempt, payload, to }) =>
@@ -121,11 +121,11 @@ describe("retries of steps with `.guard`", () => {
     }).pipe(Effect.provide(Layer.provide(Durable.layer(render, { concurrency: 1 }), slowJournal())), passing)
   }
 
-  it.live("a retry stays within the worker's `concurrency` limit", () => play((work) => work))
+  it.live("a retry stays within the worker's `concurrency` limit", () => retryWhileFull((work) => work))
 
   it.live("two runs do not deadlock if their guards share a semaphore", () => {
     const permit = Semaphore.makeUnsafe(1)
-    return play((work) => permit.withPermit(work))
+    return retryWhileFull((work) => permit.withPermit(work))
   })
 })
 

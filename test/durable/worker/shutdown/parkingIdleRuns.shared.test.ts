@@ -74,7 +74,7 @@ const asClient = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.provide(eff
  * Calls `Durable.work` at each wake-up time that it returns. Returns the hours of those calls and the run's result.
  * `at` maps further hours to actions to perform then.
  */
-const play = (
+const workWhenDue = (
   layer: Orders,
   at: Record<number, (id: string) => Effect.Effect<unknown, unknown, Layer.Success<Orders>>> = {},
   options: { readonly compensationTimeout?: Duration.Input } = {}
@@ -119,7 +119,7 @@ describe.each(
           ),
           Ship: Ship.compensate({ SoldOut: () => flaky("unpack", 9) }, { retry: hourly })
         })
-        const { calls, end, reason } = yield* play(Durable.layer(order, { keep }))
+        const { calls, end, reason } = yield* workWhenDue(Durable.layer(order, { keep }))
         expect(lines).toEqual(["unpack 0", "unpack 1", "unpack 2", "refund 2", "refund 3"])
         expect([calls, end]).toEqual([[0, 1, 2, 3], "failed"])
         expect(reason).toContain("the compensations of 'Ship' failed")
@@ -136,7 +136,7 @@ describe.each(
           Ship
         })
         const cancel = (id: string) => Durable.cancel(Order, id)
-        const { calls, end } = yield* play(Durable.layer(order, { keep }), { 1: cancel, 1.5: cancel })
+        const { calls, end } = yield* workWhenDue(Durable.layer(order, { keep }), { 1: cancel, 1.5: cancel })
         expect([lines, calls, end]).toEqual([["refund 1", "refund 2"], [0, 1, 1.5, 2], "cancelled"])
       }))
 
@@ -151,7 +151,11 @@ describe.each(
           ),
           Ship
         })
-        const { calls, end } = yield* play(Durable.layer(order, { keep }), {}, { compensationTimeout: "90 minutes" })
+        const { calls, end } = yield* workWhenDue(
+          Durable.layer(order, { keep }),
+          {},
+          { compensationTimeout: "90 minutes" }
+        )
         expect([lines, calls, end]).toEqual([["refund 0", "refund 1"], [0, 1, 1.5], "failed"])
       }))
 
@@ -162,7 +166,7 @@ describe.each(
           Pay: Workflow.call(Parcel, () => 1, { Arrived: ({ to }) => to.Ship("sold out") }),
           Ship
         })
-        const { calls, end } = yield* play(Layer.provide(Durable.layer(order, { keep }), parcels))
+        const { calls, end } = yield* workWhenDue(Layer.provide(Durable.layer(order, { keep }), parcels))
         expect([lines, calls, end]).toEqual([["send 1: 0", "refund 1", "refund 2"], [0, 1, 2], "undone"])
       }))
   })
@@ -181,7 +185,7 @@ describe.each(
           .compensate({}, { unfinished: refund, retry: hourly })
           .retry({ times: 1 })
           .catchTag("Declined", ({ error, to }) => to.Ship(`code ${error.code}`))
-        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        const { calls, end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect(lines).toEqual(["charge 1: 0", "refund 0", "refund 1", "charge 2: 1", "refund 1", "refund 2"])
         expect([calls, end]).toEqual([[0, 1, 2], "code 2"])
       }))
@@ -198,7 +202,9 @@ describe.each(
           .timeout("2 hours")
           .retry({ times: 1 })
           .catch(({ to }) => to.Ship("late"))
-        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        const { end } = yield* workWhenDue(
+          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        )
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
@@ -218,7 +224,7 @@ describe.each(
         )
           .compensate({ Ship: refund }, { unfinished: refund, retry: hourly })
           .guard((work) => Effect.race(work, work))
-        const { end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        const { end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
       }))
 
@@ -231,7 +237,7 @@ describe.each(
           .after("3 hours", ({ to }) => to.Ship("late"))
         const send = (id: string) => Order.signal(id, "Note", "hello")
         const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
-        const { end } = yield* play(layer, { 1: send, 2: send })
+        const { end } = yield* workWhenDue(layer, { 1: send, 2: send })
         expect([lines, end]).toEqual([["send 24: 0", "refund 3", "refund 4"], "late"])
       }))
 
@@ -244,7 +250,7 @@ describe.each(
           .policy({ card: (branch) => branch.catch(() => "voucher") })
           .join(Join.any, ({ results, to }) => to.Ship(results.value))
           .catch(Effect.die)
-        expect((yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
+        expect((yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))).end).toBe("bank")
       }))
 
     test("reloading a run does not restart a child workflow that lost a `Join.any` race", () =>
@@ -253,7 +259,7 @@ describe.each(
         const Pay = Order.split("Pay", { slow: parcelOf(9), quick: parcelOf(1) })
           .join(Join.any, ({ to }) => to.Ship("lamp"))
           .catch(Effect.die)
-        const { calls, end } = yield* play(
+        const { calls, end } = yield* workWhenDue(
           Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
         )
         expect(lines.toSorted()).toEqual(["refund 1", "refund 2", "send 1: 0", "send 9: 0"])
@@ -278,7 +284,7 @@ describe.each(
           .journal({ stored: Schema.Void })
           .policy({ card: (branch) => branch.retry(hourly) })
           .join(Join.all, ({ store, to }) => Effect.map(store.get("count"), (count) => to.Ship(`${count}`)))
-        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        const { calls, end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect([lines, calls, end]).toEqual([["stored 0", "card 1: 0", "card 2: 1", "card 3: 2"], [0, 1, 2], "11"])
       }))
 
@@ -291,7 +297,7 @@ describe.each(
             bank: (branch) => branch.retry(hourly).timeout("90 minutes")
           })
           .join(Join.allSettled, ({ results, to }) => to.Ship(`${results.failures.length} failures`))
-        const { calls, end } = yield* play(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
+        const { calls, end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect(lines).toEqual(["card 0", "bank 0", "card 1", "bank 1", "card 2"])
         expect([calls, end]).toEqual([[0, 1, 1.5, 2], "2 failures"])
       }))
@@ -303,7 +309,9 @@ describe.each(
           Join.allSettled,
           ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
         )
-        const { end } = yield* play(Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels))
+        const { end } = yield* workWhenDue(
+          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
+        )
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
@@ -319,7 +327,7 @@ describe.each(
         )
           .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
           .join(Join.allSettled, ({ results, to }) => to.Ship(`${results.successes.length} arrived`))
-        const { calls, end } = yield* play(
+        const { calls, end } = yield* workWhenDue(
           Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
         )
         expect(lines.filter((line) => line.startsWith("send"))).toEqual([
@@ -339,7 +347,7 @@ describe.each(
           .timeout("3 hours")
           .on({ Note: ({ signal, stay }) => Effect.as(note(signal), stay()) })
         const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
-        const { calls, end, reason } = yield* play(layer, { 1: (id) => Order.signal(id, "Note", "hello") })
+        const { calls, end, reason } = yield* workWhenDue(layer, { 1: (id) => Order.signal(id, "Note", "hello") })
         expect([lines, calls, end]).toEqual([["send 24: 0", "hello 1", "refund 3", "refund 4"], [0, 1, 3, 4], "failed"])
         expect(reason).toContain("JoinTimeout")
       }))
@@ -355,7 +363,7 @@ describe.each(
         }).join(Join.allSettled({ within: "2 hours" }), ({ results, to }) =>
           to.Ship(`${results.successes.length} in time`)
         )
-        const { calls, end } = yield* play(
+        const { calls, end } = yield* workWhenDue(
           Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
         )
         expect([calls, end]).toEqual([[0, 1, 2, 3], "2 in time"])
@@ -369,7 +377,7 @@ describe.each(
           ({ results, to }) => to.Ship(`${results.note} ${results.rate}`)
         )
         const layer = Durable.layer(Order.implement({ Pay, Ship }), { keep })
-        const { calls, end } = yield* play(layer, { 5: (id) => Order.signal(id, "Note", "hello") })
+        const { calls, end } = yield* workWhenDue(layer, { 5: (id) => Order.signal(id, "Note", "hello") })
         expect([calls, end]).toEqual([[0, 5], "hello 2"])
       }))
   })
@@ -381,7 +389,7 @@ describe.each(
         "Pay",
         Workflow.call(Parcel, () => 1, { Arrived: ({ to }) => to.Ship("lamp") })
       ).guard((work) => work)
-      const { calls, end } = yield* play(
+      const { calls, end } = yield* workWhenDue(
         Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
       )
       expect([lines, calls, end]).toEqual([["send 1: 0"], [0, 1], "lamp"])
@@ -519,7 +527,7 @@ local.describe("failed branches and crashed children", () => {
       const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
       const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
       const journal = encodedJournal(stored, { encode: reversed, decode: reversed })
-      const { end } = yield* Effect.provideService(play(layer, { 1: peek }), Journal, journal)
+      const { end } = yield* Effect.provideService(workWhenDue(layer, { 1: peek }), Journal, journal)
       expect(end).toBe("card 4242")
       expect(notes).toEqual([expect.stringContaining("2424 drac")])
       expect(notes[0]).not.toContain("4242")

@@ -21,7 +21,7 @@ import { type Place, playIn } from "./places.ts"
 
 type Pace = "slowly" | "in a burst" | "while no worker runs"
 
-const play = (machine: Machine, place: Place, pace: Pace): Promise<Result> => {
+const sendBurst = (machine: Machine, place: Place, pace: Pace): Promise<Result> => {
   const calls: Array<string> = []
   return playIn(place, build(machine, calls), function* ({ replies, send, state, whileDown }) {
     const sendAll = Effect.forEach(machine.sent, (name) =>
@@ -66,7 +66,7 @@ const cases: ReadonlyArray<readonly [Place, Pace]> = [
 it.each(shareOneIn(3)(cases))("in %s, signals that are sent %s are handled one after the other", (place, pace) =>
   fc.assert(
     fc.asyncProperty(machines, async (machine) => {
-      expect(await play(machine, place, pace)).toEqual(predict(machine, pace !== "slowly"))
+      expect(await sendBurst(machine, place, pace)).toEqual(predict(machine, pace !== "slowly"))
     }),
     { numRuns }
   )
@@ -103,7 +103,7 @@ system.describe("beside XState", () => {
   it("a burst calls the same handlers as XState's events, although XState's handlers are all synchronous", () =>
     fc.assert(
       fc.asyncProperty(likeXState, async (machine) => {
-        expect(await play(machine, "memory", "in a burst")).toMatchObject(playXState(machine))
+        expect(await sendBurst(machine, "memory", "in a burst")).toMatchObject(playXState(machine))
       }),
       { numRuns: numRuns * 5 }
     ))

@@ -44,7 +44,9 @@ interface World {
   readonly memory: MemoryDatabase
 }
 
-const play = <A>(scenario: (world: World) => Effect.fn.Return<A, unknown, Desk | Durable.Journal | Scope.Scope>) => {
+const playCountingLoads = <A>(
+  scenario: (world: World) => Effect.fn.Return<A, unknown, Desk | Durable.Journal | Scope.Scope>
+) => {
   const memory = new MemoryDatabase()
   const real = make(memory)
   let loads = 0
@@ -73,7 +75,7 @@ type Step = "Note" | "Close" | "deadline" | "failing deadline"
 type Retried = readonly [before: ReadonlyArray<Step>, after: ReadonlyArray<Step>, keys: string]
 
 const expectKeys = ([before, after, keys]: Retried) =>
-  play(function* ({ serve }) {
+  playCountingLoads(function* ({ serve }) {
     const log = new KeyLog()
     let fails = false
     yield* serve(
@@ -115,7 +117,7 @@ it.live.each([
   ["unloads a run that a signal ended", "Note", 0],
   ["keeps a run in memory that a request ended", "Ask", 30]
 ] as const)("while a state's undo waits to be retried, `Durable.work` %s", ([, signal, seconds]) =>
-  play(function* () {
+  playCountingLoads(function* () {
     let refunds = 0
     const refund = Effect.suspend(() => (refunds++ === 0 ? Effect.fail("down") : Effect.void))
     const retry = { times: 1, delay: "30 seconds", maxDelay: "30 seconds" } as const
@@ -139,7 +141,7 @@ describe.each([
   type Staying = Context & { readonly stay: () => unknown }
 
   it.live("has its events confirmed immediately, and a cancellation does not discard them", () =>
-    play(function* ({ serve }) {
+    playCountingLoads(function* ({ serve }) {
       yield* serve(handling({ Note: ({ emit, stay }: Staying) => Effect.as(emit.Said("hello"), stay()) }))
       yield* Effect.andThen(start, send("Note"))
       const entries = Durable.stream(Desk, "d")
@@ -152,7 +154,7 @@ describe.each([
 })
 
 it.live("the stored values of a run do not grow with its requests, even if each was undone before it succeeded", () =>
-  play(function* ({ memory, serve }) {
+  playCountingLoads(function* ({ memory, serve }) {
     const log = new KeyLog()
     const failEveryOther = Effect.suspend(() => (log.lines.length % 2 === 1 ? Effect.fail("down") : Effect.void))
     yield* serve(
@@ -177,7 +179,7 @@ it.live.each([
   ["a wait", ["Note", "Note", "Note"]],
   ["a wait and its `.on`", ["Note", "Ping", "Note", "Ping", "Note"]]
 ] as const)("a worker loads a run only once for the signals that are queued for %s", ([, signals]) =>
-  play(function* ({ loads, serve }) {
+  playCountingLoads(function* ({ loads, serve }) {
     const log = new KeyLog()
     const record = (name: string) => (context: Keyed & { readonly stay: () => never }) =>
       Effect.as(Effect.andThen(minutes(1), log.use(name, context)), context.stay())

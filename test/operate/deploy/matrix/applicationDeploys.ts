@@ -151,13 +151,13 @@ const findHarm = (actual: Ending, controls: ReadonlyArray<Ending>): string | und
 export const deployApplication = async (name: string): Promise<Outcome> => {
   const [, before, after] = applicationChanges.get(name)!
   const deploy = await Deploy.of(preamble + before, preamble + after)
-  const play = (choose: (old: Release, now: Release) => readonly [Release, Release]) =>
+  const playChosen = (choose: (old: Release, now: Release) => readonly [Release, Release]) =>
     deploy.playReleases(function* (old, now) {
       return yield* playAcross(deploy.world, old, ...choose(old, now))
     })
-  const actual = await play((old, now) => [old, now])
-  const onlyOld = await play((old) => [old, old])
-  const onlyNew = Equal.equals(actual, onlyOld) ? onlyOld : await play((_, now) => [now, now])
+  const actual = await playChosen((old, now) => [old, now])
+  const onlyOld = await playChosen((old) => [old, old])
+  const onlyNew = Equal.equals(actual, onlyOld) ? onlyOld : await playChosen((_, now) => [now, now])
   const harms = Object.entries(actual).flatMap(([id, ending]) => {
     const harm = findHarm(ending, [onlyOld[id]!, onlyNew[id]!])
     const isIntended = beginAtDeploy.includes(name) && !/blocked|failed|unreadable/.test(ending.end)
