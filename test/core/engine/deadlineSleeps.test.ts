@@ -120,7 +120,7 @@ const onFakeTimers = (scenario: Scenario) =>
 describe.each([
   ["a test clock", onTestClock],
   ["Effect's own clock", onFakeTimers]
-])("on %s", (_, play) => {
+])("on %s", (_, runOnClock) => {
   // The numbers are plain sleeps. Sleep 0 begins before the run, sleep 1 after it, and one more after each signal.
   const orders: ReadonlyArray<readonly [StateName, ReadonlyArray<Signal>, string]> = [
     ["a wait", [], "0 deadline 1"],
@@ -148,7 +148,7 @@ describe.each([
 
   for (const [name, signals, order] of orders)
     it.live(`${name} that gets [${signals}] expires among other sleeps in the order ${order}`, () =>
-      play(
+      runOnClock(
         Effect.fnUntraced(function* ({ pass }) {
           let sleepCount = 0
           const sleepFor = (millis: number) => {
@@ -172,7 +172,7 @@ describe.each([
 
   for (const [name, sleepCount] of sleepCounts)
     it.live(`${name} leaves no sleep behind, however the state ends`, () =>
-      play(
+      runOnClock(
         Effect.fnUntraced(function* ({ countSleeps, pass }) {
           const signalEndings = (["OwnStop", "OnStop", "OwnFail", "OnFail"] as const).filter((it) => handles(name, it))
           for (const ending of [...signalEndings, "interruption", "expiry"] as const) {
@@ -191,7 +191,7 @@ describe.each([
     )
 
   it.live("a wait with `.on` but no timer never sleeps", () =>
-    play(
+    runOnClock(
       Effect.fnUntraced(function* ({ countSleeps, pass }) {
         const run = yield* Idle.implement({ Waiting: waitWithOn, Stopped: ({ to }) => to.Done() }).fork()
         for (const signal of ["Own", "On"] as const) yield* Effect.andThen(run.signal(signal), pass(1))
