@@ -130,3 +130,47 @@ it.live("`retry` goes on if the parent's join tolerates the child's failure, so 
     expect(bank.statement).toEqual([...sold, "+books"])
   })
 )
+
+describe("if the child has passed a final state, `retry` goes ahead only for a handler that may end the state", () => {
+  class Desk extends Workflow.define("Desk")
+    .failure(Schema.Unknown)
+    .signal("Halt")
+    .signal("Later")
+    .state("Call", Schema.Void, ["Wait", "Halted"])
+    .state("Wait", Schema.Void, ["Halted"])
+    .exit("Halted")
+    .start("Call") {}
+
+  it.live.each([
+    ["a signal for `.on`", { signal: "Halt" }, "1 day", "done"],
+    ["a date that has passed", undefined, new Date(960_000), "done"],
+    ["a signal for a later state", { signal: "Later" }, "1 day", "blocked"],
+    ["a duration, which does not count the blocked time", undefined, "16 minutes", "blocked"]
+  ] as const)("%s", ([, signal, limit, status]) =>
+    play(function* ({ bank }) {
+      const desk = Desk.implement(
+        {
+          Call: Desk.task(
+            "Call",
+            Workflow.call(Sale, () => undefined, { Sold: ({ to }) => to.Wait() })
+          )
+            .on({ Halt: ({ to }) => to.Halted() })
+            .after(limit, ({ to }) => to.Halted()),
+          Wait: Desk.wait("Wait", { Later: ({ to }) => to.Halted() })
+        },
+        { onFailure: "block" }
+      )
+      yield* boot(Layer.provide(Durable.layer(desk), layerOf(bank, "a call")))
+      bank.down.add("ada")
+      const asClient = Effect.provide(Durable.client(Desk))
+      yield* asClient(Durable.start(Desk, undefined, { id: "d" }))
+      yield* Effect.sleep("15 minutes")
+      bank.down.clear()
+      yield* Effect.andThen(retryChild("a call"), Effect.sleep("5 minutes"))
+      if (signal !== undefined) yield* asClient(Durable.signal(Desk, "d", signal))
+      const isAccepted = yield* Effect.isSuccess(asClient(Durable.retry(Desk, "d")))
+      const run = yield* Effect.delay(asClient(Durable.get(Desk, "d")), "15 minutes")
+      expect([isAccepted, run.status]).toEqual([status === "done", status])
+    })
+  )
+})
