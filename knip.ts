@@ -47,6 +47,7 @@ export default {
         "test/released/helpers.ts",
         "test/released/take.ts",
         "test/durable/journalProcess.ts",
+        "test/durable/versions/addedStateProcess.ts",
         "test/durable/worker/shutdown/shopProcess.ts",
         "test/durable/backends/{opener,tab}.ts",
         "test/durable/backends/cloudflare/{contractKit,contractWorker,lawsJournals,lawsWorker}.ts",
