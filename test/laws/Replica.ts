@@ -3,7 +3,11 @@
  * by senders and operators, because no law defines what happens to a lost start or signal.
  */
 import type { MemoryDatabase } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import type { Journal } from "./journals.ts"
 import type { Simulation } from "./Simulation.ts"
+
+/** The `MemoryDatabase` behind each in-memory journal. */
+export const memories = new WeakMap<Journal, MemoryDatabase>()
 
 /** How far the replica lags. This is long enough to cover one external request and the journal writes around it. */
 const lagSeconds = 2.5

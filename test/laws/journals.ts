@@ -13,6 +13,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { startServer } from "../durable/server.ts"
 import { inCalls } from "./calls.ts"
+import { memories } from "./Replica.ts"
 
 export type Journal = Context.Service.Shape<typeof Durable.Journal>
 
@@ -40,9 +41,6 @@ export const server = Effect.acquireRelease(
   Effect.promise(() => startServer()),
   ({ end }) => Effect.promise(end)
 )
-
-/** The `MemoryDatabase` behind each in-memory journal. */
-export const memories = new WeakMap<Journal, MemoryDatabase>()
 
 const inMemory = Effect.sync((): Journal => {
   const memory = new MemoryDatabase()

@@ -14,7 +14,7 @@ import { defineChild, defineOrder, tagsOf } from "./program/definitions.ts"
 import { type Business, Program } from "./program/Program.ts"
 import { type Call, type Definition, Durable, type Run, type StepToUndo } from "./program/untyped.ts"
 import type { Network } from "./world/Network.ts"
-import type { Journal } from "./world/storages.ts"
+import type { Journal } from "./world/Storage.ts"
 import { Process } from "./world/World.ts"
 
 export interface Statement {

@@ -11,7 +11,7 @@ import { type Business, Program } from "./program/Program.ts"
 import { nextRelease, type Release } from "./program/releases.ts"
 import { type AnyLayer, type Call, type Definition, Durable } from "./program/untyped.ts"
 import type { Network } from "./world/Network.ts"
-import { clientSlot, type Journal } from "./world/storages.ts"
+import { clientSlot, type Journal } from "./world/Storage.ts"
 import { Process } from "./world/World.ts"
 
 interface Member {

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import { judgeLetters } from "./oracle/letters.ts"
 import { defineDesk } from "./program/desk.ts"
 import type { Network } from "./world/Network.ts"
-import { clientSlot, type Journal } from "./world/storages.ts"
+import { clientSlot, type Journal } from "./world/Storage.ts"
 import { Process, type World } from "./world/World.ts"
 
 /**

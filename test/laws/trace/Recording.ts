@@ -4,7 +4,8 @@
  */
 import { Effect } from "effect"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { type Journal, memories } from "../journals.ts"
+import type { Journal } from "../journals.ts"
+import { memories } from "../Replica.ts"
 import type { World } from "../World.ts"
 
 export interface Recorded {

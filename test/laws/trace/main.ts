@@ -3,7 +3,8 @@
  * whose name or injection point contains TEXT.
  */
 import { parseArgs } from "node:util"
-import { type Line, lineOf, missingPlays, readTrace, record, writeTrace } from "./trace.ts"
+import { missingPlays } from "./missingPlays.ts"
+import { type Line, lineOf, readTrace, record, writeTrace } from "./trace.ts"
 
 const { show } = parseArgs({ options: { show: { type: "string" } } }).values
 const before = readTrace()

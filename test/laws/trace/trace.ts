@@ -10,8 +10,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
 import * as Durable from "sluice/durable"
 import { inCalls } from "../calls.ts"
-import { type Cell, cellsIn, isPossible, nameOf, pairwise, shuffled } from "../cells.ts"
-import { check } from "../check.ts"
+import { cellsIn, nameOf } from "../cells.ts"
 import { playCell } from "../play.ts"
 import { playStory } from "./playStory.ts"
 import { type Recorded, Recording } from "./Recording.ts"
@@ -48,9 +47,9 @@ export const writeTrace = (lines: ReadonlyArray<Line>): void =>
 // recording depends on what ran earlier.
 Durable.once(() => Effect.void)
 
-const traced = ["none", "memory", "calls"] as const
+export const traced = ["none", "memory", "calls"] as const
 
-const cells = new Map(traced.flatMap(cellsIn).map((cell) => [nameOf(cell), cell]))
+export const cells = new Map(traced.flatMap(cellsIn).map((cell) => [nameOf(cell), cell]))
 
 export const record = async ({ moment, name }: Named): Promise<Recorded> => {
   const recording = new Recording()
@@ -70,28 +69,4 @@ export const record = async ({ moment, name }: Named): Promise<Recorded> => {
 export const lineOf = async ({ moment, name }: Named): Promise<Line> => {
   const { keys, writes } = await record({ name, moment })
   return { name, moment, keys: hash("md5", keys).slice(0, 8), writes: hash("md5", writes).slice(0, 8) }
-}
-
-/** Returns new executions to record, for the scenarios and matrix values that trace.tsv does not cover yet. */
-export const missingPlays = async (lines: ReadonlyArray<Named>): Promise<ReadonlyArray<Named>> => {
-  const plays: Array<Named> = []
-  for (const journal of traced) {
-    const played = lines.flatMap(({ name }) => cells.get(name) ?? []).filter((cell) => cell.journal === journal)
-    const values = new Set(played.flatMap((cell) => Object.values(cell)))
-    const isNew = (cell: Cell) => Object.values(cell).some((value) => !values.has(value))
-    const possible = cellsIn(journal).filter(isPossible)
-    const sample =
-      journal === "calls" ? shuffled(possible, "1").slice(0, played.length === 0 ? 60 : 0) : pairwise(possible, "1")
-    for (const cell of sample.filter(isNew))
-      await check(journal, [cell], {
-        ...{ moments: 2, seed: "1" },
-        onPlay: (_, moment = "") => plays.push({ name: nameOf(cell), moment })
-      })
-  }
-  for (const [name, story] of Object.entries(stories)) {
-    if (lines.some((line) => line.name === name)) continue
-    const { moments } = await playStory(story, new Recording())
-    for (const moment of ["", ...moments]) if (!moment.startsWith("before write")) plays.push({ name, moment })
-  }
-  return plays
 }

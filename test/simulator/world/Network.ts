@@ -7,7 +7,7 @@ import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, S
 import * as Durable from "sluice/durable"
 import type { Created, Delivery, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
 import { Stalls } from "./Stalls.ts"
-import { clientSlot, type Journal, type Storage } from "./storages.ts"
+import { clientSlot, type Journal, type Storage } from "./Storage.ts"
 import type { Process, World } from "./World.ts"
 
 type Method = (...args: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>

@@ -3,7 +3,7 @@
  * can with PostgreSQL.
  */
 import { Clock, Effect, Exit, Scope } from "effect"
-import type { Journal } from "./storages.ts"
+import type { Journal } from "./Storage.ts"
 
 /** Returns a factory for per-process journals. The real journal sees all the processes as a single owner. */
 export const manyOwners = (real: Journal): (() => Journal) => {

@@ -4,41 +4,16 @@ import { PgClient } from "@effect/sql-pg"
 import { Clock, Context, Effect, Layer, Redacted, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import * as Durable from "sluice/durable"
-import * as MemoryJournal from "sluice/durable/memory"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
-import { folder, type Journal, server } from "../../laws/journals.ts"
+import { folder, server } from "../../laws/journals.ts"
 import type { Life } from "../life/Life.ts"
-import { manyOwners } from "./manyOwners.ts"
-
-export type { Journal }
-
-export interface Storage {
-  /** One journal for each of two workers, and one for clients. */
-  readonly journals: ReadonlyArray<Journal>
-  readonly database?: {
-    /** The SQL client whose transactions the clients' journal joins. */
-    readonly sql: SqlClient.SqlClient
-    /** Whether an open transaction blocks writes from all other processes. */
-    readonly isExclusive: boolean
-    /** Finishes the follow-up work that a client's write would trigger in real time. */
-    readonly settle: Effect.Effect<void>
-  }
-}
-
-export const clientSlot = 2
-const slots = [0, 1, clientSlot]
+import { memory, type Storage, shared, slots } from "./Storage.ts"
 
 /** Long enough that a real lease never expires, however busy the machine is. */
 const lease = "1 hour"
 
 const build = <A, E>(layer: Layer.Layer<A, E>) => Effect.orDie(Layer.build(layer))
-const shared = (services: Context.Context<Journal>) => slots.map(manyOwners(Context.get(services, Durable.Journal)))
-
-const memory = Effect.map(
-  Effect.scoped(build(MemoryJournal.layer)),
-  (services): Storage => ({ journals: shared(services) })
-)
 
 const sqlite = Effect.gen(function* () {
   const filename = join(yield* folder, "runs.db")

@@ -6,16 +6,9 @@ import { Effect } from "effect"
 import { type ObjectStorage, openStorage } from "../../../../src/durable/backends/cloudflare/storage.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { inCalls } from "../../../laws/calls.ts"
-import type { Journal } from "../../../laws/journals.ts"
 
 /** Holds the storage of the Durable Object that is running scenarios. Only one object does so at a time. */
 export const current: { storage?: ObjectStorage } = {}
-
-/**
- * Stays empty: only the failover scenarios need a `MemoryDatabase`, and a Durable Object has no replica to fail over
- * to.
- */
-export const memories = new WeakMap<Journal, MemoryDatabase>()
 
 export const journals = {
   memory: Effect.succeed(Effect.sync(() => make(new MemoryDatabase()))),
