@@ -101,9 +101,15 @@ const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<
   }
 }
 
-/** With `settles`, even a scenario without `forward` ends by cancelling its open runs and making their refunds. */
-export const play = async (life: Life, storages: Storages, { settles = false } = {}): Promise<Outcome> => {
-  const world = new World(life)
+interface PlayOptions {
+  /** Whether even a scenario without `forward` ends by cancelling its open runs and making their refunds. */
+  readonly settles?: boolean
+  /** Fixes the workflows' names, so that the journal's contents do not depend on what was played before. */
+  readonly suffix?: number
+}
+
+export const play = async (life: Life, storages: Storages, { settles, suffix }: PlayOptions = {}): Promise<Outcome> => {
+  const world = new World(life, suffix)
   const bank = new Bank(world)
   const network = new Network(world, await Effect.runPromise(storages(life)))
   const runs = new StoredRuns(world, network)

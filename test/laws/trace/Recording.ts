@@ -13,22 +13,30 @@ export interface Recorded {
   readonly writes: string
 }
 
-const writing = ["create", "commit", "revise"] as const
+export interface Judged extends Recorded {
+  /** The laws or invariants that the execution violated. */
+  readonly breaches: ReadonlyArray<string>
+}
+
+type Write = "create" | "commit" | "revise" | "send"
 
 export class Recording {
   private readonly writes: Array<string> = []
 
   /** Creates an empty in-memory journal whose writes are recorded. */
-  journal(): Journal {
+  journal(writing: ReadonlyArray<Write> = ["create", "commit", "revise"]): Journal {
     const memory = new MemoryDatabase()
     const real = make(memory)
     const recorded = writing.map((name) => [
       name,
-      (...args: ReadonlyArray<unknown>) =>
-        Effect.suspend(() => {
-          this.note(name, args)
-          return Reflect.apply(real[name], real, args)
-        })
+      Object.assign(
+        (...args: ReadonlyArray<unknown>) =>
+          Effect.suspend(() => {
+            this.note(name, args)
+            return Reflect.apply(real[name], real, args)
+          }),
+        real[name]
+      )
     ])
     const journal: Journal = { ...real, ...Object.fromEntries(recorded) }
     memories.set(journal, memory)
@@ -40,7 +48,10 @@ export class Recording {
   }
 
   of({ ledger }: World): Recorded {
-    const keys = ledger.map(({ key, kind, piece }) => `${kind} ${piece} ${key}`)
+    return this.withKeys(ledger.map(({ key, kind, piece }) => `${kind} ${piece} ${key}`))
+  }
+
+  withKeys(keys: ReadonlyArray<string>): Recorded {
     return { keys: normalize(keys.join("\n")), writes: normalize(this.writes.join("\n")) }
   }
 }

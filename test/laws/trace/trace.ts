@@ -4,6 +4,9 @@
  * written to journals, so neither may change by accident.
  *
  * The file itself determines which executions are replayed, so extending the test matrix changes no existing line.
+ *
+ * quick.tsv has the same format. It lists the few executions that `npm run test:quick` replays, which include scenarios
+ * of the simulator.
  */
 import { hash } from "node:crypto"
 import { readFileSync, writeFileSync } from "node:fs"
@@ -11,9 +14,11 @@ import { Effect } from "effect"
 import * as Durable from "sluice/durable"
 import { inCalls } from "../calls.ts"
 import { cellsIn, nameOf } from "../cells.ts"
+import { judge } from "../laws.ts"
 import { playCell } from "../play.ts"
+import { playLife } from "./playLife.ts"
 import { playStory } from "./playStory.ts"
-import { type Recorded, Recording } from "./Recording.ts"
+import { type Judged, type Recorded, Recording } from "./Recording.ts"
 import { stories } from "./stories.ts"
 
 export interface Line {
@@ -26,10 +31,11 @@ export interface Line {
 
 export type Named = Pick<Line, "name" | "moment">
 
-const file = new URL("trace.tsv", import.meta.url)
+export const traceFiles = ["trace.tsv", "quick.tsv"] as const
+type TraceFile = (typeof traceFiles)[number]
 
-export const readTrace = (): ReadonlyArray<Line> =>
-  readFileSync(file, "utf8")
+export const readTrace = (file: TraceFile = "trace.tsv"): ReadonlyArray<Line> =>
+  readFileSync(new URL(file, import.meta.url), "utf8")
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {
@@ -37,9 +43,9 @@ export const readTrace = (): ReadonlyArray<Line> =>
       return { name, moment, keys, writes }
     })
 
-export const writeTrace = (lines: ReadonlyArray<Line>): void =>
+export const writeTrace = (file: TraceFile, lines: ReadonlyArray<Line>): void =>
   writeFileSync(
-    file,
+    new URL(file, import.meta.url),
     lines.map(({ keys, moment, name, writes }) => `${[name, moment, keys, writes].join("\t")}\n`).join("")
   )
 
@@ -51,22 +57,30 @@ export const traced = ["none", "memory", "calls"] as const
 
 export const cells = new Map(traced.flatMap(cellsIn).map((cell) => [nameOf(cell), cell]))
 
-export const record = async ({ moment, name }: Named): Promise<Recorded> => {
+export const record = async ({ moment, name }: Named): Promise<Judged> => {
+  if (name.startsWith("--life ")) return playLife(name)
   const recording = new Recording()
   const story = stories[name]
-  if (story !== undefined) return recording.of(await playStory(story, recording, moment || undefined))
+  if (story !== undefined)
+    return { ...recording.of(await playStory(story, recording, moment || undefined)), breaches: [] }
   const cell = cells.get(name)
   if (cell === undefined) throw new Error(`The trace has the play '${name}', which is neither a cell nor a story`)
   const journal = cell.journal === "none" ? undefined : recording.journal()
-  const { world } = await playCell(
+  const played = await playCell(
     cell,
     journal && cell.journal === "calls" ? inCalls(journal) : journal,
     moment || undefined
   )
-  return recording.of(world)
+  return { ...recording.of(played.world), breaches: judge(played).map(({ law, what }) => `${law}: ${what}`) }
 }
 
-export const lineOf = async ({ moment, name }: Named): Promise<Line> => {
-  const { keys, writes } = await record({ name, moment })
-  return { name, moment, keys: hash("md5", keys).slice(0, 8), writes: hash("md5", writes).slice(0, 8) }
-}
+export const hashesOf = ({ keys, writes }: Recorded): Recorded => ({
+  keys: hash("md5", keys).slice(0, 8),
+  writes: hash("md5", writes).slice(0, 8)
+})
+
+export const lineOf = async ({ moment, name }: Named): Promise<Line> => ({
+  name,
+  moment,
+  ...hashesOf(await record({ name, moment }))
+})
