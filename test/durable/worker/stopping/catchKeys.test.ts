@@ -5,7 +5,6 @@ import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
-import { local, shareOf } from "../../../support/shares.ts"
 
 class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
   .signal("Go")
@@ -119,7 +118,7 @@ const untilRequest = (bank: Bank, to: string, count = 1) =>
   Effect.repeat(Effect.sleep(100), { until: () => bank.timesOf(to).length >= count })
 const voucherKeys = ({ calls }: Bank) => new Set(calls.flatMap(({ key, to }) => (to === "voucher" ? key : []))).size
 
-describe.each(shareOf(Struct.keys(sales(new Bank()))))(
+describe.each(Struct.keys(sales(new Bank())))(
   "a catch that sends a voucher after an undo (failed work: %s)",
   (form) => {
     const layerOf = (bank: Bank) => workersOf(bank, Sale.implement({ Charge: sales(bank)[form] }))
@@ -153,59 +152,60 @@ describe.each(shareOf(Struct.keys(sales(new Bank()))))(
   }
 )
 
-describe.each(
-  shareOf(["no undo", "task with retries", "task with a guard", "join", "call", "outer policies"] as const)
-)("a catch whose transition waits for a signal handler (failed work: %s)", (form) => {
-  const layerOf = (bank: Bank) => {
-    const { apologize, payAndEnd, task } = partsOf(bank)
-    // Without an undo, a shutdown keeps only an error that has no class to lose.
-    const declined = Sale.task("Charge", (context) => Effect.mapError(payAndEnd(context), () => "declined"))
-    const caught = {
-      ...sales(bank),
-      "no undo": declined.catch(apologize),
-      "outer policies": task.undo(bank.refund).catch(apologize).retry(everySecond(1)).timeout("1 minute")
+describe.each(["no undo", "task with retries", "task with a guard", "join", "call", "outer policies"] as const)(
+  "a catch whose transition waits for a signal handler (failed work: %s)",
+  (form) => {
+    const layerOf = (bank: Bank) => {
+      const { apologize, payAndEnd, task } = partsOf(bank)
+      // Without an undo, a shutdown keeps only an error that has no class to lose.
+      const declined = Sale.task("Charge", (context) => Effect.mapError(payAndEnd(context), () => "declined"))
+      const caught = {
+        ...sales(bank),
+        "no undo": declined.catch(apologize),
+        "outer policies": task.undo(bank.refund).catch(apologize).retry(everySecond(1)).timeout("1 minute")
+      }
+      // The forms differ only in their errors and services, and the compiler cannot call `.on` on their union.
+      const Charge = (caught[form] as typeof caught.task).on({
+        Go: ({ stay }) => Effect.as(Effect.sleep("10 seconds"), stay())
+      })
+      return workersOf(bank, Sale.implement({ Charge }))
     }
-    // The forms differ only in their errors and services, and the compiler cannot call `.on` on their union.
-    const Charge = (caught[form] as typeof caught.task).on({
-      Go: ({ stay }) => Effect.as(Effect.sleep("10 seconds"), stay())
-    })
-    return workersOf(bank, Sale.implement({ Charge }))
+
+    it.live.each([0, 1])("a shutdown repeats only the catch, after %i earlier shutdowns", (earlier) =>
+      play(function* ({ bank }) {
+        yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
+        if (earlier > 0) yield* Effect.scoped(Effect.andThen(boot(layerOf(bank)), untilRequest(bank, "voucher")))
+        const shutDown = yield* boot(layerOf(bank))
+        yield* untilRequest(bank, "voucher", earlier + 1)
+        const charges = bank.timesOf("ada").length
+        yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
+        yield* Effect.delay(shutDown, "5 seconds")
+        yield* boot(layerOf(bank))
+
+        const { status, store } = yield* saleLater
+        expect([status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
+        expect(bank.timesOf("voucher")).toHaveLength(earlier + 2)
+        expect(store).toEqual({ attempts: form === "call" ? 0 : charges, catches: 1 })
+      })
+    )
+
+    it.live("the end of a call of `work` repeats only the catch", () =>
+      play(function* ({ bank }) {
+        yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
+        const work = Effect.delay(Durable.work(layerOf(bank), { timeout: "9 seconds" }), 100)
+        const working = yield* Effect.forkChild(Effect.repeat(work, { until: () => voucherKeys(bank) > 0 }))
+        yield* untilRequest(bank, "voucher")
+        const charges = bank.timesOf("ada").length
+        yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
+        yield* Fiber.join(working)
+        yield* Durable.work(layerOf(bank), { timeout: "1 minute" })
+
+        expect([(yield* saleLater).status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
+        expect(bank.timesOf("voucher")).toHaveLength(2)
+      })
+    )
   }
-
-  it.live.each([0, 1])("a shutdown repeats only the catch, after %i earlier shutdowns", (earlier) =>
-    play(function* ({ bank }) {
-      yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
-      if (earlier > 0) yield* Effect.scoped(Effect.andThen(boot(layerOf(bank)), untilRequest(bank, "voucher")))
-      const shutDown = yield* boot(layerOf(bank))
-      yield* untilRequest(bank, "voucher", earlier + 1)
-      const charges = bank.timesOf("ada").length
-      yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
-      yield* Effect.delay(shutDown, "5 seconds")
-      yield* boot(layerOf(bank))
-
-      const { status, store } = yield* saleLater
-      expect([status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
-      expect(bank.timesOf("voucher")).toHaveLength(earlier + 2)
-      expect(store).toEqual({ attempts: form === "call" ? 0 : charges, catches: 1 })
-    })
-  )
-
-  it.live("the end of a call of `work` repeats only the catch", () =>
-    play(function* ({ bank }) {
-      yield* asClient(Durable.start(Sale, undefined, { id: "s" }))
-      const work = Effect.delay(Durable.work(layerOf(bank), { timeout: "9 seconds" }), 100)
-      const working = yield* Effect.forkChild(Effect.repeat(work, { until: () => voucherKeys(bank) > 0 }))
-      yield* untilRequest(bank, "voucher")
-      const charges = bank.timesOf("ada").length
-      yield* asClient(Durable.signal(Sale, "s", { signal: "Go" }))
-      yield* Fiber.join(working)
-      yield* Durable.work(layerOf(bank), { timeout: "1 minute" })
-
-      expect([(yield* saleLater).status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
-      expect(bank.timesOf("voucher")).toHaveLength(2)
-    })
-  )
-})
+)
 
 const releases = (bank: Bank) => {
   const { apologize, done, items, task, voucher } = partsOf(bank)
@@ -250,7 +250,7 @@ const releases = (bank: Bank) => {
   }
 }
 
-describe.each(shareOf(["task", "item"] as const))(
+describe.each(["task", "item"] as const)(
   "a deploy that changes the policies around a catch (failed work: %s)",
   (form) => {
     const deploys = (["timeout", "guard and retry", "outer policies", "more catches"] as const).flatMap((other) => [
@@ -276,7 +276,7 @@ describe.each(shareOf(["task", "item"] as const))(
   }
 )
 
-local.describe("a stored failure ends with its catch", () => {
+describe("a stored failure ends with its catch", () => {
   it.live("an operator's retry after a failed catch starts with the charge", () =>
     play(function* ({ bank }) {
       bank.down.add("voucher")
@@ -312,7 +312,7 @@ local.describe("a stored failure ends with its catch", () => {
   )
 })
 
-local.describe("a crash in a catch of `Workflow.define`", () => {
+describe("a crash in a catch of `Workflow.define`", () => {
   const startGift = asClient(Durable.start(Gift, undefined, { id: "c" }))
   const giftLater = asClient(Effect.delay(Durable.get(Gift, "c"), "2 minutes"))
   class HttpError extends Error {}

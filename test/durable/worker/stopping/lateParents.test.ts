@@ -4,7 +4,6 @@ import { Effect, Schema, Struct } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import { type Bank, boot } from "../../../support/business.ts"
-import { local, shareOf } from "../../../support/shares.ts"
 import {
   allSales,
   Cart,
@@ -31,7 +30,7 @@ const loadLate = function* (bank: Bank, cart: CartWorkflow, ...lines: ReadonlyAr
   return yield* resultOf(bank)
 }
 
-describe.each(shareOf(Struct.keys(cartsWithDeadlines)))("a parent is loaded after its deadline (%s)", (by) => {
+describe.each(Struct.keys(cartsWithDeadlines))("a parent is loaded after its deadline (%s)", (by) => {
   it.live.each(["Ship", "ShipFinal", "ShipToFinalExit"] as const)("a child that ended in time counts (%s)", (via) =>
     playFamily(function* ({ bank }) {
       expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", 15, via))).toEqual(["Done", "a", "parcel a"])
@@ -55,7 +54,7 @@ describe.each(shareOf(Struct.keys(cartsWithDeadlines)))("a parent is loaded afte
   )
 })
 
-local.describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
+describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
   const cartOf = (join: typeof allSales): CartWorkflow =>
     by === "timer"
       ? Cart.implement({ Buy: join.after(20_000, giveUp) })
@@ -108,7 +107,7 @@ local.describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) 
   )
 })
 
-local.describe("overdue reminders, restarts, retries and pauses", () => {
+describe("overdue reminders, restarts, retries and pauses", () => {
   it.live("only the reminders from before the work's end are sent, and a later child still counts", () =>
     playFamily(function* ({ bank }) {
       const Buy = eachSale()
@@ -168,7 +167,7 @@ local.describe("overdue reminders, restarts, retries and pauses", () => {
   )
 })
 
-describe.each(shareOf(outages))("after %s", (outage) => {
+describe.each(outages)("after %s", (outage) => {
   it.live("an interrupted join function gets the children that were in time again", () =>
     playFamily(function* (world) {
       const Buy = eachSale().join(Join.allSettled({ within: 4000 }), (context) =>

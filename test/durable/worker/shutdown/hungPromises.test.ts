@@ -6,7 +6,6 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
-import { local, shareOf } from "../../../support/shares.ts"
 
 const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
 const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
@@ -160,7 +159,7 @@ const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", h
 
 const waits = expect.stringContaining("waits for the Promise of")
 
-describe.each(shareOf(kinds))("steps with a hung Promise (kind of step: '%s')", (kind) => {
+describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) => {
   it.effect.each(["cancelled", "failed"] as const)(
     "a run's `stalled` field is set while a hung Promise keeps the run from ending (status once the Promise resolves: %s)",
     (status) =>
@@ -190,7 +189,7 @@ describe.each(shareOf(kinds))("steps with a hung Promise (kind of step: '%s')", 
   )
 })
 
-describe.each(shareOf([...kinds, "Limited", "Undo", "ChildUndo"] as const))(
+describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
   "shutting down during a hung step (kind of step: '%s')",
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
@@ -216,7 +215,7 @@ describe.each(shareOf([...kinds, "Limited", "Undo", "ChildUndo"] as const))(
   }
 )
 
-describe.each(shareOf(kinds))("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
+describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
   // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
   it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
     "a cancelled or timed-out run lists its hung step in `Durable.toUndo` for an operator to check (how the run ends: %s)",
@@ -252,7 +251,7 @@ describe.each(shareOf(kinds))("steps left hanging at shutdown (kind of step: '%s
   )
 })
 
-local.describe("restarts and shutdowns with a hung step", () => {
+describe("restarts and shutdowns with a hung step", () => {
   // The step hangs, and a shutdown abandons it. Nobody knows whether it took effect, so an operator must check it.
   it.effect("a restarted run fails if a signal handler leaves the state before a hung step can be repeated", () =>
     Effect.gen(function* () {
@@ -324,7 +323,7 @@ local.describe("restarts and shutdowns with a hung step", () => {
 })
 
 // A process shuts down while the step's Promise is hung. Each step has an `unfinished` compensation.
-local.describe("compensation of hung steps after shutdown", () => {
+describe("compensation of hung steps after shutdown", () => {
   const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
