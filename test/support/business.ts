@@ -106,6 +106,9 @@ export const boot = <A, E, R>(workers: Layer.Layer<A, E, R>) =>
     return Scope.close(scope, Exit.void)
   })
 
+/** The journal of another process, for a test that wraps it. The client would not wake a worker that wrapped its own. */
+export const connectTo = (memory: MemoryDatabase): Durable.Journal => make(memory)
+
 export const orderAfter = (delay: Duration.Input, id = "o") => Effect.delay(Durable.get(Order, id), delay)
 export const batchAfter = (delay: Duration.Input) => Effect.delay(Durable.get(Batch, "b"), delay)
 

@@ -1,0 +1,198 @@
+/** The SQL of `Durable.once` and its changes to the store take effect together and once, or not at all. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import type { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler } from "sluice/types"
+import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
+import { bootUntil, mishaps } from "../decisions/mishaps.ts"
+import { book, Ledger } from "./ledger.ts"
+
+class Invoice extends Workflow.define("Invoice")
+  .failure(Schema.Unknown)
+  .signal("Tip", Schema.Int)
+  .store({ total: Schema.Int, coupon: Schema.String, receipt: Schema.String }, { total: 0 })
+  .state("Open", Schema.Void, ["Book"])
+  .state("Book", Schema.Void, ["Send"])
+  .state("Send", Schema.Void, ["Sent"])
+  .exit("Sent")
+  .start("Open") {}
+
+const playInvoice = playWith(Durable.client(Invoice))
+
+type Booking = Workflow.Context<typeof Invoice, "Book">
+type Book = Handler<typeof Invoice, "Book", "Send", unknown, SqlClient.SqlClient>
+
+/** Updates one store key, removes another, and sets a third. */
+const change = ({ store }: Pick<Booking, "store">) =>
+  Effect.all([
+    book("sale"),
+    store.update("total", (total) => total + 10),
+    store.remove("coupon"),
+    store.set("receipt", "r")
+  ])
+
+const sell = Durable.once((context: Booking) => Effect.as(change(context), context.to.Send()))
+const [untouched, changed] = [
+  { total: 0, coupon: "spring" },
+  { total: 10, receipt: "r" }
+]
+
+const workersOf = (ledger: Ledger, Book: Book, send: Effect.Effect<void, string> = Effect.void) => {
+  const Open = Invoice.task("Open", ({ store, to }) => Effect.as(store.set("coupon", "spring"), to.Book())).compensate({
+    Book: () => Effect.void
+  })
+  const invoice = Invoice.implement({ Open, Book, Send: ({ to }) => Effect.as(send, to.Sent()) })
+  return Layer.provide(Durable.layer(invoice, abruptly), ledger.layer)
+}
+
+const start = Effect.andThen(Durable.start(Invoice, undefined, { id: "i" }), Effect.sleep(2000))
+const later = Effect.delay(Durable.get(Invoice, "i"), "15 seconds")
+const outcomeOf = (ledger: Ledger) => Effect.map(later, ({ status, store }) => [status, store, ledger.booked])
+
+/** Returns an Effect that does `first` at its first execution, and nothing afterwards. */
+const firstTime = <E>(first: Effect.Effect<void, E>) => {
+  let calls = 0
+  return Effect.suspend(() => (calls++ === 0 ? first : Effect.void))
+}
+
+it.live.each(mishaps)("a step that restarts after its commit and %s gets its store changes back", (mishap) =>
+  playInvoice(function* (world) {
+    const [ledger, hang] = [new Ledger(), firstTime(Effect.never)]
+    const Book = Invoice.task("Book", (context) => Effect.tap(sell(context), hang))
+    yield* Effect.andThen(start, yield* bootUntil(mishap, world, workersOf(ledger, Book)))
+    expect([yield* outcomeOf(ledger), world.warnings]).toEqual([["done", changed, ["sale"]], []])
+  })
+)
+
+it.live.each([
+  ["is caught", (failing: ReturnType<typeof failingOnce>) => failing.catch(({ to }) => to.Send()), untouched, []],
+  ["is retried", (failing: ReturnType<typeof failingOnce>) => failing.retry(everySecond(1)), changed, ["sale"]]
+] as const)("a transaction whose failure %s leaves no trace in the store", ([, handle, store, booked]) =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    yield* Effect.andThen(boot(workersOf(ledger, handle(failingOnce()))), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["done", store, booked])
+  })
+)
+
+const failingOnce = () => {
+  const fail = firstTime(Effect.fail("declined"))
+  return Invoice.task(
+    "Book",
+    Durable.once((context: Booking) => Effect.as(Effect.andThen(change(context), fail), context.to.Send()))
+  )
+}
+
+/** Breaks the connection at the step's next commits, rather than at those that prepare the table. */
+const breakingCommits = (ledger: Ledger, when: "before" | "after", times: number) =>
+  Invoice.task(
+    "Book",
+    Durable.once((context: Booking) => {
+      ledger.break(when, /^COMMIT/, times)
+      return Effect.as(change(context), context.to.Send())
+    })
+  )
+
+it.live.each([1, 3])("a step succeeds although the answers to %i of its commits are lost", (times) =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    yield* Effect.andThen(boot(workersOf(ledger, breakingCommits(ledger, "after", times))), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["done", changed, ["sale"]])
+  })
+)
+
+it.live("a step fails, instead of trying for ever, if the answer to every commit is lost", () =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    yield* Effect.andThen(boot(workersOf(ledger, breakingCommits(ledger, "after", 100))), start)
+    expect([(yield* later).status, ledger.booked]).toEqual(["failed", ["sale"]])
+  })
+)
+
+it.live("a step fails, and changes nothing, if its commit never reaches the database", () =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    yield* Effect.andThen(boot(workersOf(ledger, breakingCommits(ledger, "before", 1))), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["failed", untouched, []])
+  })
+)
+
+it.live("a step is not called again if the database fails to store its result", () =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    ledger.break("before", /^insert into sluice_once/)
+    yield* Effect.andThen(boot(workersOf(ledger, Invoice.task("Book", sell))), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["failed", untouched, []])
+  })
+)
+
+it.live.each([
+  ["an async function", (calls: Array<string>) => async () => void calls.push("called"), []],
+  [
+    "a function that returns a Promise",
+    (calls: Array<string>) => () => Promise.reject(calls.push("called")),
+    ["called"]
+  ]
+] as const)("%s fails the step, because its queries would be outside the transaction", ([, functionOf, expected]) =>
+  playInvoice(function* () {
+    const calls: Array<string> = []
+    const Book = Invoice.task("Book", Durable.once(untyped<typeof sell>(functionOf(calls))))
+    yield* Effect.andThen(boot(workersOf(new Ledger(), Book)), start)
+    expect([(yield* later).reason, calls]).toEqual([
+      expect.stringContaining("a function that returns a Promise"),
+      expected
+    ])
+  })
+)
+
+it.live.each([
+  ["warns if other work has changed one of its store keys", 5, 1],
+  ["does not warn if its store keys have their old values", 0, 0],
+  ["does not warn if its store keys have their new values", 10, 0]
+] as const)("a step that an operator's retry replays %s", ([, total, warningCount]) =>
+  playInvoice(function* ({ warnings }) {
+    const ledger = new Ledger()
+    let visits = 0
+    const Book = Invoice.task("Book", (context) =>
+      Effect.andThen(context.store.set("total", visits++ === 0 ? 0 : total), sell(context))
+    )
+    yield* Effect.andThen(boot(workersOf(ledger, Book, firstTime(Effect.fail("down")))), start)
+    yield* Durable.retry(Invoice, "i")
+    expect([yield* outcomeOf(ledger), visits]).toEqual([["done", changed, ["sale"]], 2])
+    expect(warnings.filter((text) => text.includes("sets store key 'total'"))).toHaveLength(warningCount)
+  })
+)
+
+it.live.each(mishaps)("a signal handler's update survives %s that makes the step replay its result", (mishap) =>
+  playInvoice(function* (world) {
+    const [ledger, hang] = [new Ledger(), firstTime(Effect.never)]
+    const Book = Invoice.task("Book", (context) => Effect.tap(sell(context), hang)).on({
+      Tip: ({ signal, stay, store }) =>
+        Effect.as(
+          store.update("total", (total) => total + signal),
+          stay()
+        )
+    })
+    const restart = yield* bootUntil(mishap, world, workersOf(ledger, Book))
+    yield* Effect.all([start, Invoice.signal("i", "Tip", 3), Effect.sleep(2000), restart])
+    expect(yield* outcomeOf(ledger)).toEqual(["done", { ...changed, total: 13 }, ["sale"]])
+  })
+)
+
+const undoneBy = (undo: (context: Pick<Booking, "store">) => Effect.Effect<unknown, unknown, SqlClient.SqlClient>) =>
+  Invoice.task("Book", ({ to }) => to.Send()).compensate({ Send: undo }, { retry: everySecond(1) })
+
+it.live.each(["before", "after"] as const)(
+  "a compensation changes the database and the store once if its connection breaks %s the commit",
+  (when) =>
+    playInvoice(function* () {
+      const ledger = new Ledger()
+      const breaking = firstTime(Effect.sync(() => ledger.break(when, /^COMMIT/)))
+      const Book = undoneBy(Durable.once((context) => Effect.andThen(breaking, change(context))))
+      yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
+      expect(yield* outcomeOf(ledger)).toEqual(["failed", changed, ["sale"]])
+    })
+)

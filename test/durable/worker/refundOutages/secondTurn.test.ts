@@ -1,0 +1,98 @@
+/**
+ * A timed-out child's refund fails in an outage that is over when the join decides. The parent repeats the refund only
+ * if its policy would have retried any error.
+ */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schedule, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, everySecond } from "../../../support/business.ts"
+import { untilSecond } from "../stopping/family.ts"
+import {
+  batch,
+  buy,
+  done,
+  downUntil,
+  ledgerOf,
+  Parcel,
+  type ParcelOptions,
+  Purchase,
+  parcelOf,
+  playPurchase,
+  statusAt
+} from "./parcels.ts"
+
+class Agent extends Workflow.durable("Agent", { timeout: "6 days" })
+  .state("Order", Schema.String, ["Done"])
+  .exit("Done")
+  .start("Order") {}
+
+const agent = Agent.implement({
+  Order: Workflow.call(Parcel, ({ payload }) => payload, {
+    Sent: ({ to }) => to.Done(),
+    Aborted: ({ to }) => to.Done()
+  })
+})
+
+const throughAgents = Purchase.implement({
+  Buy: Purchase.forEach(
+    "Buy",
+    ({ payload }) => payload,
+    Workflow.call(Agent, ({ item }) => item)
+  )
+    .policy((call) => call.timeout(({ item }) => (item === "slow" ? "1 hour" : 25_000)))
+    .join(Join.allSettled, done)
+})
+
+const families = [
+  ["child", batch],
+  ["grandchild", throughAgents]
+] as const
+
+const outcomeOf = (
+  bank: Bank,
+  purchase: Workflow.Workflow<typeof Purchase, never, Agent | Parcel>,
+  options: ParcelOptions
+) =>
+  Effect.gen(function* () {
+    yield* boot(Durable.group().add(parcelOf(bank, options)).add(agent).add(purchase).layer(abruptly))
+    yield* Effect.all([downUntil(bank, 60, "refund", "pack a"), downUntil(bank, 70, "pack slow"), buy("a", "slow")])
+    return [yield* statusAt(120), ledgerOf(bank)]
+  })
+
+const once = everySecond(1)
+
+const policies: ReadonlyArray<readonly [string, (bank: Bank) => ParcelOptions]> = [
+  ["is never retried", () => ({ undo: { retry: { times: 0 } } })],
+  ["is retried `while` a condition holds", () => ({ undo: { retry: { ...once, while: () => true } } })],
+  ["has a schedule of its own", () => ({ undo: { retry: { times: 1, schedule: Schedule.spaced(1000) } } })],
+  ["has died", (bank) => ({ undo: { retry: once }, refund: (context) => Effect.orDie(bank.refund(context)) })]
+]
+
+for (const [relative, purchase] of families) {
+  it.live(`the refund of a ${relative} that has used up its retries is repeated when the join decides`, () =>
+    playPurchase(function* ({ bank }) {
+      const outcome = yield* outcomeOf(bank, purchase, { undo: { retry: once } })
+      expect(outcome).toEqual(["done", "+a +parcel slow +slow -a"])
+    })
+  )
+
+  it.live.each(policies)(`the failed refund of a ${relative} is left to an operator if it %s`, ([, optionsOf]) =>
+    playPurchase(function* ({ bank }) {
+      expect(yield* outcomeOf(bank, purchase, optionsOf(bank))).toEqual(["blocked", "+a +parcel slow +slow"])
+    })
+  )
+}
+
+it.live("a refund that an operator has ended is not repeated when the join decides", () =>
+  playPurchase(function* ({ bank }) {
+    const terminate = Effect.gen(function* () {
+      yield* untilSecond(40)
+      const [child] = yield* Durable.list(Parcel, { status: "undoing" })
+      yield* Durable.cancel(Parcel, child!.id, { compensate: false })
+    })
+    const playing = outcomeOf(bank, batch, { undo: { retry: everySecond(100) } })
+    const [outcome] = yield* Effect.all([playing, terminate], { concurrency: 2 })
+    expect(outcome).toEqual(["blocked", "+a +parcel slow +slow"])
+  })
+)
