@@ -7,11 +7,11 @@ import { OtherBuild } from "./beside/OtherBuild.ts"
 import { replacing } from "./beside/replacing.ts"
 import { generate } from "./life/generate.ts"
 import type { HandlerChange, Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 import { World } from "./world/World.ts"
 
-const played = (life: Life) => withStorages((storages) => play(life, storages))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("no invariant is violated in ten simulated scenarios where failures block the run", async () => {
   let blocks = 0
@@ -89,6 +89,6 @@ it.each([
   await using broken = new OtherBuild(replacing(code))
   for (const forward of ["retry", "cancel"] as const) {
     expect((await played({ ...lostAnswer, forward })).violation).toBeUndefined()
-    expect((await broken.play({ ...lostAnswer, forward })).violation?.law).toBe(laws[forward])
+    expect((await broken.simulate({ ...lostAnswer, forward })).violation?.law).toBe(laws[forward])
   }
 })

@@ -9,7 +9,7 @@ import { type Change, changeOf, isRegression, type Result } from "./beside/chang
 import { OtherBuild } from "./beside/OtherBuild.ts"
 import { replacing } from "./beside/replacing.ts"
 import type { Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 /**
@@ -25,8 +25,8 @@ it("comparing two builds of Sluice fails if the new build blocks runs that the o
   withStorages(async (storages) => {
     await using broken = new OtherBuild(withNeedlessBlock)
     const comparison = new Comparison(
-      (life) => play(life, storages),
-      (life) => broken.play(life),
+      (life) => simulate(life, storages),
+      (life) => broken.simulate(life),
       { journal: "memory", without: ["letters"] }
     )
     for (let seed = 1; seed <= 10; seed++) await comparison.try(seed)
@@ -107,8 +107,8 @@ it("another build plays a durable scenario, and its deploys pass or fail this bu
     ]
   }
   await using other = new OtherBuild(replacing(""))
-  const there = await other.play(life)
-  const here = await withStorages((storages) => play(life, storages))
+  const there = await other.simulate(life)
+  const here = await withStorages((storages) => simulate(life, storages))
   expect(there.trace.join().match(/the check \w+/g)).toEqual(["the check objects", "the check passes"])
   expect(changeOf(there, here, life).kind).toBe("right on both")
 })

@@ -6,13 +6,13 @@ import { RunSignals } from "../../src/core/engine/signals/RunSignals.ts"
 import { Inbox } from "../../src/durable/worker/inbox/Inbox.ts"
 import { firstSeedWithBursts, generate } from "./life/generate.ts"
 import { type BurstAct, burstStep, type Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { limitsOf } from "./scenarios/holds.ts"
 import { withStorages } from "./world/storages.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
-const played = (life: Life) => withStorages((storages) => play(life, storages))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 /** The worker is killed in the first handler, so the next worker finds the whole burst in the journal. */
 const withKill = (...bursts: ReadonlyArray<BurstAct>): Life => ({

@@ -3,10 +3,10 @@ import { expect, it } from "vitest"
 import { OtherBuild } from "./beside/OtherBuild.ts"
 import { replacing } from "./beside/replacing.ts"
 import type { Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const played = (life: Life) => withStorages((storages) => play(life, storages))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("a SQLite transaction may delay a rate-limited call, but the other calls must be spaced out", async () => {
   const life: Life = {
@@ -21,7 +21,7 @@ it("a SQLite transaction may delay a rate-limited call, but the other calls must
     Guard.sharedRate(name, () => ({ limits: { calls: { limit: 1, window: 1500 } } }))`
   await using broken = new OtherBuild(replacing(shortWindow, "Guard"))
   expect((await played(life)).violation).toBeUndefined()
-  expect((await broken.play(life)).violation?.law).toBe("calls exceed a shared rate")
+  expect((await broken.simulate(life)).violation?.law).toBe("calls exceed a shared rate")
 })
 
 it("splits that wait in memory may hold up other runs, but only if they fill every slot", async () => {
@@ -38,7 +38,7 @@ it("splits that wait in memory may hold up other runs, but only if they fill eve
   const { trace, violation } = await played(life)
   expect(trace.join("\n")).toContain("o-3 is running in S0")
   expect(violation).toBeUndefined()
-  expect((await broken.play(life)).violation?.law).toBe("never ends")
+  expect((await broken.simulate(life)).violation?.law).toBe("never ends")
 })
 
 const lostApprovals = { act: "outage", down: 100000, step: "start" } as const

@@ -1,7 +1,7 @@
 /** The simulator accepts outcomes that look like faults, but that the manual describes. */
 import { expect, it } from "vitest"
 import type { Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 it.each<[string, Life, RegExp]>([
@@ -42,7 +42,7 @@ it.each<[string, Life, RegExp]>([
     /o-1 is failed in S3, to undo \[\]/
   ]
 ])("%s", async (_, life, outcome) => {
-  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  const { trace, violation } = await withStorages((storages) => simulate(life, storages))
   expect(violation).toBeUndefined()
   expect(trace.join("\n")).toMatch(outcome)
   expect(trace.join("\n")).not.toContain("refund o-1/S0")

@@ -5,10 +5,10 @@
 import { expect, it } from "vitest"
 import { firstSeedWithStalls, generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const played = (life: Life) => withStorages((storages) => play(life, storages))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("ten simulated scenarios with `Workflow.durable` violate no invariant and leave no run blocked", async () => {
   let refunds = 0

@@ -2,7 +2,7 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { firstSeedWithEarlyRetries, generate } from "./life/generate.ts"
 import { featuresOf } from "./life/shrink.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 it("the simulator finds no violation in twenty scenarios in which an operator ends delays", async () => {
@@ -11,7 +11,7 @@ it("the simulator finds no violation in twenty scenarios in which an operator en
   ).filter((life) => featuresOf(life).includes("act=retryNow"))
   let accepted = 0
   for (const life of lives.slice(0, 20)) {
-    const { trace, violation } = await withStorages((storages) => play(life, storages))
+    const { trace, violation } = await withStorages((storages) => simulate(life, storages))
     expect(violation, JSON.stringify(life)).toBeUndefined()
     accepted += trace.filter((line) => line.includes("now: accepted")).length
   }

@@ -2,7 +2,7 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { firstSeedWithGroups, generate } from "./life/generate.ts"
 import { featuresOf } from "./life/shrink.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 it("the simulator finds no violation in twenty scenarios that shut down a group of parents and children", async () => {
@@ -11,7 +11,7 @@ it("the simulator finds no violation in twenty scenarios that shut down a group 
   ).filter((life) => ["group", "child", "act=stop"].every((feature) => featuresOf(life).includes(feature)))
   expect(lives.length).toBeGreaterThanOrEqual(20)
   for (const life of lives.slice(0, 20)) {
-    const { violation } = await withStorages((storages) => play(life, storages))
+    const { violation } = await withStorages((storages) => simulate(life, storages))
     expect(violation, JSON.stringify(life)).toBeUndefined()
   }
 })

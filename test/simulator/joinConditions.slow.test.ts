@@ -2,7 +2,7 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { firstSeedWithUntil, generate } from "./life/generate.ts"
 import { allSteps } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 it("the simulator finds no violation in ten scenarios whose joins have an `until` condition", async () => {
@@ -13,5 +13,5 @@ it("the simulator finds no violation in ten scenarios whose joins have an `until
     .slice(0, 10)
   expect(lives).toHaveLength(10)
   for (const life of lives)
-    expect((await withStorages((storages) => play(life, storages))).violation, JSON.stringify(life)).toBeUndefined()
+    expect((await withStorages((storages) => simulate(life, storages))).violation, JSON.stringify(life)).toBeUndefined()
 })

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { firstSeedWithKillsInUndos, generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const undoable = { undo: true, byKey: true } as const
@@ -10,7 +10,7 @@ const split: Step = { id: "S0", kind: "split", ...undoable }
 const child = { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] }
 
 const played = async (life: Life) => {
-  const outcome = await withStorages((storages) => play({ forward: "retry", durable: true, ...life }, storages))
+  const outcome = await withStorages((storages) => simulate({ forward: "retry", durable: true, ...life }, storages))
   expect(outcome.violation, JSON.stringify(life)).toBeUndefined()
   return outcome
 }

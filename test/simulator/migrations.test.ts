@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest"
 import type { Change, Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const deploy = (change: Change) => ({ act: "deploy", change, step: "S0" }) as const
@@ -58,7 +58,7 @@ it.each<[string, Life]>([
 ])(
   "a migration converts a run's data to the new version exactly once in a simulated deploy (data: %s)",
   async (_, life) => {
-    const { trace, violation } = await withStorages((storages) => play(life, storages))
+    const { trace, violation } = await withStorages((storages) => simulate(life, storages))
     expect(violation).toBeUndefined()
     expect(trace.at(-1)).toContain("o-1 is done")
   }

@@ -2,10 +2,10 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { firstSeedWithPhaseDelays, firstSeedWithPhases, generate } from "./life/generate.ts"
 import { allSteps, type Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const outcomeOf = (life: Life) => withStorages((storages) => play(life, storages))
+const outcomeOf = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("a simulated phase's deadline does not restart in its second state", async () => {
   const step = { undo: true, byKey: true, giveUp: "refuse" } as const

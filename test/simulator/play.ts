@@ -108,7 +108,11 @@ interface PlayOptions {
   readonly suffix?: number
 }
 
-export const play = async (life: Life, storages: Storages, { settles, suffix }: PlayOptions = {}): Promise<Outcome> => {
+export const simulate = async (
+  life: Life,
+  storages: Storages,
+  { settles, suffix }: PlayOptions = {}
+): Promise<Outcome> => {
   const world = new World(life, suffix)
   const bank = new Bank(world)
   const network = new Network(world, await Effect.runPromise(storages(life)))

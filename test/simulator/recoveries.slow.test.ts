@@ -4,12 +4,12 @@ import { afterEach, expect, it, vi } from "vitest"
 import { ContestedRuns } from "../../src/durable/worker/claiming/ContestedRuns.ts"
 import { firstSeedWithRecoveries, generate } from "./life/generate.ts"
 import type { Life } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
-const played = (life: Life) => withStorages((storages) => play(life, storages, { settles: true }))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages, { settles: true }))
 
 const livesWith = (feature: string): ReadonlyArray<{ readonly seed: number; readonly life: Life }> =>
   Array.makeBy(200, (index) => firstSeedWithRecoveries + index)

@@ -9,10 +9,10 @@ import { replacing } from "./beside/replacing.ts"
 import { type Choices, firstSeedWithBacklog, generate } from "./life/generate.ts"
 import type { Life } from "./life/Life.ts"
 import { featuresOf } from "./life/shrink.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const played = (life: Life) => withStorages((storages) => play(life, storages))
+const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<Life> =>
   Array.makeBy(200, (n) =>
@@ -51,5 +51,5 @@ it("the simulator detects a planted bug that lets a run handle a signal that an 
   }
   await using broken = new OtherBuild(replacing("export const retry = (Order, id) => Durable.retry(Order, id)"))
   expect((await played(life)).violation).toBeUndefined()
-  expect((await broken.play(life)).violation?.law).toBe("signal skipped, and obeyed")
+  expect((await broken.simulate(life)).violation?.law).toBe("signal skipped, and obeyed")
 })

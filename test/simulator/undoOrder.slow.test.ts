@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest"
 import type { Life, Step } from "./life/Life.ts"
-import { play } from "./play.ts"
+import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const charge: Step = { id: "S0", undo: true, unfinished: true, refused: true }
@@ -20,7 +20,7 @@ const failsOnRetry = (step: Step, part = 0): Life => ({
 })
 
 const refundsOf = async (life: Life) => {
-  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  const { trace, violation } = await withStorages((storages) => simulate(life, storages))
   expect(violation).toBeUndefined()
   return trace.flatMap((line) => /refund o-1\/(\S+)/.exec(line)?.[1] ?? [])
 }

@@ -3,7 +3,7 @@ import { Context, Effect } from "effect"
 import * as Durable from "sluice/durable"
 import { generate } from "../../simulator/life/generate.ts"
 import type { Life } from "../../simulator/life/Life.ts"
-import { play } from "../../simulator/play.ts"
+import { simulate } from "../../simulator/play.ts"
 import { shared } from "../../simulator/world/Storage.ts"
 import { type Judged, Recording } from "./Recording.ts"
 
@@ -18,7 +18,7 @@ export const playLife = async (name: string): Promise<Judged> => {
   const recording = new Recording()
   const journal = recording.journal(["create", "commit", "revise", "send"])
   const storage = { journals: shared(Context.make(Durable.Journal, journal)) }
-  const { trace, violation } = await play(lifeOf(name), () => Effect.succeed(storage), { settles: true, suffix: 0 })
+  const { trace, violation } = await simulate(lifeOf(name), () => Effect.succeed(storage), { settles: true, suffix: 0 })
   // Keep only the time of each warning, so that rewording one changes no hash.
   recording.note(
     "warnings",

@@ -26,7 +26,7 @@ export class OtherBuild {
   }
 
   /** Runs a scenario in the child process. Calls must not overlap. */
-  async play(life: Life): Promise<Outcome> {
+  async simulate(life: Life): Promise<Outcome> {
     this.started ??= this.start()
     const { child } = this.started
     child.send(life)

@@ -3,12 +3,12 @@
  * parent process disconnects.
  */
 import { on } from "node:events"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 
 await withStorages(async (storages) => {
   for await (const [life] of on(process, "message", { close: ["disconnect"] })) {
-    const outcome = await play(life, storages)
+    const outcome = await simulate(life, storages)
     if (process.connected) process.send!(outcome)
   }
 })

@@ -21,7 +21,7 @@ export const withResultCache = (commit: string, build: OtherBuild): Player => {
     const file = join(folder, `${hash("sha1", JSON.stringify(life))}.json`)
     if (!existsSync(file)) {
       const draft = `${file}.${process.pid}`
-      writeFileSync(draft, JSON.stringify(Struct.omit(await build.play(life), ["cases", "trace"])))
+      writeFileSync(draft, JSON.stringify(Struct.omit(await build.simulate(life), ["cases", "trace"])))
       renameSync(draft, file)
     }
     return JSON.parse(readFileSync(file, "utf8"))

@@ -1,7 +1,7 @@
 /** Scenarios about child workflows. */
 import { expect, it } from "vitest"
 import type { Life, Step } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
 
@@ -491,7 +491,7 @@ it("child workflows do not start over when a worker unloads their parent from me
     work: 2000,
     faults: [{ step: "S0b", times: 99 }]
   }
-  const { payments, violation } = await withStorages((storages) => play(life, storages))
+  const { payments, violation } = await withStorages((storages) => simulate(life, storages))
   expect({ payments, violation }).toEqual({ payments: 3, violation: undefined })
 })
 
@@ -509,7 +509,7 @@ it.each([
         { step: "S0", refund: true, times: 99 }
       ]
     }
-    const { trace, violation } = await withStorages((storages) => play(life, storages))
+    const { trace, violation } = await withStorages((storages) => simulate(life, storages))
     expect(trace.at(-1)).toMatch(/o-1 is failed .* to undo \[\{.*CompensationFailed/)
     expect(violation).toBeUndefined()
   }
@@ -532,8 +532,8 @@ it.each([
         ]
       } as const
       const life: Life = { steps: [{ id: "S0", child, ...features }], faults: [{ step: "S0b", times: 99 }] }
-      const { payments } = await play(life, storages)
-      expect(await play({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
+      const { payments } = await simulate(life, storages)
+      expect(await simulate({ ...life, work: 2000 }, storages)).toMatchObject({ payments, violation: undefined })
     })
 )
 

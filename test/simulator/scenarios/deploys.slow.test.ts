@@ -1,7 +1,7 @@
 /** Scenarios about deploys and migrations. */
 import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
 
@@ -261,7 +261,7 @@ it("a run violates none of the simulator's invariants if a deploy removes the st
     grace: 100,
     events: [{ act: "deploy", change: "remove", of: "S2", step: "S2" }]
   }
-  const { trace, violation } = await withStorages((storages) => play(life, storages))
+  const { trace, violation } = await withStorages((storages) => simulate(life, storages))
   expect(trace.join("\n")).toContain("pay o-1/S2")
   expect(violation).toBeUndefined()
 })
@@ -282,7 +282,7 @@ it("a run is blocked if a deploy changes how its unfinished `forEach` items are 
     events: [{ act: "deploy", change: "name", of: "S0", step: "S0", on: "answer" }],
     acts: [{ act: "retry" }]
   }
-  const { blocked, violation } = await withStorages((storages) => play(life, storages))
+  const { blocked, violation } = await withStorages((storages) => simulate(life, storages))
   expect(blocked).toContain("may be the same")
   expect(violation).toBeUndefined()
 })

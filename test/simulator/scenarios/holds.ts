@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { limitPrefix } from "../world/World.ts"
 
@@ -12,7 +12,7 @@ const testEach = (check: (life: Life) => Promise<unknown>) => (lives: Record<str
   it.each(Object.entries(lives))("%s", async (_, life) => void (await check(life)))
 
 const played = async (life: Life, settles = false) => {
-  const outcome = await withStorages((storages) => play(life, storages, { settles }))
+  const outcome = await withStorages((storages) => simulate(life, storages, { settles }))
   expect(outcome.violation).toBeUndefined()
   return outcome
 }

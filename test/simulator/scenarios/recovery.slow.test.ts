@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Auditor } from "../Auditor.ts"
 import type { Life } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled } from "./holds.ts"
 
@@ -164,7 +164,7 @@ it.each([
     slowReads: 3,
     forward: "retry"
   }
-  const violatedLaw = async () => (await withStorages((storages) => play(life, storages))).violation?.law
+  const violatedLaw = async () => (await withStorages((storages) => simulate(life, storages))).violation?.law
   expect(await violatedLaw()).toBeUndefined()
 
   const { report } = Auditor.prototype
@@ -186,7 +186,7 @@ it("a process drops a pending journal write once it no longer owns the run", asy
       { act: "cutOff", step: "S0", on: "pay", nth: 2 }
     ]
   }
-  expect((await withStorages((storages) => play(life, storages))).violation).toBeUndefined()
+  expect((await withStorages((storages) => simulate(life, storages))).violation).toBeUndefined()
 })
 
 itHoldsOnceSettled({

@@ -2,7 +2,7 @@
 import { Record } from "effect"
 import { describe, expect, it } from "vitest"
 import type { Life, Step } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHoldsWithPayments, limitsOf } from "./holds.ts"
 
@@ -47,7 +47,7 @@ it("a child that repeats deleted steps is warned of", async () =>
   ]))
 
 it("a child with a complete history keeps its keys, without a warning", async () => {
-  const { payments, trace } = await withStorages((storages) => play(calledTwice, storages))
+  const { payments, trace } = await withStorages((storages) => simulate(calledTwice, storages))
   expect(payments).toBe(2)
   expect(trace.join("\n")).not.toContain("keep.visits")
 })

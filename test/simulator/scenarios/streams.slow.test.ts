@@ -1,7 +1,7 @@
 /** Scenarios about a run's stream of events. */
 import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
 
@@ -72,7 +72,7 @@ it.each<Life>([
   "retrying a run makes finished `forEach` items emit their events to the run's stream again (simulator scenario: %j)",
   async (life) => {
     const acts = [{ act: "retry" }, { act: "retry" }] as const
-    const { violation } = await withStorages((storages) => play({ ...life, acts, stream: true }, storages))
+    const { violation } = await withStorages((storages) => simulate({ ...life, acts, stream: true }, storages))
     expect(violation).toBeUndefined()
   }
 )

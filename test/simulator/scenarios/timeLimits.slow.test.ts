@@ -1,7 +1,7 @@
 /** Scenarios about time limits that meet a slow journal, downtime, a full worker or a guard. */
 import { expect, it } from "vitest"
 import type { Event, Life, Step } from "../life/Life.ts"
-import { play } from "../play.ts"
+import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 
 const undoable = { undo: true, byKey: true } as const
@@ -10,7 +10,7 @@ const child = { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] }
 const lock: Event = { act: "lock", down: 12_000, step: "S0" }
 
 const played = async (life: Life) => {
-  const outcome = await withStorages((storages) => play({ forward: "retry", durable: true, ...life }, storages))
+  const outcome = await withStorages((storages) => simulate({ forward: "retry", durable: true, ...life }, storages))
   expect(outcome.violation).toBeUndefined()
   return outcome
 }
