@@ -6,7 +6,7 @@ import { Effect, Stream } from "effect"
 import { Join, type Workflow } from "sluice"
 import type { Handler } from "sluice/types"
 import { describe, expect, it } from "vitest"
-import { Job, leftList, play } from "../../support/job.ts"
+import { Job, leftList, runLogged } from "../../support/job.ts"
 
 type Item = string | { readonly id: string }
 const idOf = (item: Item): string => (typeof item === "string" ? item : item.id)
@@ -49,7 +49,7 @@ const warnedLists = async (makeWork: (lists: Lists) => Work) => {
   const warned: Array<string> = []
   for (const later of laterLists) {
     const Work = makeWork(({ attempt }) => [...(attempt === 1 ? "abc" : later)])
-    const { warnings } = await play(Job.implement({ Work }).run(0))
+    const { warnings } = await runLogged(Job.implement({ Work }).run(0))
     expect(warnings).toEqual(warnings.slice(0, 1).map(() => expect.stringContaining(leftList)))
     if (warnings.length > 0) warned.push(later)
   }
@@ -132,16 +132,38 @@ it.each([
   )
     .join(rule, failingOnce)
     .retry({ times: 1 })
-  expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: 0, warnings: [] })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 0, warnings: [] })
 })
 
-it("a `forEach` that cannot be retried does not compare its lists, and serializes no item twice", async () => {
-  let serializations = 0
-  const item = { toJSON: () => ++serializations }
-  const Work = Job.forEach(
-    "Work",
-    () => [item, item],
-    ({ run }) => run.idempotencyKey
-  ).join(Join.all, ({ to }) => to.Done(serializations))
-  expect(await play(Job.implement({ Work }).run(0))).toEqual({ result: 2, warnings: [] })
+it.each([
+  ["no options", Join.allSettled],
+  ["`within: undefined`", Join.allSettled({ within: undefined })],
+  ["`failures`", Join.allSettled({ failures: 1 })]
+])("`Join.allSettled` with %s reads all of an iterator, and so warns about a shorter one", async (_, rule) => {
+  const warned = await warnedLists((lists) =>
+    Job.forEach("Work", (context) => lists(context).values(), succeeding)
+      .join(rule, failingOnce)
+      .retry({ times: 1 })
+  )
+  expect(warned).toEqual(lacking("abc"))
+})
+
+it("a `forEach` that cannot be retried reads an item only once, for its key", async () => {
+  let reads = 0
+  const item = {
+    get id() {
+      return String(++reads)
+    }
+  }
+  const Work = Job.forEach("Work", () => [item], succeeding).join(Join.all, ({ to }) => to.Done(reads))
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 1, warnings: [] })
+})
+
+it("a join that succeeds in its first attempt does not call `name` for the items that never start", async () => {
+  const named: Array<string> = []
+  const name = ({ item }: { readonly item: string }) => String(named.push(item))
+  const Work = Job.forEach("Work", () => [..."abc"], succeeding, { concurrency: 1, name })
+    .join(Join.any, ({ to }) => to.Done(named))
+    .retry({ times: 1 })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: ["a"], warnings: [] })
 })
