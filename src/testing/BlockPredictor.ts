@@ -8,16 +8,17 @@ import { Cause, Exit, Function } from "effect"
 import { CompensationFailed, InvalidPayload, RunCancelled, RunTimeout } from "../core/base/Errors.ts"
 import type { WarningName } from "../core/engine/WarningName.ts"
 import type { Graph } from "../core/graph/Graph.ts"
-import type { Caller, RunEvent, RunFinished } from "../core/types/Event.ts"
+import type { Caller, RunEvent, RunFinished, RunStarted } from "../core/types/Event.ts"
 import { NotDurable } from "../durable/journal/durableErrors.ts"
+import { limitsOf } from "../durable/journal/tagLimits.ts"
 import { isStubName } from "./stubLayer.ts"
 import type { Warning } from "./warnings.ts"
 
 /** The states of each workflow that have had their warning. A property test would otherwise repeat it for every run. */
 const reportedStates = Function.memoize((_definition: Graph): Set<string> => new Set())
 
-/** After one of these warnings, a failure may be the test's own fault. */
-const faultsOfTest: ReadonlySet<WarningName> = new Set(["test-stub-assertion", "test-patience"])
+/** After one of these warnings, a failure may occur only in the test. */
+const faultsOfTest: ReadonlySet<WarningName> = new Set(["test-fields-dropped", "test-patience", "test-stub-assertion"])
 
 const keyOf = ({ runId, workflow }: Omit<Caller, "state">): string => JSON.stringify([workflow, runId])
 
@@ -28,15 +29,14 @@ export class BlockPredictor {
    */
   private readonly faithfulRuns = new Map<string, Caller | undefined>()
   private hasDiverged = false
+  /** The runs that a tag's limit might have delayed in production, and their children. That delay may prevent a failure. */
+  private readonly earlyRuns = new Set<string>()
+  private readonly countsOf = Function.memoize((_definition: Graph) => ({ open: 0, started: 0 }))
   private readonly blocks: Array<{ readonly graph: Graph; readonly state: string }> = []
 
   record(event: RunEvent, graph: Graph): void {
-    if (event._tag === "RunStarted" && !this.hasDiverged) this.faithfulRuns.set(keyOf(event), event.caller)
-    if (event._tag !== "RunFinished" || !this.faithfulRuns.has(keyOf(event))) return
-    const outcome = outcomeInProduction(event, graph)
-    if (outcome === "same") return
-    if (outcome === "blocked") this.blocks.push({ graph, state: event.state })
-    this.diverge(event)
+    if (event._tag === "RunStarted") this.onStarted(event, graph)
+    if (event._tag === "RunFinished") this.onFinished(event, graph)
   }
 
   /**
@@ -48,9 +48,34 @@ export class BlockPredictor {
     return this.blocks.flatMap(({ graph, state }): ReadonlyArray<Warning> => {
       if (storedWorkflows?.has(graph.name) || reportedStates(graph).has(state)) return []
       reportedStates(graph).add(state)
-      const message = `State '${state}' of workflow '${graph.name}' has failed in memory. In production, that run would be blocked: nothing would be undone, and a parent would not get the error. Use \`Testing.runDurable\`, with \`process: Durable.layer(child)\` for a child`
+      const message = `State '${state}' of workflow '${graph.name}' has failed in memory. After such a failure in production, the run would be blocked: nothing would be undone, and a parent would not get the error. Use \`Testing.runDurable\`, with \`process: Durable.layer(child)\` for a child`
       return [{ name: "test-would-block", message }]
     })
+  }
+
+  private onStarted(start: RunStarted, graph: Graph): void {
+    const counts = this.countsOf(graph)
+    const limits = limitsOf(graph.tags)
+    counts.open++
+    counts.started++
+    if (this.hasDiverged) return
+    this.faithfulRuns.set(keyOf(start), start.caller)
+    const exceedsLimit =
+      counts.open > (limits?.concurrency ?? Infinity) || counts.started > (limits?.rate?.limit ?? Infinity)
+    if (exceedsLimit || (start.caller !== undefined && this.earlyRuns.has(keyOf(start.caller))))
+      this.earlyRuns.add(keyOf(start))
+  }
+
+  private onFinished(end: RunFinished, graph: Graph): void {
+    const isAtExit = graph.places.some(({ kind, name }) => kind === "exit" && name === end.state)
+    // A run fails at an exit if its rollback fails, or if its parent undoes it after it has ended.
+    if (isAtExit && Exit.isFailure(end.exit)) return
+    this.countsOf(graph).open--
+    if (!this.faithfulRuns.has(keyOf(end))) return
+    const outcome = outcomeInProduction(end, graph)
+    if (outcome === "same") return
+    if (outcome === "blocked" && !this.earlyRuns.has(keyOf(end))) this.blocks.push({ graph, state: end.state })
+    this.diverge(end)
   }
 
   private diverge(run: Omit<Caller, "state">): void {
@@ -62,10 +87,8 @@ export class BlockPredictor {
 }
 
 const outcomeInProduction = (end: RunFinished, graph: Graph): "same" | "blocked" | "different" => {
-  const { exit, state, workflow } = end
-  // A run fails at an exit if its rollback fails, or if its parent undoes it after it has ended.
-  const isAtExit = graph.places.some(({ kind, name }) => kind === "exit" && name === state)
-  if (Exit.isSuccess(exit) || isAtExit || Cause.hasInterrupts(exit.cause)) return "same"
+  const { exit, workflow } = end
+  if (Exit.isSuccess(exit) || Cause.hasInterrupts(exit.cause)) return "same"
   const cause = causeOfRollback(exit.cause, end)
   if (cause.reasons.length === 0 || Cause.hasInterrupts(cause)) return "same"
   const error = Cause.squash(cause)

@@ -163,3 +163,39 @@ it.each([
     expect(await warnedStates(Testing.runDurable(order, 1, { process }))).toEqual(expected)
   }
 )
+
+it.each([
+  ["a failure that a tag's `concurrency` prevents", { concurrency: 1 }, 1, []],
+  ["a failure that a tag's `rate` prevents", { rate: { limit: 1, window: "1 minute" } }, 1, []],
+  ["a failure within the limit", { concurrency: 2 }, 0, ["Job.Work"]]
+] as const)(
+  "a limited child warns only if production would have started it too: %s",
+  async (_, limit, capacity, expected) => {
+    class Job extends Workflow.durable("Job", { timeout: "1 day" })
+      .tag("pool", Schema.String, limit)
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Work") {}
+    class Batch extends Workflow.durable("Batch", { timeout: "1 day" })
+      .state("Each", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Each") {}
+    let calls = 0
+    const serve = Effect.acquireUseRelease(
+      Effect.sync(() => ++calls),
+      (count) => Effect.delay(count > capacity ? down : Effect.void, "1 second"),
+      () => Effect.sync(() => calls--)
+    )
+    const job = Job.implement({ Work: ({ to }) => Effect.as(serve, to.Done()) })
+    const jobs = Batch.forEach(
+      "Each",
+      () => [1, 2, 3],
+      Workflow.call(Job, () => undefined)
+    )
+    const batch = Batch.implement({ Each: jobs.join(Join.all, ({ to }) => to.Done()) })
+    expect(await warnedStates(Effect.provide(Testing.run(batch, undefined), Testing.inMemory(job)))).toEqual(expected)
+    const process = Durable.layer(job, { tags: () => ({ pool: "main" }) })
+    const [{ blocked }] = await withLog(Testing.runDurable(batch, undefined, { process }))
+    expect(blocked.length > 0).toBe(expected.length > 0)
+  }
+)
