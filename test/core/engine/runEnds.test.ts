@@ -1,7 +1,9 @@
 /** However a run ends, it reports each failure and each lost signal once, and undoes only the steps that it should. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Fiber, Schema } from "effect"
+import { Cause, Effect, Fiber, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import type { Handler } from "sluice/types"
 import { say, storyOf } from "../../support/story.ts"
 
@@ -143,6 +145,14 @@ describe("a run that a handler starts directly", () => {
       inner(hold.compensate({ Confirm: () => Effect.void })).run(),
       "1 warning run-in-handler, 1 Done"
     ],
+    [
+      "is durable",
+      Effect.provide(
+        Hotel.run(),
+        Layer.provide(Durable.layer(inner(hold.compensate({ Confirm: () => Effect.void }))), MemoryJournal.layer)
+      ),
+      "1 Done"
+    ],
     ["has left no step", inner(hold.compensate({}, { unfinished: () => Effect.void })).run(), "1 Done"]
   ])("causes a warning only if there is something to undo (the run %s)", ([, run, story]) =>
     Effect.map(storyOf(Trip.implement({ Book: toPay, Pay: paying(run) }).run()), (told) => expect(told).toBe(story))
@@ -182,5 +192,55 @@ describe("a run that is interrupted while its branches wait for signals", () => 
       })
       expect(yield* storyOf(program)).toBe(story)
     })
+  )
+})
+
+describe("a retry that would repeat a grandchild whose exit is final", () => {
+  class Ticket extends Workflow.define("Ticket")
+    .failure(Schema.Unknown)
+    .state("Issue", Schema.Void, ["Issued"])
+    .exit("Issued", Schema.Void, { final: true })
+    .start("Issue") {}
+
+  const ticket = Workflow.layer(
+    Ticket.implement({
+      Issue: Ticket.task("Issue", ({ to }) => Effect.as(say("issue"), to.Issued())).compensate({
+        Issued: () => say("undo")
+      })
+    })
+  )
+  const hotel = Hotel.implement({
+    Hold: Hotel.task(
+      "Hold",
+      Workflow.call(Ticket, () => {}, { Issued: ({ to }) => to.Confirm() })
+    ),
+    Confirm: ({ to }) => Effect.as(down, to.Confirmed())
+  })
+  const children = Layer.provide(Workflow.layer(hotel), ticket)
+  const retried = Trip.task(
+    "Book",
+    Workflow.call(Hotel, () => {}, { Confirmed: toPay })
+  ).retry({ times: 1 })
+
+  it.live.each<[string, Book, string]>([
+    [
+      "fails, and says why it was not retried",
+      retried,
+      "0 issue, 10 warning child-not-retried, 10 fails down and dies of final steps"
+    ],
+    [
+      "says nothing of it if a catch dies",
+      retried.catch(() => Effect.die("bug")),
+      "0 issue, 10 warning child-not-retried, 10 dies bug"
+    ],
+    [
+      "says nothing of it if a later state fails",
+      retried.catch(toPay),
+      "0 issue, 10 warning child-not-retried, 20 fails down"
+    ]
+  ])("the run %s", ([, Book, story]) =>
+    Effect.map(storyOf(Effect.provide(Trip.implement({ Book, Pay: paying(down) }).run(), children)), (told) =>
+      expect(told.replace(/Error: .* has final steps.*/, "of final steps")).toBe(story)
+    )
   )
 })

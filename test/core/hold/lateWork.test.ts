@@ -62,3 +62,21 @@ it.live("an attempt that a guard starts after it has returned is released immedi
     expect(yield* storyWith(Open)).toBe("10 attempt 2 aborts, 100 attempt 1 commits, 100 Done")
   })
 )
+
+it.live("an attempt that a guard has interrupted is released while the guard continues", () =>
+  Effect.gen(function* () {
+    const Open = Line.task("Open", ({ attempt, to }) =>
+      Effect.as(Effect.andThen(begin(`attempt ${attempt}`), Effect.sleep(attempt === 1 ? 50 : 5)), to.Use())
+    ).guard((work) => Effect.andThen(Effect.timeoutOption(work, 10), work))
+    expect(yield* storyWith(Open)).toBe("10 attempt 1 aborts, 115 attempt 2 commits, 115 Done")
+  })
+)
+
+it.live("an attempt that is still running when its guard returns is released", () =>
+  Effect.gen(function* () {
+    const Open = Line.task("Open", ({ attempt, to }) =>
+      Effect.as(Effect.andThen(begin(`attempt ${attempt}`), Effect.sleep(attempt === 1 ? 50 : 5)), to.Use())
+    ).guard((work) => Effect.andThen(Effect.forkDetach(work), Effect.delay(work, 10)))
+    expect(yield* storyWith(Open)).toBe("15 attempt 1 aborts, 115 attempt 2 commits, 115 Done")
+  })
+)

@@ -8,6 +8,7 @@ import { storyOf } from "../../support/story.ts"
 
 class Race extends Workflow.define("Race")
   .failure(Schema.Unknown)
+  .signal("Offer")
   .state("Ask", Schema.Void, ["Book"])
   .state("Book", Schema.Void, ["Done"])
   .exit("Done")
@@ -34,6 +35,11 @@ const rows: ReadonlyArray<readonly [string, Ask, boolean]> = [
   ["an interrupted loser is slow to undo", slowlyUndone(quick, Effect.never).join(Join.any, book), true],
   ["a failed loser is slow to undo", slowlyUndone(quick, failAfter(5, "down")).join(Join.any, book), true],
   ["the winner has nothing to undo", racing(quick, slowToStop).join(Join.any, book), false],
+  [
+    "the winner has nothing to undo, and a loser waits for a signal",
+    Race.split("Ask", { a: () => quick, b: () => slowToStop, c: Workflow.signal("Offer") }).join(Join.any, book),
+    false
+  ],
   ["no branch has won yet", undone(slow, slow).join(Join.any, book), false],
   ["the join continues without a success", undone(slowToStop).join(Join.allSettled({ within: 10 }), book), false],
   ["the join has failed", undone(quick, failAfter(20, "down"), slowToStop).join(Join.all, book), false],

@@ -1,6 +1,6 @@
 /** Once a join has decided, only the defects of its branches and its source still count, and each is reported once. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Option, Stream } from "effect"
+import { Cause, Effect, Exit, Fiber, Option, References, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Observer from "sluice/observer"
 import type { Handler } from "sluice/types"
@@ -94,6 +94,53 @@ describe.each<[string, (run: Work) => Work]>([
     })
   )
 })
+
+it.live("a defect of `until` stands if `within` passes while the losers stop", () =>
+  Effect.gen(function* () {
+    const rule = Join.allSettled({ within: 12, until: () => Effect.runSync(Effect.die("bug")) })
+    expect(yield* storyOf(run(each(() => [wins, stopsWith(Effect.void)]).join(rule, done)))).toBe("15 dies bug")
+  })
+)
+
+it.live("a branch's failure is reported together with the defect of its finalizer", () =>
+  Effect.gen(function* () {
+    const a = () =>
+      Effect.andThen(
+        Effect.addFinalizer(() => Effect.die("bug")),
+        fails
+      )
+    expect(yield* storyOf(run(Fan.split("Work", { a }).join(Join.all, done)))).toBe("10 fails first and dies bug")
+  })
+)
+
+it.live("a loser is interrupted in the name of the fiber that awaits the join", () =>
+  Effect.gen(function* () {
+    const ids: Array<unknown> = []
+    const loser = Effect.onInterrupt(Effect.never, (interruptors) => Effect.sync(() => ids.push(...interruptors)))
+    yield* run(each(() => [loser, Effect.void]).join(Join.any, done))
+    expect(ids).toEqual([yield* Effect.fiberId])
+  })
+)
+
+it.live("an async loser is aborted before the join function runs, wherever its fiber has yielded", () =>
+  Effect.gen(function* () {
+    for (let operations = 3; operations < 12; operations++)
+      for (let turns = 0; turns < 4; turns++) {
+        const signals: Array<AbortSignal> = []
+        const Work = Fan.split("Work", {
+          loser: async ({ abortSignal }) => {
+            signals.push(abortSignal)
+            await new Promise(() => {})
+          },
+          winner: () => Effect.replicateEffect(Effect.yieldNow, turns)
+        })
+          .policy({ loser: (loser) => loser.timeout("1 hour").retry({ times: 1 }) })
+          .join(Join.any, ({ to }) => to.Done(signals.every(({ aborted }) => aborted)))
+        const outcome = yield* Effect.provideService(run(Work), References.MaxOpsBeforeYield, operations)
+        expect(outcome.payload).toBe(true)
+      }
+  })
+)
 
 describe("a branch that succeeds after the join has decided", () => {
   const late = Effect.uninterruptible(Effect.sleep(20))

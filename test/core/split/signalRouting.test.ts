@@ -7,6 +7,7 @@ import { Effect, Layer, Schema, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import * as Observer from "sluice/observer"
 import type { Task } from "sluice/types"
 import { say, storyOf } from "../../support/story.ts"
 
@@ -217,6 +218,20 @@ const rows: ReadonlyArray<Row> = [
     "30 joined v1 h"
   ],
   [
+    "a `dropInTurn` signal is kept for an item that a stream has yet to produce",
+    Ballot.forEach("Ask", found({ a: 50 }), Workflow.signal("Turn")).join(Join.all, all),
+    "10 t Turn",
+    "50 joined t"
+  ],
+  [
+    "signals that queued up behind a handler reach their branches only until the join has decided",
+    voters(() => [..."abc"])
+      .join(Join.atLeast(2), counted)
+      .on({ Ping: ({ stay }) => Effect.as(Effect.sleep(50), stay()) }),
+    "10 p Ping, 20 x, 21 y, 22 c1, 23 a1, 24 b1",
+    `60 ${unaccepted}, 60 ${unaccepted}, 60 joined a1 c1, 60 left b1`
+  ],
+  [
     "a `dropInTurn` signal is kept for a branch that a guard delays",
     inTurn.policy({ turn: (turn) => turn.guard((work) => Effect.delay(work, 50)) }).join(Join.all, both),
     "10 t Turn, 20 v1",
@@ -308,5 +323,98 @@ const rows: ReadonlyArray<Row> = [
 describe.each(Object.entries(ways))("signals for branches %s", (_, run) => {
   it.live.each(rows)("%s", ([, Ask, schedule, story]) =>
     Effect.map(storyOf(run(Ask, schedule)), (told) => expect(told.replace(/, \d+ Done$/, "")).toBe(story))
+  )
+})
+
+describe("a guard's second attempt, while the first is in its join function", () => {
+  const hedged = (within?: number) =>
+    Ballot.forEach(
+      "Ask",
+      ({ attempt }) => (attempt === 1 ? ["a"] : ["b"]),
+      Workflow.signal("Vote", ({ item, signal }) => signal.includes(item))
+    )
+      .join(Join.allSettled({ within }), (context) => (context.attempt === 1 ? Effect.never : counted(context)))
+      .guard((work) => Effect.race(work, Effect.delay(work, 50)))
+
+  it.live.each([
+    ["a signal", hedged(), "10 a1, 60 b1"],
+    ["its deadline", hedged(30), "60 b1"]
+  ] as const)("receives signals if %s has decided the first", ([, Ask, schedule]) =>
+    Effect.map(storyOf(ways["in memory"](Ask, schedule)), (story) => expect(story).toContain("60 joined b1"))
+  )
+})
+
+describe("an observer is told that the run waits", () => {
+  const waitsOf = (Ask: Ask, schedule: string) =>
+    Effect.gen(function* () {
+      const waits: Array<string> = []
+      const observer = Observer.layer((event) => {
+        if (event._tag === "Waiting" && event.for === "signal" && event.state === "Ask")
+          waits.push(`${event.time - 1} ${event.signals?.join(" ")}`)
+      })
+      yield* storyOf(Effect.provide(ways["in memory"](Ask, schedule), observer))
+      return [...new Set(waits)].join(", ")
+    })
+
+  it.live.each<Row>([
+    ["after each signal that does not decide the join", together, "10 a1, 200 x, 300 b1", "0 Vote, 10 Vote, 200 Vote"],
+    ["for the signals that its branches still need", twoNames("Veto"), "10 v1, 20 no Veto", "0 Vote Veto, 10 Veto"],
+    [
+      "once its stream has ended",
+      voters(found({ a: 20, b: 20 })).join(Join.all, all),
+      "50 a1, 60 b1",
+      "40 Vote, 50 Vote"
+    ],
+    ["once no branch is delayed", lateB.join(Join.all, all), "10 a1, 60 b1", ""],
+    [
+      "only when no signal is queued for its branches",
+      together.on({ Ping: ({ stay }) => Effect.as(Effect.sleep(50), stay()) }),
+      "10 p Ping, 20 a1, 70 b1",
+      "0 Vote, 60 Vote"
+    ]
+  ])("%s", ([, Ask, schedule, waits]) => Effect.map(waitsOf(Ask, schedule), (told) => expect(told).toBe(waits)))
+})
+
+describe("the cost of signals for branches", () => {
+  it.live("a kept signal is offered to each branch that starts, and to the waiting ones again only at the end", () =>
+    Effect.gen(function* () {
+      const offers: Array<string> = []
+      const accepts = (item: string, signal: string) => {
+        if (signal === "x") offers.push(item)
+        return signal === item
+      }
+      const Ask = Ballot.forEach(
+        "Ask",
+        () => [..."abcde"],
+        Workflow.signal("Vote", ({ item, signal }) => accepts(item, signal)),
+        { concurrency: 2 }
+      ).join(Join.all, all)
+      yield* storyOf(ways["in memory"](Ask, "5 x, 10 b, 20 c, 30 d, 40 e, 50 a"))
+      expect(offers.join("")).toBe("abcdeae")
+    })
+  )
+
+  it.live("an item that gets no signal is never serialized", () =>
+    Effect.gen(function* () {
+      const items = () => [{ toJSON: () => "a" }, { toJSON: () => expect.unreachable() }]
+      const Ask = Ballot.forEach("Ask", items, Workflow.signal("Vote")).join(Join.atLeast(1), counted)
+      expect(yield* storyOf(ways["in memory"](Ask, "10 a1"))).toBe("10 joined a1, 11 Done")
+    })
+  )
+
+  it.live("thousands of queued signals reach their branches without overflowing the stack", () =>
+    Effect.gen(function* () {
+      const votes = Array.from({ length: 2000 }, (_, index) => `v${index}`)
+      const Ask = Ballot.forEach("Ask", () => votes, Workflow.signal("Vote"))
+        .join(Join.all, all)
+        .guard((work) => Effect.delay(work, 10))
+      const ballot = Ballot.implement({ Ask, Tidy })
+      const send = Effect.delay(
+        Effect.forEach(votes, (vote) => ballot.signal("b", "Vote", vote)),
+        5
+      )
+      const story = yield* storyOf(Effect.andThen(Effect.forkScoped(send), ballot.run(undefined, { id: "b" })))
+      expect(story).toBe(`10 joined ${votes.join(" ")}, 11 Done`)
+    })
   )
 })

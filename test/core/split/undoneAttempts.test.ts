@@ -106,6 +106,22 @@ const rows: ReadonlyArray<readonly [rule: string, answers: string, chain: Chain,
     "0 charge 1, 20 charge 2, 30 refund 2, 50 card wins"
   ],
   [
+    "a catch after a guard that has dropped a success undoes that charge once",
+    "ok 10",
+    (card) => card.guard((work: Work) => Effect.andThen(work, Effect.fail("dropped"))).catch(invoice),
+    "0 charge 1, 10 refund 1, 10 invoice, 10 card wins"
+  ],
+  [
+    "a catch inside a hedge undoes its attempt's own hedges",
+    "down 50, down 10",
+    (card) =>
+      card
+        .guard(hedge)
+        .catch(invoice)
+        .guard((work: Work) => Effect.race(work, Effect.never)),
+    "0 charge 1, 20 charge 2, 50 refund 2, 50 refund 1, 50 invoice, 50 card wins"
+  ],
+  [
     "a failure that a guard replaces with a value is undone",
     "down 10",
     (card) => card.guard((work: Work) => Effect.ignore(work)),

@@ -36,6 +36,7 @@ const counted = ({ results, to }: Context & { readonly results: { successes: Rea
 
 it.live.each<[string, Ask, boolean]>([
   ["its items only wait", voters().join(Join.all, done), true],
+  ["it has many items", voters(() => [..."ab".padEnd(60, "c")], 60).join(Join.all, done), true],
   ["its other branch has a stored result", withWork.journal({ work: Schema.Int }).join(Join.all, done), true],
   ["its other branch has no stored result", withWork.join(Join.all, done), false],
   [
@@ -70,11 +71,15 @@ it.live.each<[string, Ask, boolean]>([
 )
 
 describe("a `within` deadline that passes while no worker runs", () => {
-  const expectCounted = (items: () => Iterable<string> | Stream.Stream<string>, lateVotes: ReadonlyArray<string>) =>
+  const expectCounted = (
+    items: () => Iterable<string> | Stream.Stream<string>,
+    lateVotes: ReadonlyArray<string>,
+    stopMillis = 2000
+  ) =>
     play(function* () {
       const Ask = voters(items, 3).join(Join.allSettled({ within: "10 seconds" }), counted)
       const stop = yield* Effect.tap(worker(Ask), start)
-      yield* Effect.delay(stop, 2000)
+      yield* Effect.delay(stop, stopMillis)
       yield* vote("b")
       yield* Effect.delay(Effect.forEach(lateVotes, vote), "20 seconds")
       yield* worker(Ask)
@@ -83,8 +88,17 @@ describe("a `within` deadline that passes while no worker runs", () => {
 
   it.live("counts the votes that were sent in time, and no others", () => expectCounted(() => ["a", "b", "c"], ["a"]))
 
-  it.live("waits for a stream to produce the voter whose vote was sent in time", () =>
-    expectCounted(() => Stream.mapEffect(Stream.make("a", "b"), (voter) => Effect.as(Effect.sleep(50), voter)), [])
+  it.live.each([
+    ["after", 2000],
+    ["before", 70]
+  ] as const)(
+    "waits for a stream's voter whose vote was in time, if the worker stopped %s the stream's end",
+    ([, millis]) =>
+      expectCounted(
+        () => Stream.mapEffect(Stream.make("a", "b"), (voter) => Effect.as(Effect.sleep(50), voter)),
+        [],
+        millis
+      )
   )
 })
 
