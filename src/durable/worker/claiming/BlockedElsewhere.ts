@@ -43,7 +43,7 @@ export class BlockedElsewhere {
           keys.delete(key)
           yield* intake.unblock(key)
         }
-        if (keys.size === 0 || intake.worker.isShuttingDown) this.offers.delete(intake)
+        if (keys.size === 0 || intake.worker.shutdown.hasBegun) this.offers.delete(intake)
       }
     })
   }

@@ -29,7 +29,7 @@ export class TimerHandover {
 
   askIfUnavailable(): void {
     const { worker } = this
-    if (!this.hasNewTimers || this.isAsking || (worker.unusedSlots > 0 && !worker.isShuttingDown)) return
+    if (!this.hasNewTimers || this.isAsking || (worker.unusedSlots > 0 && !worker.shutdown.hasBegun)) return
     this.hasNewTimers = false
     const asking = shortcutsOf(worker.journal)?.askOthersToPoll?.([worker.code.graph.name])
     if (asking === undefined) return

@@ -45,7 +45,7 @@ export interface StepRequest {
 export interface ChildWorker {
   /** When the worker began to execute runs. */
   readonly startedAt: number
-  readonly isShuttingDown: boolean
+  readonly shutdown: { readonly hasBegun: boolean }
   readonly invocation: Invocation | undefined
   now(): number
   /**
@@ -70,7 +70,7 @@ export const waitForParent = (
   if (overdue.length === 0 || overdue.some((at) => at > finalStepDueAt)) return 0
   // The parent's handler may have sent that signal, and may be waiting for the reply.
   if (typeof loadedAt === "number" && signalledAt >= loadedAt) return 0
-  if (worker.isShuttingDown) return "inJournal"
+  if (worker.shutdown.hasBegun) return "inJournal"
   const [dueAt, parentWorker] = [Math.min(...overdue), worker.workerFor(pendingEvents)]
   const isBehind =
     loadedAt === "unloaded"

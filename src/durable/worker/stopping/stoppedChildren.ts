@@ -44,7 +44,7 @@ export const beginUnlessStopped = (
     const verdict = typeof asking === "string" ? asking : yield* host.waitFor(asking)
     if (verdict === "start")
       return begin(host.now() - now < maxInboxAgeMillis ? run : yield* host.waitFor(withNewMessages(host.journal, run)))
-    const minMillis = verdict === "defer" && host.isShuttingDown ? 0 : minSleepMillis
+    const minMillis = verdict === "defer" && host.shutdown.hasBegun ? 0 : minSleepMillis
     const timedOut = verdict === "stop" ? yield* host.waitFor(host.ancestors.readTimedOutCall(run, host)) : undefined
     const stoppedSince = Math.max(run.since, timedOut?.timedOutAt ?? run.since)
     const sleepMillis = Math.min(Math.max(verdict === "stop" ? now - stoppedSince : 0, minMillis), maxSleepMillis)
