@@ -74,6 +74,31 @@ export class PendingChange {
     this.settled = concatOptional(this.settled, keys)
   }
 
+  /** Forgets the handlers' results, so that their signals stay in the journal. */
+  dropHandled(): void {
+    this.handled = undefined
+  }
+
+  requireCheckpoint(): void {
+    this.needsCheckpoint = true
+  }
+
+  addFinalCalls(entries: EncodedEntries): void {
+    this.finalCalls = { ...this.finalCalls, ...entries }
+  }
+
+  /** Call this once the journal has the records, or no longer needs them. */
+  dropFinalCalls(): void {
+    this.finalCalls = undefined
+  }
+
+  /** Returns what is pending once `change` has taken these updates along. */
+  after({ isFinal, standing }: Change): PendingChange {
+    const next = new PendingChange()
+    if (standing !== undefined || isFinal) next.finalCalls = this.finalCalls
+    return next
+  }
+
   mergeWith(later: PendingChange): this {
     if (later.handled !== undefined) this.addHandled(later.handled)
     this.settled = concatOptional(this.settled, later.settled)
