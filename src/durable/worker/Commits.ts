@@ -1,0 +1,132 @@
+/**
+ * Commits the changes of a worker's runs. It waits while the journal is unavailable, or while an open transaction has
+ * sent the run a message, and then tells the rest of the process about the write.
+ */
+import { Cause, Effect } from "effect"
+import { dieOnSelfInterruption } from "../../core/base/selfInterruption.ts"
+import { type EndedStatus, isEnded } from "../../core/base/status.ts"
+import type { Hooks } from "../../core/engine/model.ts"
+import type { Change, Committed } from "../journal/Journal.ts"
+import type { Listeners } from "../journal/Listeners.ts"
+import { backoff, retryAfterFailure } from "../journal/retryWhileUnavailable.ts"
+import type { ActiveRuns } from "./ActiveRuns.ts"
+import type { RunCommits, RunInVisit, WorkerHost } from "./host/WorkerHost.ts"
+import type { OldVisits } from "./maintenance/retention.ts"
+import type { Shutdown } from "./Shutdown.ts"
+import { commitLast, recoverIfWritten } from "./writing/commitDefects.ts"
+
+interface Host extends WorkerHost {
+  readonly active: ActiveRuns
+  readonly shutdown: Shutdown
+  readonly oldVisits: OldVisits | undefined
+  readonly followers: Listeners<number, () => void>
+  clearSuspicion(run: number): void
+}
+
+export class Commits implements RunCommits {
+  private readonly worker: Host
+  private readonly handlersHash: string | undefined
+  readonly endedCounts: Record<EndedStatus, number> = { done: 0, undone: 0, failed: 0, cancelled: 0 }
+
+  constructor(worker: Host, handlersHash: string | undefined) {
+    this.worker = worker
+    this.handlersHash = handlersHash
+  }
+
+  write(change: Change): Effect.Effect<Committed> {
+    return this.writeThen(change, undefined, Effect.succeed)
+  }
+
+  writeThen<A>(
+    change: Change,
+    watching: Pick<Hooks, "stalled"> | undefined,
+    then: (committed: Committed) => Effect.Effect<A>
+  ): Effect.Effect<A> {
+    const { worker } = this
+    const handlers = change.standing?.status === "waiting" ? this.handlersHash : undefined
+    const fullChange = handlers === undefined ? change : { ...change, handlers }
+    const execution = worker.invocation === undefined ? worker.active.all.get(change.run) : undefined
+    const writing = execution?.isFinishing
+      ? commitLast(worker, fullChange, execution.owned.stop)
+      : worker.journal.commit(fullChange)
+    const onSuccess = (committed: Committed): Effect.Effect<A> => {
+      if (committed === "Held") return Effect.flatMap(this.writeHeld(change), onSuccess)
+      // A run may be suspected of having crashed a process. Progress clears that suspicion, but merely consuming
+      // messages does not.
+      if (change.next ?? change.standing ?? change.parts ?? change.settled) worker.clearSuspicion(change.run)
+      if (change.next !== undefined) worker.oldVisits?.recordVisit(change.run, change.seq + 1)
+      const status = change.standing?.status
+      if (status !== undefined && isEnded(status) && committed !== "Lost" && committed !== "Told")
+        this.endedCounts[status]++
+      for (const follower of worker.followers.forRun(change.run) ?? []) follower()
+      worker.ancestors.notifyChanged(change.run)
+      return then(committed)
+    }
+    // This runs for every transition, so the usual case of an available journal is kept to a single Effect.
+    return Effect.matchCauseEffect(writing, {
+      onSuccess,
+      onFailure: (cause) =>
+        Effect.failCause(cause).pipe(
+          Effect.catch((error) =>
+            retryAfterFailure(worker.journal, worker.code.graph.name, writing, error, {
+              watching,
+              isClosed: () => worker.shutdown.isClosed
+            })
+          ),
+          dieOnSelfInterruption,
+          Effect.catchCauseIf(Cause.hasDies, (cause) => recoverIfWritten(worker, change, cause)),
+          Effect.flatMap(onSuccess)
+        )
+    })
+  }
+
+  writeInVisit(run: RunInVisit, change: Omit<Change, "run" | "seq">): Effect.Effect<Committed> {
+    const writing = Effect.suspend(() => this.write({ run: run.key, seq: run.seq, ...change }))
+    // The journal also answers `Lost` if `run.seq` is stale because a transition has just been written. So retry for as
+    // long as we still own the run.
+    const shouldRetry = (committed: Committed) =>
+      committed === "Lost" && this.worker.active.all.get(run.key)?.owned === run
+    return Effect.repeat(writing, { schedule: backoff, while: shouldRetry })
+  }
+
+  /**
+   * Retries a write that the journal postponed (`Held`) because an uncommitted transaction has sent the run a message.
+   * Gives up without writing if this process has to release the run first.
+   */
+  private writeHeld(change: Change): Effect.Effect<Committed> {
+    const { worker } = this
+    const isOwned = () => !(worker.active.all.get(change.run)?.owned.stop.isSuspended ?? worker.shutdown.isClosed)
+    const commitAgain = worker.waitFor(Effect.suspend(() => worker.journal.commit({ ...change, hasWaited: true })))
+    const writing = Effect.repeat(commitAgain, {
+      schedule: backoff,
+      while: (committed) => committed === "Held" && isOwned()
+    })
+    const waiting = this.sendersOf(change.run).pipe(
+      Effect.flatMap((senderIds) => this.awaitSenders(change.run, senderIds, isOwned)),
+      Effect.flatMap((isOpen) => (isOpen ? Effect.succeed<Committed>("Held") : writing))
+    )
+    return Effect.map(worker.whileIdle(change.run, waiting), (committed) => (committed === "Held" ? "Told" : committed))
+  }
+
+  awaitOpenSends(run: number): Effect.Effect<void> {
+    return Effect.flatMap(this.sendersOf(run), (senderIds) =>
+      senderIds.length === 0
+        ? Effect.void
+        : Effect.asVoid(this.worker.whileIdle(run, this.awaitSenders(run, senderIds)))
+    )
+  }
+
+  private sendersOf(run: number): Effect.Effect<ReadonlyArray<string>> {
+    const { senders } = this.worker.journal
+    return senders === undefined ? Effect.succeed([]) : this.worker.waitFor(Effect.suspend(() => senders(run)))
+  }
+
+  /**
+   * Waits until the given transactions have ended, or `shouldWait` returns false. Returns whether any of them is still
+   * open.
+   */
+  private awaitSenders(run: number, senderIds: ReadonlyArray<string>, shouldWait = () => true): Effect.Effect<boolean> {
+    const isAnyOpen = Effect.map(this.sendersOf(run), (open) => open.some((sender) => senderIds.includes(sender)))
+    return Effect.repeat(isAnyOpen, { schedule: backoff, while: (isOpen) => isOpen && shouldWait() })
+  }
+}
