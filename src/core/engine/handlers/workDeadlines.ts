@@ -1,0 +1,40 @@
+import { toLimit } from "../../base/numericValidation.ts"
+import { workLayer } from "../model/waiting.ts"
+import type { Visit } from "../model.ts"
+import { metadataNames } from "../runMetadata.ts"
+import type { PendingTimer } from "../signals/SignalQueue.ts"
+import { waitDeadlineName } from "../storedNames.ts"
+import { instantOf } from "../time.ts"
+import { askDate } from "../userCode/timerDates.ts"
+
+/** Returns the stored deadline of the current state's wait or join, if any. */
+export const readWorkDeadlines = ({ runtime: run }: Visit): ReadonlyArray<PendingTimer> => {
+  const notes = run.journal?.visit.notes
+  const at = notes?.alarm?.at ?? notes?.limits.get(workLayer)
+  const hasBegun = notes?.calling === waitDeadlineName
+  return at === undefined && !hasBegun ? [] : [{ at: at ?? 0, hasBegun }]
+}
+
+/**
+ * Returns the date that the deadline of a wait will have, if the wait has yet to start. That date may have passed before
+ * a pending `.on` signal was sent, for example while no process was running. The result only decides which of the two
+ * goes first. The wait still sets its own deadline when it starts.
+ */
+export const foreseeWaitDeadline = (visit: Visit): PendingTimer | undefined => {
+  const { node, runtime: run } = visit
+  const { delayEnd, firstVisits, waitCheckpoint } = run.signals
+  const work = run.machine.specs.get(node.name)?.work
+  if (work?._tag !== "wait" || work.limit === undefined) return undefined
+  const notes = run.journal?.visit.notes
+  // A wait that has begun knows its deadline, unless that has fired. If we foresaw it again, the wait would park before
+  // the signal's turn, and the signal would wake the run again and again.
+  if (notes?.begun || waitCheckpoint.alarm !== undefined) return undefined
+  if (delayEnd !== undefined || notes?.isPostponed) return undefined
+  const { since, until } = work.limit
+  const firstVisit = since === "first" ? firstVisits.read(metadataNames.firstVisitDeadline(node.name)) : undefined
+  if (firstVisit !== undefined) return { at: firstVisit.at }
+  // A duration cannot have passed, because it has not begun.
+  const never = Number.POSITIVE_INFINITY
+  if (typeof until !== "function") return { at: instantOf(toLimit(until), never) }
+  return { at: askDate(node, waitDeadlineName, () => visit.context, never) ?? never }
+}
