@@ -6,7 +6,7 @@
  */
 import { Cause, Exit, Function } from "effect"
 import { CompensationFailed, InvalidPayload, RunCancelled, RunTimeout } from "../core/base/Errors.ts"
-import type { WarningName } from "../core/engine/WarningName.ts"
+import type { WarningName } from "../core/engine/logging/WarningName.ts"
 import type { Graph } from "../core/graph/Graph.ts"
 import type { Caller, RunEvent, RunFinished, RunStarted } from "../core/types/Event.ts"
 import { NotDurable } from "../durable/journal/durableErrors.ts"

@@ -8,7 +8,7 @@
  */
 import { Clock, Effect } from "effect"
 import { openStatuses, type RunStatus } from "../../core/base/status.ts"
-import { warnOnce } from "../../core/engine/warnOnce.ts"
+import { warnOnce } from "../../core/engine/logging/warnOnce.ts"
 import type { Journal, LoadedRun, RunFilter } from "../journal/Journal.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { type CountOptions, countUnserved, servesAllOlder, type WorkflowVersion } from "../versions/unservedVersions.ts"

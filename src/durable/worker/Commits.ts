@@ -5,7 +5,7 @@
 import { Cause, Effect } from "effect"
 import { dieOnSelfInterruption } from "../../core/base/selfInterruption.ts"
 import { type EndedStatus, isEnded } from "../../core/base/status.ts"
-import type { Hooks } from "../../core/engine/model.ts"
+import type { Hooks } from "../../core/engine/visit/Visit.ts"
 import type { Change, Committed } from "../journal/Journal.ts"
 import type { Listeners } from "../journal/Listeners.ts"
 import { backoff, retryAfterFailure } from "../journal/retryWhileUnavailable.ts"

@@ -1,11 +1,11 @@
 import { toLimit } from "../../base/numericValidation.ts"
+import type { PendingTimer } from "../model/signals.ts"
 import { workLayer } from "../model/waiting.ts"
-import type { Visit } from "../model.ts"
-import { metadataNames } from "../runMetadata.ts"
-import type { PendingTimer } from "../signals/SignalQueue.ts"
-import { waitDeadlineName } from "../storedNames.ts"
-import { instantOf } from "../time.ts"
+import { metadataNames } from "../names/runMetadata.ts"
+import { waitDeadlineName } from "../names/storedNames.ts"
+import { instantOf } from "../time/time.ts"
 import { askDate } from "../userCode/timerDates.ts"
+import type { Visit } from "../visit/Visit.ts"
 
 /** Returns the stored deadline of the current state's wait or join, if any. */
 export const readWorkDeadlines = ({ runtime: run }: Visit): ReadonlyArray<PendingTimer> => {

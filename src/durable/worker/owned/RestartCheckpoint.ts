@@ -5,7 +5,7 @@
  */
 import { Record } from "effect"
 import { workLayer } from "../../../core/engine/model/waiting.ts"
-import { branchOfTimeoutRecord, losingBranchRecord } from "../../../core/engine/storedNames.ts"
+import { branchOfTimeoutRecord, losingBranchRecord } from "../../../core/engine/names/storedNames.ts"
 import { type AttemptDelay, endDelays } from "../../journal/attemptDelays.ts"
 import { type CheckpointData, type Position, parseFailures } from "../../journal/checkpointData.ts"
 
