@@ -14,7 +14,9 @@ const sources: ReadonlyMap<string, string> = new Map(
   Object.entries(manifest.exports).flatMap(([key, target]): ReadonlyArray<[string, string]> => {
     if (typeof target === "string" || !("types" in target)) return []
     const source = sourceOf(target.types)
-    const stars = key.includes("*") ? readdirSync(dirname(source)).map((file) => file.replace(/\.ts$/, "")) : [""]
+    const stars = key.includes("*")
+      ? readdirSync(dirname(source)).flatMap((file) => /^(.+)\.ts$/.exec(file)?.[1] ?? [])
+      : [""]
     return stars
       .filter((star) => star === "" || !(key.replace("*", star) in manifest.exports))
       .map((star) => [key.replace(".", "sluice").replace("*", star), source.replace("*", star)])

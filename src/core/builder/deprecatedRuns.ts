@@ -1,6 +1,6 @@
 /** The deprecated `runFrom` and `forkFrom`, implemented with the `from` option that replaced them. */
 import type { Effect, Scope } from "effect"
-import type { Enforce, NeedsJournal } from "../types/DurableRules.ts"
+import type { Enforce, NeedsJournal } from "../types/internal/DurableRules.ts"
 import type { OnePlace } from "../types/OneName.ts"
 import type { RunIdInUseOf, RunOptions, RunTimeoutOf, StringId, TimeLimit } from "../types/RunOptions.ts"
 import type { AnyDefinition, EntryName, Input, Outcome, Payload } from "../types/Table.ts"

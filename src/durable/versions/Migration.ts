@@ -1,7 +1,7 @@
 /** Declares migrations, which say how runs of one definition version continue in a later version. */
 import type { Effect } from "effect"
 import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
-import type { CheckedArgument } from "../../core/types/CheckedArgument.ts"
+import type { CheckedArgument } from "../../core/types/internal/CheckedArgument.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
 import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 
