@@ -3,7 +3,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { Approve, cancelled, define, Order, openShop, payOrder } from "../compensation/shop.ts"
+import { Approve, cancelled, define, Order, openShop, payOrder } from "../undo/shop.ts"
 
 class Seller extends define("Seller").start("Pay") {}
 class Payout extends define("Payout").start("Pay") {}

@@ -1,0 +1,101 @@
+/** Tests in-memory runs in which a signal handler mutates a store value in place and then fails. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Schema } from "effect"
+import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
+import { MutationSnapshot } from "../../../../src/core/base/MutationSnapshot.ts"
+
+const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
+
+const add = (cart: ReturnType<typeof empty>) => {
+  cart.lines.push({ count: cart.lines[0]!.count++ })
+  cart.totals.set("sum", cart.totals.get("sum")! + 1)
+  cart.seen.add(cart.seen.size)
+  cart.at.setTime(cart.at.getTime() + 1)
+  return cart
+}
+
+class Shop extends Workflow.define("Shop")
+  .store({ cart: Workflow.type<ReturnType<typeof empty>>() }, { cart: empty() })
+  .signal("Add", Schema.Void)
+  .state("Open", Schema.Void, ["Done"])
+  .exit("Done", Schema.Unknown)
+  .start("Open") {}
+
+type Context = Pick<Workflow.Context<typeof Shop, "Open">, "store" | "to">
+
+it.effect.each(["retry", "timeout", "beside work"] as const)(
+  "an in-place store update is reverted when the signal handler that made it fails (setup of the state: %s)",
+  (kind) => {
+    let calls = 0
+    const done = ({ store, to }: Context) => Effect.map(store.get("cart"), (cart) => to.Done(cart))
+    const Add = ({ store, to }: Context) =>
+      Effect.gen(function* () {
+        const before = yield* store.get("cart")
+        expect(yield* store.update("cart", add)).toBe(before)
+        if (calls++ === 0) yield* Effect.delay(Effect.fail("busy"), "5 seconds")
+        return yield* done({ store, to })
+      })
+    const Open = {
+      retry: Shop.wait("Open", { Add }).retry({ times: 1 }),
+      timeout: Shop.wait("Open", { Add }).timeout("2 seconds").retry({ times: 1 }),
+      "beside work": Shop.task("Open", ({ store }) =>
+        Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds"), Effect.never)
+      )
+        .on({ Add })
+        .catch(done)
+    }[kind]
+    return Effect.gen(function* () {
+      const run = yield* Shop.implement({ Open }).fork()
+      yield* run.signal("Add")
+      yield* TestClock.adjust("1 minute")
+      expect((yield* Fiber.join(run.fiber)).payload).toEqual(add(empty()))
+    })
+  }
+)
+
+// Here a state's handler and a signal handler use the store concurrently.
+it.effect("`store.set` does not copy the object that it is given", () => {
+  let reads = 0
+  const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
+  const Open = Shop.task("Open", ({ store }) =>
+    store
+      .set("cart", cart)
+      .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
+  )
+    .on({
+      Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
+    })
+    .catch(({ to }) => to.Done(undefined))
+  return Effect.gen(function* () {
+    const run = yield* Shop.implement({ Open }).fork()
+    yield* TestClock.adjust(1)
+    yield* run.signal("Add")
+    yield* TestClock.adjust("1 second")
+    expect(reads).toBe(0)
+    yield* TestClock.adjust("1 minute")
+    expect(cart.lines).toEqual(add(empty()).lines)
+  })
+})
+
+// A `MutationSnapshot` records the contents of objects, so that in-place updates can be reverted.
+it("keeping a backup of an object takes no extra copies as the number of in-place updates grows", () => {
+  const copiesFor = (updates: number) => {
+    let copies = 0
+    const ownKeys = (row: object) => {
+      copies++
+      return Reflect.ownKeys(row)
+    }
+    const rows = [new Proxy<{ n: number }>({ n: 0 }, { ownKeys })]
+    const contents = new MutationSnapshot()
+    while (rows.length <= updates) {
+      contents.record([...rows])
+      for (const row of rows) row.n++
+      rows.push({ n: 0 })
+    }
+    contents.restore()
+    expect(rows.filter(({ n }) => n !== 0)).toEqual([])
+    return copies
+  }
+  expect(copiesFor(200)).toBe(copiesFor(20))
+})

@@ -1,0 +1,246 @@
+/** However a run ends, it reports each failure and each lost signal once, and undoes only the steps that it should. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Fiber, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import type { Handler } from "sluice/types"
+import { say, storyOf } from "../../../support/story.ts"
+
+class Trip extends Workflow.define("Trip")
+  .failure(Schema.Unknown)
+  .state("Book", Schema.Void, ["Pay"])
+  .state("Pay", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Book") {}
+
+class Hotel extends Workflow.define("Hotel")
+  .failure(Schema.Unknown)
+  .state("Hold", Schema.Void, ["Confirm"])
+  .state("Confirm", Schema.Void, ["Confirmed"])
+  .exit("Confirmed")
+  .start("Hold") {}
+
+type Work = Effect.Effect<unknown, unknown>
+type Book = Handler<typeof Trip, "Book", "Pay", unknown, Hotel>
+
+const toPay = ({ to }: Pick<Workflow.Context<typeof Trip, "Book">, "to">) => to.Pay()
+const paying = (work: Work) => Trip.task("Pay", ({ to }) => Effect.as(work, to.Done()))
+const down = Effect.delay(Effect.fail("down"), 10)
+const booked = Trip.task("Book", toPay).compensate({ Pay: () => say("undo") })
+
+describe("a state's finalizer that dies", () => {
+  const dying = (work: Work) =>
+    Trip.task("Pay", ({ to }) =>
+      Effect.as(
+        Effect.andThen(
+          Effect.addFinalizer(() => Effect.die("bug")),
+          work
+        ),
+        to.Done()
+      )
+    )
+
+  it.live.each<[string, Work, string]>([
+    ["succeeds", Effect.sleep(10), "10 undo, 10 dies bug"],
+    ["fails", down, "10 undo, 10 fails down and dies bug"]
+  ])("is reported after the rollback, if the state %s", ([, work, story]) =>
+    Effect.map(storyOf(Trip.implement({ Book: booked, Pay: dying(work) }).run()), (told) => expect(told).toBe(story))
+  )
+})
+
+describe("a child's failed compensation", () => {
+  const hotel = (confirm: Work) =>
+    Workflow.layer(
+      Hotel.implement({
+        Hold: Hotel.task("Hold", ({ to }) => to.Confirm()).compensate({ Confirm: () => Effect.fail("no refund") }),
+        Confirm: ({ to }) => Effect.as(confirm, to.Confirmed())
+      })
+    )
+  const branches = Trip.split("Book", { hotel: Workflow.call(Hotel, () => {}), tent: () => Effect.sleep(20) })
+  const call = Trip.task(
+    "Book",
+    Workflow.call(Hotel, () => {}, { Confirmed: toPay })
+  )
+
+  it.live.each<[string, Book, Work, boolean]>([
+    ["`Join.any` has left it out of its results", branches.join(Join.any, toPay), down, true],
+    ["`Join.quorum` has left it out of its results", branches.join(Join.quorum(1), toPay), down, true],
+    ["`Join.atLeast` has shown it to the join function", branches.join(Join.atLeast(1), toPay), down, false],
+    ["`Join.allSettled` has shown it to the join function", branches.join(Join.allSettled, toPay), down, false],
+    ["a catch has seen it", call.catch(toPay), down, false],
+    ["a guard has interrupted the child", call.guard((work) => Effect.raceFirst(work, down)), Effect.never, true]
+  ])("is in its parent's error only if no function has seen it (%s)", ([, Book, confirm, isReported]) =>
+    Effect.gen(function* () {
+      const run = Effect.provide(Trip.implement({ Book, Pay: paying(down) }).run(), hotel(confirm))
+      const listFailures = (cause: Cause.Cause<unknown>) => {
+        const error = Cause.squash(cause)
+        return Effect.succeed(error instanceof CompensationFailed ? error.failures.map(({ state }) => state) : "none")
+      }
+      expect(yield* storyOf(Effect.catchCause(run, listFailures))).toMatch(isReported ? /\d Hold$/ : /\d none$/)
+    })
+  )
+})
+
+describe("steps that the `rollback` option has spared", () => {
+  const spared = Trip.split("Book", { room: () => Effect.void, flight: () => down })
+    .compensate({ room: () => say("undo") })
+    .join(Join.all, toPay)
+  const never = { rollback: () => false }
+
+  it.live("are undone before their state is retried", () =>
+    Effect.map(storyOf(Trip.implement({ Book: spared.retry({ times: 1 }), Pay: paying(down) }, never).run()), (story) =>
+      expect(story).toBe("10 undo, 20 fails down")
+    )
+  )
+
+  it.live("stay after their state's catch, even if a later state is retried", () =>
+    Effect.gen(function* () {
+      const Pay = paying(down)
+        .compensate({ Done: () => say("refund") })
+        .retry({ times: 1 })
+      expect(yield* storyOf(Trip.implement({ Book: spared.catch(toPay), Pay }, never).run())).toBe("30 fails down")
+    })
+  )
+})
+
+describe("a catch beside an `unfinished` compensation", () => {
+  const failing = Trip.task("Book", ({ to }) => Effect.as(down, to.Pay()))
+  const unfinished = { unfinished: () => say("undo") }
+
+  it.live.each<[string, Handler<typeof Trip, "Book", "Pay", unknown, never>, string]>([
+    ["after it finds the work undone", failing.compensate({}, unfinished).catch(toPay), "10 undo"],
+    [
+      "before it warns that the work stays",
+      failing.catch(toPay).compensate({}, unfinished),
+      "10 warning catch-skips-undo"
+    ],
+    [
+      "before it is silent if its target has a compensation",
+      failing.catch(toPay).compensate({ Pay: () => say("undo") }, unfinished),
+      ""
+    ]
+  ])("a catch %s", ([, Book, story]) =>
+    Effect.map(storyOf(Trip.implement({ Book, Pay: paying(Effect.void) }).run()), (told) =>
+      expect(told.replace(/(, )?10 Done$/, "")).toBe(story)
+    )
+  )
+
+  it.live("a compensation before a catch does not undo the transition that the catch has chosen", () =>
+    Effect.gen(function* () {
+      const Book = failing.compensate({ Pay: () => say("undo") }).catch(toPay)
+      expect(yield* storyOf(Trip.implement({ Book, Pay: paying(down) }).run())).toBe("20 fails down")
+    })
+  )
+})
+
+describe("a run that a handler starts directly", () => {
+  const inner = (Hold: Handler<typeof Hotel, "Hold", "Confirm", unknown, never>) =>
+    Hotel.implement({ Hold, Confirm: ({ to }) => Effect.as(Effect.sleep(1), to.Confirmed()) })
+  const hold = Hotel.task("Hold", ({ to }) => to.Confirm())
+
+  it.live.each<[string, Work, string]>([
+    [
+      "has completed a step",
+      inner(hold.compensate({ Confirm: () => Effect.void })).run(),
+      "1 warning run-in-handler, 1 Done"
+    ],
+    [
+      "is durable",
+      Effect.provide(
+        Hotel.run(),
+        Layer.provide(Durable.layer(inner(hold.compensate({ Confirm: () => Effect.void }))), MemoryJournal.layer)
+      ),
+      "1 Done"
+    ],
+    ["has left no step", inner(hold.compensate({}, { unfinished: () => Effect.void })).run(), "1 Done"]
+  ])("causes a warning only if there is something to undo (the run %s)", ([, run, story]) =>
+    Effect.map(storyOf(Trip.implement({ Book: toPay, Pay: paying(run) }).run()), (told) => expect(told).toBe(story))
+  )
+})
+
+describe("a run that is interrupted while its branches wait for signals", () => {
+  class Deal extends Workflow.define("Deal")
+    .signal("Buyer")
+    .signal("Seller")
+    .signal("Notary")
+    .state("Sign", Schema.Void, ["Seal"])
+    .state("Seal", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Sign") {}
+
+  const deal = Deal.implement({
+    Sign: Deal.split("Sign", { buyer: Workflow.signal("Buyer"), seller: Workflow.signal("Seller") }).join(
+      Join.all,
+      ({ to }) => to.Seal()
+    ),
+    Seal: Deal.wait("Seal", { Notary: ({ to }) => to.Done() })
+  })
+
+  it.live.each<[ReadonlyArray<"Buyer" | "Notary">, string]>([
+    [[], "10 interrupted"],
+    [["Buyer"], "10 warning signals-unjoined, 10 interrupted"],
+    [["Notary"], "10 warning signals-left-over, 10 interrupted"],
+    [["Buyer", "Notary"], "10 warning signals-unjoined, 10 warning signals-left-over, 10 interrupted"]
+  ])("warns about the signals that a branch has taken, and those that nothing has (signals: %j)", ([signals, story]) =>
+    Effect.gen(function* () {
+      const program = Effect.gen(function* () {
+        const fiber = yield* Effect.forkChild(deal.run(undefined, { id: "d" }), { startImmediately: true })
+        for (const name of signals) yield* deal.signal("d", name)
+        yield* Effect.delay(Fiber.interrupt(fiber), 10)
+        yield* Fiber.join(fiber)
+      })
+      expect(yield* storyOf(program)).toBe(story)
+    })
+  )
+})
+
+describe("a retry that would repeat a grandchild whose exit is final", () => {
+  class Ticket extends Workflow.define("Ticket")
+    .failure(Schema.Unknown)
+    .state("Issue", Schema.Void, ["Issued"])
+    .exit("Issued", Schema.Void, { final: true })
+    .start("Issue") {}
+
+  const ticket = Workflow.layer(
+    Ticket.implement({
+      Issue: Ticket.task("Issue", ({ to }) => Effect.as(say("issue"), to.Issued())).compensate({
+        Issued: () => say("undo")
+      })
+    })
+  )
+  const hotel = Hotel.implement({
+    Hold: Hotel.task(
+      "Hold",
+      Workflow.call(Ticket, () => {}, { Issued: ({ to }) => to.Confirm() })
+    ),
+    Confirm: ({ to }) => Effect.as(down, to.Confirmed())
+  })
+  const children = Layer.provide(Workflow.layer(hotel), ticket)
+  const retried = Trip.task(
+    "Book",
+    Workflow.call(Hotel, () => {}, { Confirmed: toPay })
+  ).retry({ times: 1 })
+
+  it.live.each<[string, Book, string]>([
+    [
+      "fails, and says why it was not retried",
+      retried,
+      "0 issue, 10 warning child-not-retried, 10 fails down and dies of final steps"
+    ],
+    [
+      "says nothing of it if a catch dies",
+      retried.catch(() => Effect.die("bug")),
+      "0 issue, 10 warning child-not-retried, 10 dies bug"
+    ],
+    [
+      "says nothing of it if a later state fails",
+      retried.catch(toPay),
+      "0 issue, 10 warning child-not-retried, 20 fails down"
+    ]
+  ])("the run %s", ([, Book, story]) =>
+    Effect.map(storyOf(Effect.provide(Trip.implement({ Book, Pay: paying(down) }).run(), children)), (told) =>
+      expect(told.replace(/Error: .* has final steps.*/, "of final steps")).toBe(story)
+    )
+  )
+})

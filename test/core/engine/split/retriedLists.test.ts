@@ -1,0 +1,109 @@
+/**
+ * An in-memory run retries a `forEach` whose list has changed. In the first attempt, the first item was paid and the
+ * second item failed.
+ */
+import { Effect, Redacted } from "effect"
+import { Join } from "sluice"
+import { expect, it } from "vitest"
+import { Job, leftList, runLogged } from "../../../support/job.ts"
+
+const [a, b, c] = [{ id: "a" }, { id: "b" }, { id: "c" }]
+const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
+const secrets = (texts: string, row = {}) => Array.from(texts, (text) => ({ ...row, secret: Redacted.make(text) }))
+
+// A warning is logged if an item from the first attempt is missing on the retry.
+it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean]>([
+  ["an already paid item has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
+  ["one of two equal numbers was removed from the list", [50, 7, 50], [50, 7], 2, true],
+  ["one of two equal objects was removed from the list", [fifty, b, fifty], [fifty, b], 2, true],
+  ["an already paid item has changed and is now skipped", [a, b], [paid, b], 2, true],
+  ["a previously skipped item has changed", [paid, b], [a, b], 2, true],
+  ["the item that failed has changed", [a, b], [a, { ...b, card: 2 }], 2, true],
+  ["the paid item was removed and a new item was added", [a, b], [b, c], 3, true],
+  ["the first of two items with the same id was removed", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, true],
+  ["another copy of the same number was added", [50, 50], [50, 50, 50], 3, false],
+  ["one of two equal, unpaid numbers was removed", [7, 50, 50], [50], 2, true],
+  ["a duplicate number was removed and a new number was added", [50, 7, 50], [7, 50, 9], 3, true],
+  ["a duplicate object was removed and a new object was added", [fifty, b, fifty], [b, fifty, c], 3, true],
+  ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
+  ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
+  ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
+])(
+  "a retried `forEach` reuses the idempotency keys of unchanged items (change to the list: %s)",
+  async (_, first, later, payments, warns) => {
+    const keys = new Set<string>()
+    const Work = Job.forEach(
+      "Work",
+      ({ attempt }) => (attempt === 1 ? first : later),
+      function* ({ attempt, index, item, run }) {
+        if (attempt === 1 && index === 1) yield* Effect.fail("busy")
+        if (item !== paid) keys.add(run.idempotencyKey)
+      }
+    )
+      .join(Join.all, ({ to }) => to.Done("done"))
+      .retry({ times: 1 })
+    expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({
+      result: "done",
+      warnings: warns ? [expect.stringContaining(leftList)] : []
+    })
+    expect(keys.size).toBe(payments)
+  }
+)
+
+it("mutating a `forEach` item does not change the item's idempotency key on a retry", async () => {
+  const keys = new Set<string>()
+  const Work = Job.forEach(
+    "Work",
+    () => [{ triedAt: 0 }],
+    function* ({ attempt, item, run }) {
+      item.triedAt = attempt
+      keys.add(run.idempotencyKey)
+      if (attempt === 1) yield* Effect.fail("no answer")
+    }
+  )
+    .join(Join.all, ({ to }) => to.Done(keys.size))
+    .retry({ times: 1 })
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(1)
+})
+
+// The retry's list is shorter, so the second item moves into the position of the completed first one.
+it("a retried `forEach` does not mistake an unfinished item for a completed item with the same `name`", async () => {
+  const sent = new Map<string, string>()
+  const Work = Job.forEach(
+    "Work",
+    ({ attempt }) => (attempt === 1 ? [a, b] : [b]),
+    function* ({ attempt, item, run }) {
+      if (attempt === 1 && item === b) yield* Effect.fail("busy")
+      sent.set(`${run.idempotencyKey}/${item.id}`, item.id)
+    },
+    { name: () => "customer" }
+  )
+    .join(Join.all, ({ to }) => to.Done([...sent.values()]))
+    .retry({ times: 1 })
+  expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
+})
+
+// An idempotency key is derived from its item, so this handler must not read one.
+it("retrying a `forEach` does not require its items to be serializable", async () => {
+  const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
+  const Work = Job.forEach(
+    "Work",
+    () => items,
+    ({ attempt }) => (attempt === 1 ? Effect.fail("busy") : Effect.void)
+  )
+    .join(Join.all, ({ results, to }) => to.Done(results.length))
+    .retry({ times: 1 })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
+})
+
+it("a retried `forEach` does not warn about lost items if its join succeeds before it has read the whole iterator", async () => {
+  const Work = Job.forEach(
+    "Work",
+    () => [a, b, c].values(),
+    ({ attempt, item, run }) => (attempt === 1 ? Effect.fail(run.idempotencyKey) : Effect.succeed(item.id)),
+    { concurrency: 1 }
+  )
+    .join(Join.any, ({ results, to }) => to.Done(results.value))
+    .retry({ times: 1 })
+  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: "a", warnings: [] })
+})

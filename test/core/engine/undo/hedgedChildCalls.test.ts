@@ -1,0 +1,232 @@
+/**
+ * A hedge is a guard that starts a second attempt while the first is still running. Around a child workflow, it must
+ * not cause a double charge.
+ */
+import { describe, expect, it } from "@effect/vitest"
+import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { passing } from "../../../support/processes.ts"
+
+class Lookup extends Workflow.define("Lookup")
+  .state("Ask", Schema.Void, ["Use"])
+  .state("Use", Schema.Int, ["Found"])
+  .exit("Found", Schema.Int)
+  .start("Ask") {}
+
+class Proxy extends Workflow.define("Proxy")
+  .state("Pass", Schema.Void, ["Found"])
+  .exit("Found", Schema.Int)
+  .start("Pass") {}
+
+class Search extends Workflow.define("Search")
+  .state("Find", Schema.Void, ["Done"])
+  .exit("Done", Schema.Int)
+  .start("Find") {}
+
+const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
+
+const proxy = Proxy.implement({
+  Pass: Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
+})
+
+const branch = Search.split("Find", { found: Workflow.call(Lookup, () => undefined) })
+
+const searches = {
+  "a call": Search.task(
+    "Find",
+    Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  ).guard(hedge),
+  "a call of a call": Search.task(
+    "Find",
+    Workflow.call(Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  ).guard(hedge),
+  "a branch": branch
+    .policy({ found: (work) => work.guard(hedge) })
+    .join(Join.all, ({ results, to }) => to.Done(results.found.payload)),
+  "a split": branch.join(Join.all, ({ results, to }) => to.Done(results.found.payload)).guard(hedge)
+}
+
+interface Child {
+  /** How long each request in the state `Ask` takes, in seconds. Each request returns its own sequence number. */
+  readonly asks: ReadonlyArray<number>
+  /** Whether `Use` charges, which takes three seconds. */
+  readonly charges?: true
+  readonly isDurable?: true
+}
+
+const hedgeChild = (around: keyof typeof searches, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
+  Effect.gen(function* () {
+    const keys = new Set<string>()
+    const warnings: Array<string> = []
+    let asked = 0
+    const lookup = Lookup.implement({
+      Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), asks[asked - 1]! * 1000),
+      Use: ({ payload, run, to }) =>
+        Effect.suspend(() => {
+          if (charges) keys.add(run.idempotencyKey)
+          return Effect.delay(Effect.succeed(to.Found(payload)), charges ? 3000 : 0)
+        })
+    })
+    const search = Search.implement({ Find: searches[around] as (typeof searches)["a call of a call"] })
+    const children = Layer.provideMerge(
+      Workflow.layer(proxy),
+      isDurable ? Durable.layer(lookup) : Workflow.layer(lookup)
+    )
+    const all = Layer.provide(parent === "memory" ? Workflow.layer(search) : Durable.layer(search), children)
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+    const running = Effect.zip(Search.run(undefined), Clock.currentTimeMillis)
+    const ended = yield* passing(
+      running.pipe(Effect.provide(Layer.provide(all, MemoryJournal.layer)), Effect.provide(Logger.layer([logger])))
+    )
+    const [{ payload }, at] = ended!
+    return { answer: payload, seconds: Math.round(at / 1000), charges: keys.size, warnings: warnings.length }
+  })
+
+describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
+  "racing work against a delayed duplicate (kind of work: %s)",
+  (around) => {
+    describe.each(["memory", "journal"] as const)("duplicate child workflows (parent's storage: %s)", (parent) => {
+      // A run begins a side effect by reading its idempotency key.
+      it.effect("a parent uses the faster copy of a child if neither copy has begun a side effect", () =>
+        Effect.map(hedgeChild(around, parent, { asks: [60, 1] }), (played) =>
+          expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
+        )
+      )
+
+      // A run begins a side effect by reading its idempotency key. Only the winner may charge the customer.
+      it.effect(
+        "a parent uses the duplicate child if the duplicate begins a side effect before the original does",
+        () =>
+          Effect.map(hedgeChild(around, parent, { asks: [3, 1], charges: true }), (played) =>
+            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
+          )
+      )
+
+      // A run begins a side effect by reading its idempotency key.
+      it.effect("a parent uses the original child if the original begins a side effect before the duplicate does", () =>
+        Effect.map(hedgeChild(around, parent, { asks: [2, 2], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
+        )
+      )
+
+      // A run begins a side effect by reading its idempotency key, and only one of the two may obtain a key.
+      it.effect("a side effect happens once when two copies of a child reach it at the same moment", () =>
+        Effect.map(hedgeChild(around, parent, { asks: [2, 1], charges: true }), ({ charges }) =>
+          expect(charges).toBe(1)
+        )
+      )
+
+      // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
+      if (around === "a call of a call" && parent === "journal") return
+      it.effect("Sluice warns instead of starting a second copy of a durable child", () =>
+        Effect.map(hedgeChild(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
+          expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
+        )
+      )
+    })
+  }
+)
+
+describe("racing or repeating child workflow calls", () => {
+  const found = Search.task(
+    "Find",
+    Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+  )
+  const paying = (keys: Array<string>) =>
+    Lookup.implement({ Ask: ({ to }) => to.Use(1), Use: ({ run, to }) => to.Found(keys.push(run.idempotencyKey)) })
+  const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
+    passing(Effect.provide(search.run(), Workflow.layer(lookup)))
+
+  it.effect("each child run gets its own idempotency key when `Effect.repeat` repeats a successful call", () =>
+    Effect.gen(function* () {
+      const keys: Array<string> = []
+      yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
+      expect(new Set(keys).size).toBe(3)
+    })
+  )
+
+  // A guard starts the two runs. The parent's handler for the second result must not get an idempotency key.
+  it.effect("a parent ignores the later result when it races two runs of a child workflow", () =>
+    Effect.gen(function* () {
+      const charged: Array<readonly [string, number]> = []
+      let asked = 0
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(++asked)), "2 seconds"),
+        Use: ({ payload, to }) => to.Found(payload)
+      })
+      const Find = Search.task(
+        "Find",
+        Workflow.call(Lookup, () => undefined, {
+          Found: ({ result, run, to }) => {
+            charged.push([run.idempotencyKey, result])
+            return Effect.delay(Effect.succeed(to.Done(result)), "5 seconds")
+          }
+        })
+      ).guard(hedge)
+      expect(yield* running(Search.implement({ Find }), lookup)).toMatchObject({ payload: 1 })
+      expect(charged).toHaveLength(1)
+    })
+  )
+
+  // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
+  it.effect.each(["a hedge", "a timeout and a retry"] as const)(
+    "a child's handler cannot get a new idempotency key after a second attempt replaces it (source of the second attempt: %s)",
+    (policy) =>
+      Effect.gen(function* () {
+        const late: Array<() => string> = []
+        const keys = new Set<string>()
+        const lookup = Lookup.implement({
+          Ask: ({ run, to }) =>
+            late.push(() => run.idempotencyKey) === 1
+              ? Effect.never
+              : Effect.sync(() => to.Use(keys.add(run.idempotencyKey).size)),
+          Use: ({ payload, to }) => to.Found(payload)
+        })
+        class Twice extends Workflow.define("Twice")
+          .state("Find", Schema.Void, ["Rest"])
+          .state("Rest", Schema.Void, ["Done"])
+          .exit("Done")
+          .start("Find") {}
+        const call = Twice.task(
+          "Find",
+          Workflow.call(Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
+        )
+        const twice = Twice.implement({
+          Find: policy === "a hedge" ? call.guard(hedge) : call.timeout("1 second").retry({ times: 1 }),
+          Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
+        })
+        yield* passing(Effect.provide(twice.run(), Workflow.layer(lookup)))
+        expect([late.length, keys.size]).toEqual([2, 1])
+      })
+  )
+
+  // A guard starts the second attempt. One branch calls the child, and the other waits for a signal.
+  it.effect("a run does not hang when it races two attempts of a `split` that calls a child workflow", () =>
+    Effect.gen(function* () {
+      class Vote extends Workflow.define("Vote")
+        .signal("Yes", Schema.Void)
+        .state("Count", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Count") {}
+      const times = [60, 1]
+      const lookup = Lookup.implement({
+        Ask: ({ to }) => Effect.delay(Effect.succeed(to.Use(1)), times.shift()! * 1000),
+        Use: ({ run, to }) => to.Found(run.idempotencyKey.length)
+      })
+      const Count = Vote.split("Count", {
+        yes: Workflow.signal("Yes"),
+        found: Workflow.call(Lookup, () => undefined)
+      })
+        .join(Join.all, ({ to }) => to.Done())
+        .guard(hedge)
+      const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
+        Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
+      )
+      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+        _tag: "Done"
+      })
+    })
+  )
+})

@@ -1,0 +1,248 @@
+/**
+ * An object in the store (a "row") keeps its identity within an attempt. Mutating it in place affects only the function
+ * that mutates it.
+ */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { z } from "zod"
+import { passing } from "../../../support/processes.ts"
+
+interface Row {
+  to: string
+}
+
+const Plain = Schema.Struct({ to: Schema.String })
+const Zod = z.object({ to: z.string() })
+class Payout extends Schema.Class<Payout>("Payout")({ to: Schema.String }) {}
+
+/** One way to hold rows under a single store key. */
+interface Form {
+  readonly schema: unknown
+  of(rows: Array<Row>): unknown
+  rows(value: unknown): Array<Row>
+  row?(row: Row): Row
+}
+
+const list = { of: (rows: Array<Row>) => rows, rows: (rows: Array<Row>) => rows }
+
+const forms: Record<string, Form> = {
+  "a list": { ...list, schema: Schema.Array(Plain) },
+  "a frozen list of Zod": { ...list, schema: z.array(Zod.readonly()).readonly() },
+  "a list with Dates": {
+    ...list,
+    schema: z.array(Zod.extend({ at: z.coerce.date() })),
+    row: (row) => ({ ...row, at: new Date(0) })
+  },
+  "a list of instances": { ...list, schema: Schema.Array(Payout), row: (row) => new Payout(row) },
+  "a list in an object": {
+    schema: z.object({ rows: z.array(Zod) }),
+    of: (rows) => ({ rows }),
+    rows: ({ rows }: { rows: Array<Row> }) => rows
+  },
+  "a list in an Option": {
+    schema: Schema.Option(Schema.Array(Plain)),
+    of: Option.some,
+    rows: Option.getOrThrow<Array<Row>>
+  },
+  "a Set": { schema: Schema.ReadonlySet(Plain), of: (rows) => new Set(rows), rows: (rows: Set<Row>) => [...rows] },
+  "a Map": {
+    schema: Schema.ReadonlyMap(Schema.Int, Plain),
+    of: (rows) => new Map(rows.entries()),
+    rows: (rows: Map<number, Row>) => [...rows.values()]
+  }
+}
+
+const payrollOf = (form: Form, isDurable: boolean) => {
+  const due = form.of(["a", "b", "a"].map((to) => form.row?.({ to }) ?? { to }))
+  class Payroll extends Workflow.define("Payroll")
+    .failure(Schema.String)
+    .signal("Go", Schema.Void)
+    // The cast is sound because only `form` inspects the value.
+    .store({ due: form.schema as typeof Schema.Unknown }, { due })
+    .state("Pay", Schema.Void, ["Report"])
+    .state("Report", Schema.Void, ["Left"])
+    .exit("Left", Schema.String)
+    .start("Pay") {}
+  const names = (value: unknown) =>
+    form
+      .rows(value)
+      .map(({ to }) => to)
+      .join()
+  const Report = Payroll.task("Report", ({ store, to }) => Effect.map(store.get("due"), (due) => to.Left(names(due))))
+  const leaves = (left: string, payroll: Workflow.Workflow<typeof Payroll, string, never>) =>
+    Effect.gen(function* () {
+      const run = yield* Payroll.fork()
+      yield* Effect.ignore(Effect.delay(run.signal("Go"), "1 second"))
+      expect((yield* Fiber.join(run.fiber)).payload).toBe(left)
+    }).pipe(
+      Effect.provide(isDurable ? Layer.provide(Durable.layer(payroll), MemoryJournal.layer) : Workflow.layer(payroll)),
+      passing
+    )
+  const without = (row: Row | undefined) => (value: unknown) => form.of(form.rows(value).filter((one) => one !== row))
+  return { Payroll, Report, leaves, names, without }
+}
+
+describe.each(Object.entries(forms))("objects in a run's store (collection type: %s)", (_, form) => {
+  const { rows } = form
+
+  describe.each(["memory", "a journal"])("object identity (backend: %s)", (where) => {
+    const { leaves, names, Payroll, Report, without } = payrollOf(form, where !== "memory")
+
+    it.effect("removing an object from a stored collection does not replace the remaining objects with copies", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        const [first, second, third] = rows(yield* store.get("due"))
+        expect(names(yield* store.update("due", without(first)))).toBe("b,a")
+        expect(rows(yield* store.get("due")).indexOf(third!)).toBe(1)
+        yield* store.set("due", without(third)(yield* store.get("due")))
+        yield* store.update("due", without(second))
+        return to.Report()
+      })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("repeated `store.get` calls return the same object references", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        for (const row of rows(yield* store.get("due"))) {
+          for (let n = 0; n < 12; n++) expect(rows(yield* store.get("due"))[0]).toBe(row)
+          yield* store.update("due", without(row))
+        }
+        return to.Report()
+      })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("a `forEach` iterates over the original objects in the run's store, not over copies of them", () => {
+      const Pay = Payroll.forEach(
+        "Pay",
+        ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
+        function* ({ index, item, store }) {
+          expect(rows(yield* store.get("due"))).toContain(item)
+          yield* store.update("due", without(item))
+          yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
+        },
+        { name: ({ index }) => `row ${index}`, concurrency: 3 }
+      )
+        .journal(Schema.Void)
+        .join(Join.all, ({ to }) => to.Report())
+        .on({
+          *Go({ stay, store }) {
+            expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
+            return stay()
+          }
+        })
+      return leaves("", Payroll.implement({ Pay, Report }))
+    })
+
+    // The task has already updated the store, and is still executing when the signal arrives.
+    it.effect("`store.get` and `store.update` give a signal handler the same object references", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        yield* store.update("due", without(rows(yield* store.get("due"))[0]))
+        yield* Effect.sleep("2 seconds")
+        return to.Report()
+      }).on({
+        *Go({ stay, store }) {
+          yield* store.update("due", without(rows(yield* store.get("due")).at(-1)))
+          return stay()
+        }
+      })
+      return leaves("b", Payroll.implement({ Pay, Report }))
+    })
+  })
+
+  describe("mutations in a durable run", () => {
+    const { leaves, names, Payroll, Report } = payrollOf(form, true)
+
+    it.effect("mutating the result of `store.get` does not change the store", () => {
+      let earlier: Row | undefined
+      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+        rows(yield* store.get("due"))[0]!.to = "x"
+        const due = yield* store.get("due")
+        expect(names(due)).toBe("a,b,a")
+        expect(rows(due)).not.toContain(earlier)
+        earlier = rows(due)[2]
+        rows(due)[1]!.to = "y"
+        yield* store.update("due", (due) => due)
+        return attempt === 1 ? yield* Effect.fail("busy") : to.Report()
+      }).retry({ times: 1 })
+      return leaves("a,b,a", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("a branch does not see changes that another branch makes to a stored object in place", () => {
+      const Pay = Payroll.forEach(
+        "Pay",
+        () => ["x", "y"],
+        function* ({ item, store }) {
+          const due = yield* store.get("due")
+          yield* Effect.sleep("1 milli")
+          rows(due)[0]!.to += item
+          expect(names(due)).toBe(`a${item},b,a`)
+        },
+        { concurrency: 2 }
+      ).join(Join.all, ({ to }) => to.Report())
+      return leaves("a,b,a", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("a retried task does not see the mutations of earlier attempts", () => {
+      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
+        const due = yield* store.get("due")
+        expect(names(due)).toBe("a,b,a")
+        const [third, , first] = rows(due).reverse()
+        expect(rows(yield* store.get("due"))).toContain(first)
+        first!.to = "x"
+        expect(names(yield* store.get("due"))).toBe("a,b,a")
+        if (attempt < 20) return yield* Effect.fail("busy")
+        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
+        return to.Report()
+      }).retry({ times: 20 })
+      return leaves("a,b", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect("a mutation is saved if a step mutates an object, removes it from the store and adds it back", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        yield* store.get("due")
+        const taken: Array<Row> = []
+        yield* store.update("due", (due) => {
+          taken.push(Object.assign(rows(due)[0]!, { to: "x" }))
+          return form.of(rows(due).slice(1))
+        })
+        yield* store.update("due", (due) => form.of([...rows(due), ...taken]))
+        return to.Report()
+      })
+      return leaves("b,a,x", Payroll.implement({ Pay, Report }))
+    })
+
+    it.effect(
+      "mutating an object inside `store.update` does not affect a value that `store.get` returned earlier",
+      () => {
+        const Pay = Payroll.task("Pay", function* ({ store, to }) {
+          const before = yield* store.get("due")
+          const after = yield* store.update("due", (due) => {
+            rows(due)[0]!.to = "x"
+            return due
+          })
+          const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
+          expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
+          expect(rows(yield* store.get("due"))).toContain(taken)
+          return to.Report()
+        })
+        return leaves("x,y,a", Payroll.implement({ Pay, Report }))
+      }
+    )
+  })
+})
+
+it.effect("in a durable run, `store.get` returns a copy of the array that was passed to `store.set`", () => {
+  const { leaves, Payroll, Report } = payrollOf(forms["a list"]!, true)
+  const shared = { to: "x" }
+  const Pay = Payroll.task("Pay", function* ({ store, to }) {
+    yield* store.set("due", [shared])
+    const due = yield* store.get("due")
+    expect(due).not.toContain(shared)
+    expect(yield* store.get("due")).not.toBe(due)
+    return to.Report()
+  })
+  return leaves("x", Payroll.implement({ Pay, Report }))
+})
