@@ -9,6 +9,9 @@ import type { Network } from "../world/Network.ts"
 
 const maxLagMillis = 200
 
+/** How long the writes that an outage has held back may take to reach the journal. */
+const backlogMillis = 2000
+
 export const judgeRates = ({ diary: { closings, turns }, world }: Business, network: Network): void => {
   // A call starts late if the journal is slow to confirm its reservation, which brings it closer to the next one.
   // So does a branch whose undo record, which is written after its turn, has to wait for an outage to end.
@@ -27,11 +30,16 @@ export const judgeRates = ({ diary: { closings, turns }, world }: Business, netw
     network.slowWrites.some(
       ({ from, to }) => from < closedAt && closedAt <= to && to <= calledAt && calledAt <= to + catchUpMillis
     )
+  // After an outage, that record also waits behind the writes that have piled up.
+  const wasQueued = (closedAt: number, calledAt: number): boolean =>
+    hasOutage === true &&
+    calledAt <= closedAt + catchUpMillis &&
+    network.delayWithin(closedAt - backlogMillis, closedAt) > 0
   for (const closing of closings)
     for (const { at, by } of turns)
       if (by === closing.by && at > closing.at && at < closing.at + backOffMillis)
         world.violateUnlessLimit(
-          wasHeldUp(closing.at, at) && "a call slips through just after a 429",
+          (wasHeldUp(closing.at, at) || wasQueued(closing.at, at)) && "a call slips through just after a 429",
           "a call ignores `retryAfter`",
           `closed at ${closing.at}, called at ${at}`
         )

@@ -367,6 +367,26 @@ it.each<[string, Life]>([
     }
   ],
   [
+    "a call slips through just after a 429",
+    {
+      steps: [{ id: "S1" }, { id: "S2", undo: true, undoFirst: true, byKey: true, sharedRate: true }],
+      lag: 40,
+      orders: 3,
+      faults: [{ step: "S2" }, { step: "S2", refund: true }],
+      events: [{ act: "outage", step: "burst", on: "answer", nth: 7 }],
+      backsOff: true,
+      bursts: [
+        { act: "Bye", request: true },
+        { act: "Answer" },
+        { act: "Answer" },
+        { act: "Bye" },
+        { act: "Answer" },
+        { act: "Bye" },
+        { act: "Answer" }
+      ]
+    }
+  ],
+  [
     "a signal between the calls of a guarded poll",
     {
       steps: [{ id: "S0" }, { id: "S1", kind: "poll", guard: "delay" }],
