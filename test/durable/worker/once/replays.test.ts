@@ -1,0 +1,186 @@
+/** A step that finds its own result uses it as the current code understands it, and never writes its SQL again. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Record, Schema } from "effect"
+import type { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler } from "sluice/types"
+import { runEntries } from "../../../../src/durable/journal/runEntries.ts"
+import { metadataEntryName, onceResultsEntryName, onceVersionKey } from "../../../../src/durable/journal/storedNames.ts"
+import { abruptly, boot, connectTo, everySecond, playWith, type World } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
+import { type Change, rewriting } from "../writing/wrappedJournals.ts"
+import { book, Ledger } from "./ledger.ts"
+
+const define = (version: number) =>
+  Workflow.define("Sale", { version: untyped<1>(version) })
+    .failure(Schema.Unknown)
+    .store({ total: Schema.Int }, { total: 0 })
+    .state("Open", Schema.Void, ["Price"])
+    .state("Price", Schema.Void, ["Pay"])
+    .state("Pay", Schema.Int, ["Done"])
+    .exit("Done", Schema.Int)
+    .start("Open")
+
+const [V1, V2] = [define(1), define(2)]
+const playSale = playWith(Durable.client(V1))
+
+type Pricing = Pick<Workflow.Context<typeof V1, "Price">, "store" | "to">
+type Price = Handler<typeof V1, "Price", "Pay", unknown, SqlClient.SqlClient>
+
+const price = Durable.once(({ store, to }: Pricing) =>
+  Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay(12))
+)
+
+interface Release {
+  readonly Sale?: typeof V1
+  readonly cases?: object
+  readonly stops?: "after the commit" | "in the next state" | undefined
+  readonly Price?: Price
+  readonly rewrite?: (change: Change) => Change
+}
+
+/** Runs a process for ten seconds. Returns the status, the result, and the store. */
+const serve = <R>({ memory }: World, ledger: Ledger, release: Release, act: Effect.Effect<unknown, unknown, R>) =>
+  Effect.gen(function* () {
+    const { cases, Price, rewrite = (change) => change, Sale = V1, stops } = release
+    const sale = Sale.implement({
+      Open: Sale.task("Open", ({ to }) => to.Price()).compensate({ Price: () => Effect.void }),
+      Price:
+        Price ??
+        Sale.task("Price", (context) =>
+          Effect.tap(price(context), stops === "after the commit" ? Effect.never : Effect.void)
+        ),
+      Pay: ({ payload, to }) => (stops === "in the next state" ? Effect.fail("down") : Effect.succeed(to.Done(payload)))
+    })
+    const migrations = untyped<[]>(cases ? [{ from: V1.graph, to: V2.graph, cases }] : [])
+    const workers = Layer.provide(Durable.layer(sale, { ...abruptly, migrations }), ledger.layer)
+    const stop = yield* boot(
+      workers.pipe(Layer.provide(rewriting(rewrite)), Layer.provide(Layer.succeed(Durable.Journal, connectTo(memory))))
+    )
+    yield* Effect.all([act, Effect.sleep("10 seconds"), stop])
+    return yield* Effect.provide(Durable.get(Sale, "s"), Layer.fresh(Durable.client(Sale)))
+  })
+
+const start = Effect.andThen(Durable.start(V1, undefined, { id: "s" }), Effect.sleep(2000))
+const retry = Durable.retry(V1, "s")
+
+const priceIn = (factor: number) => ({
+  states: { Pay: ({ payload }: { payload: number }) => ({ _tag: "Pay", payload: payload * factor }) }
+})
+const totalInCents = { cells: { total: ({ value }: { value: number }) => value * 100 } }
+
+/** Writes as a release did that kept the results of `Durable.once` only in `sluice_once`. */
+const withoutResults = (change: Change): Change => ({
+  ...change,
+  cells: Record.filter(change.cells ?? {}, (_, name) => name !== onceResultsEntryName && name !== metadataEntryName)
+})
+
+const setVersion = (ledger: Ledger, version: number | undefined) =>
+  ledger.column(`update sluice_once set cells = json_patch(cells, '{"${onceVersionKey}":${version ?? null}}')`)
+
+it.live.each<[string, number | undefined, Release, object]>([
+  ["no version is used by the code that wrote it", undefined, {}, { status: "done", payload: 12 }],
+  ["no version is used if no migration converts it", undefined, { Sale: V2, cases: {} }, { status: "done" }],
+  ["no version is used if it converts to itself", undefined, { Sale: V2, cases: priceIn(1) }, { payload: 12 }],
+  [
+    "no version blocks the run if its store changes would be converted",
+    undefined,
+    { Sale: V2, cases: totalInCents },
+    { status: "blocked", reason: expect.stringContaining("of version 1 or of a later one") }
+  ],
+  ["the old version is converted", 1, { Sale: V2, cases: totalInCents }, { status: "done", store: { total: 1200 } }],
+  ["the new version is not converted again", 2, { Sale: V2, cases: priceIn(100) }, { status: "done", payload: 12 }]
+])("a row with %s", ([, version, next, expected]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
+    setVersion(ledger, version)
+    expect(yield* serve(world, ledger, next, Effect.void)).toMatchObject(expected)
+    expect(ledger.booked).toEqual(["sale"])
+  })
+)
+
+/** Retries as a release did that left the results in the run's history, instead of copying them. */
+const retryWithoutCopies = Effect.provide(
+  Effect.provide(retry, Layer.fresh(Durable.client(V1))),
+  rewriting((change) => {
+    const strip = (json: string) =>
+      JSON.stringify(JSON.parse(json, (key, value) => (key === "once" ? undefined : value)))
+    const cells = Record.map(change.cells ?? {}, (json, name) =>
+      name === runEntries.earlierVisits.name && json !== null ? strip(json) : json
+    )
+    return { ...change, cells }
+  })
+)
+
+const failsAfterCommit = V1.task("Price", (context) => Effect.tap(price(context), Effect.fail("down")))
+const failsBeforeCommit = V1.task("Price", ({ to }) => Effect.as(Effect.fail("down"), to.Pay(0)))
+
+it.live.each<[string, Release, string]>([
+  ["reuses a result from the history", { stops: "in the next state" }, "done"],
+  ["reuses the result of the state in which the run failed", { Price: failsAfterCommit }, "done"],
+  ["blocks if the history has no results", { stops: "in the next state", rewrite: withoutResults }, "blocked"],
+  ["commits if the run failed before its commit", { Price: failsBeforeCommit, rewrite: withoutResults }, "done"]
+])("after an earlier release's retry, a step without a row %s", ([, first, status]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, first, start)
+    if (ledger.booked.length > 0) ledger.column("delete from sluice_once")
+    expect([(yield* serve(world, ledger, {}, retryWithoutCopies)).status, ledger.booked]).toEqual([status, ["sale"]])
+  })
+)
+
+const uniqueViolation = Object.assign(new Error("The row exists"), { code: "SQLITE_CONSTRAINT_UNIQUE" })
+
+it.live.each([
+  [3, "done", 4, ["sale"]],
+  [4, "failed", 4, []]
+] as const)("a step whose row conflicts with another transaction's %i times ends as %s", ([times, ...expected]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    let calls = 0
+    ledger.disturb = (statement) => {
+      if (calls <= times && statement.startsWith("insert into sluice_once")) throw uniqueViolation
+      return undefined
+    }
+    const conflicting = Durable.once(function* ({ store, to }: Pricing) {
+      yield* Effect.all([book("sale"), store.update("total", (total) => total + 1)])
+      calls++
+      return to.Pay(12)
+    })
+    const { status, store } = yield* serve(world, ledger, { Price: V1.task("Price", conflicting) }, start)
+    expect([status, calls, ledger.booked]).toEqual(expected)
+    expect(store).toEqual({ total: ledger.booked.length })
+  })
+)
+
+const sell = (context: Pricing) => Durable.once(({ to }: Pricing) => Effect.as(book("sale"), to.Pay(1)))(context)
+const tax = (context: Pricing) => Durable.once(({ to }: Pricing) => Effect.as(book("tax"), to.Pay(2)))(context)
+const thenFail = (context: Pricing) => Effect.tap(sell(context), Effect.fail("down"))
+
+it.live.each<[string, Price, string, number]>([
+  ["the same function twice", V1.task("Price", (c) => Effect.andThen(price(c), price(c))), "done", 0],
+  [
+    "equal functions that it creates in turn",
+    V1.task("Price", (c) => Effect.flatMap(sell(c), () => sell(c))),
+    "done",
+    1
+  ],
+  ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "failed", 0],
+  ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "failed", 0],
+  ["a different function in its catch", V1.task("Price", thenFail).catch(tax), "done", 1],
+  ["an equal function in its catch", V1.task("Price", thenFail).catch(sell), "done", 0],
+  [
+    "a different function in its next attempt",
+    V1.task("Price", (c) => (c.attempt === 1 ? thenFail(c) : tax(c))).retry(everySecond(1)),
+    "done",
+    1
+  ]
+])("a step that calls %s commits once, and says so unless it is surely a repeat", ([, Price, status, warningCount]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
+    expect(world.warnings).toEqual(Array(warningCount).fill(expect.stringContaining("has not written the SQL")))
+  })
+)

@@ -1,0 +1,106 @@
+/** The events, replies and store changes of a `Durable.once` function follow its transaction as far as they can. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema, Stream } from "effect"
+import type { SqlClient } from "effect/sql"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import type { Handler } from "sluice/types"
+import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
+import { keepUp } from "../../../support/processes.ts"
+import { book, Ledger } from "./ledger.ts"
+
+class Till extends Workflow.define("Till")
+  .failure(Schema.Unknown)
+  .signal("Tip")
+  .signal("Ask", Schema.Void, { reply: Schema.DateFromString })
+  .event("Receipt", Schema.String, { keep: "all" })
+  .event("Progress", Schema.String, { keep: true })
+  .store({ sales: Schema.Int, tips: Schema.Int }, { sales: 0, tips: 0 })
+  .state("Sell", Schema.Void, ["Count"])
+  .state("Count", Schema.Void, ["Closed"])
+  .exit("Closed", Schema.String)
+  .start("Sell") {}
+
+const playTill = playWith(Durable.client(Till))
+
+type Selling = Workflow.Context<typeof Till, "Sell">
+type Sell = Handler<typeof Till, "Sell", "Count", unknown, SqlClient.SqlClient>
+
+const tillOf = (Sell: Sell) =>
+  Till.implement({
+    Sell,
+    *Count({ store, to }) {
+      return to.Closed(`${yield* store.get("sales")} sales, ${yield* store.get("tips")} tips`)
+    }
+  })
+
+const workersOf = (Sell: Sell, ledger: Ledger) => Layer.provide(Durable.layer(tillOf(Sell), abruptly), ledger.layer)
+
+const countOne = ({ store }: Pick<Selling, "store">, key: "sales" | "tips") => store.update(key, (count) => count + 1)
+
+it.live("a streamed event waits for the commit, and other events do not", () =>
+  playTill(function* () {
+    const selling = Durable.once(function* ({ attempt, emit, to }: Selling) {
+      yield* Effect.all([emit.Receipt(`receipt ${attempt}`), emit.Progress(`attempt ${attempt}`), Effect.sleep(5000)])
+      return attempt === 1 ? yield* Effect.fail("declined") : to.Count()
+    })
+    yield* boot(workersOf(Till.task("Sell", selling).retry(everySecond(1)), new Ledger()))
+    yield* Durable.start(Till, undefined, { id: "t" })
+    const streamed = yield* Effect.forkChild(Stream.runCollect(Durable.stream(Till, "t")))
+    expect((yield* Effect.delay(Durable.get(Till, "t"), 4000)).events).toEqual({ Progress: "attempt 1" })
+    expect(JSON.stringify(yield* Fiber.join(streamed)).match(/receipt \d/g)).toEqual(["receipt 2"])
+  })
+)
+
+it.live("a request whose handler committed before a crash gets the reply that was committed", () =>
+  playTill(function* ({ memory }) {
+    const ledger = new Ledger()
+    let [calls, deaths] = [0, 0]
+    const Sell = Till.wait("Sell", {
+      Ask: Durable.once(({ to }) => Effect.as(book("quote"), to.Count().reply(new Date(++calls))))
+    })
+    yield* Durable.start(Till, undefined, { id: "t" })
+    yield* keepUp(
+      memory,
+      workersOf(Sell, ledger),
+      undefined,
+      ({ call }) => call === "commit" && calls > 0 && deaths++ === 0
+    )
+    expect([yield* Till.signal("t", "Ask"), ledger.booked, deaths > 0]).toEqual([new Date(1), ["quote"], true])
+  })
+)
+
+/** The transaction counts a sale, and fails after three seconds. */
+const failing = Till.task(
+  "Sell",
+  Durable.once(function* (context: Selling) {
+    yield* Effect.all([countOne(context, "sales"), Effect.sleep(3000), Effect.fail("declined")])
+    return context.to.Count()
+  })
+).catch(({ to }) => to.Count())
+
+const withTips = (millis: number) =>
+  failing.on({ Tip: (context) => Effect.as(Effect.delay(countOne(context, "tips"), millis), context.stay()) })
+
+it.live.each<["A durable" | "An in-memory", string, Sell, boolean, string, number]>([
+  ["An in-memory", "has no handler", failing, false, "0 sales, 0 tips", 0],
+  ["An in-memory", "gets no signal", withTips(0), false, "0 sales, 0 tips", 0],
+  ["An in-memory", "has handled a signal", withTips(0), true, "1 sales, 1 tips", 1],
+  ["A durable", "has handled a signal", withTips(0), true, "0 sales, 1 tips", 0]
+])("%s run that %s reverts a failed transaction's store changes, or warns that it cannot", (row) =>
+  playTill(function* ({ warnings }) {
+    const [kind, , Sell, tips, result, warningCount] = row
+    const ledger = new Ledger()
+    const layer =
+      kind === "A durable" ? workersOf(Sell, ledger) : Layer.provide(Workflow.layer(tillOf(Sell)), ledger.layer)
+    const tipping = tips ? Effect.delay(Till.signal("t", "Tip"), 1000) : Effect.void
+    const [exit] = yield* Effect.provide(
+      Effect.all([Till.run(undefined, { id: "t" }), tipping], { concurrency: 2 }),
+      layer
+    )
+    expect([exit.payload, warnings]).toEqual([
+      result,
+      Array(warningCount).fill(expect.stringContaining("but keeps the changes of the store"))
+    ])
+  })
+)

@@ -1,0 +1,50 @@
+/** Journals that count a worker's calls, or that change its writes. */
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+
+export type Change = Parameters<Durable.Journal["commit"]>[0]
+
+const wrapped = (overridesOf: (journal: Durable.Journal) => Partial<Durable.Journal>) =>
+  Layer.effect(
+    Durable.Journal,
+    Durable.Journal.useSync((journal) => ({ ...journal, ...overridesOf(journal) }))
+  )
+
+export const rewriting = (rewrite: (change: Change) => Change) =>
+  wrapped((journal) => ({
+    commit: (change) => journal.commit(rewrite(change)),
+    revise: (change, from) => journal.revise({ ...rewrite(change), standing: change.standing }, from)
+  }))
+
+export class Tally {
+  private readonly counts = new Map<string, number>()
+
+  add(name: string): void {
+    this.counts.set(name, (this.counts.get(name) ?? 0) + 1)
+  }
+
+  /** Returns the counts since the last call, as "3 commit, 1 find". */
+  take(): string {
+    const entries = [...this.counts].sort().map(([name, count]) => `${count} ${name}`)
+    this.counts.clear()
+    return entries.join(", ")
+  }
+}
+
+/** Counts the calls that concern a single run, and leaves out the polls of the worker. */
+export const counting = (tally: Tally) =>
+  wrapped((journal) => {
+    const count =
+      <Args extends ReadonlyArray<unknown>, A, E>(name: string, method: (...args: Args) => Effect.Effect<A, E>) =>
+      (...args: Args) =>
+        Effect.tap(method(...args), () => Effect.sync(() => tally.add(name)))
+    return {
+      cellsAt: count("cellsAt", journal.cellsAt),
+      commit: count("commit", journal.commit),
+      find: count("find", journal.find),
+      firstVisit: count("firstVisit", journal.firstVisit),
+      inbox: count("inbox", journal.inbox),
+      toUndo: count("toUndo", journal.toUndo),
+      visits: count("visits", journal.visits)
+    }
+  })
