@@ -1,0 +1,103 @@
+/** A parent warns that it undoes a child late only if a punctual parent would have prevented the child's last steps. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { type Bank, boot, Down } from "../../../support/business.ts"
+import * as family from "../stopping/family.ts"
+
+const { Cart, cartsOf, done, eachSale, giveUp, line, playFamily, resultOf, Sale, salesOf, untilSecond } = family
+
+const start = (...lines: Array<ReturnType<typeof line>>) => Durable.start(Cart, lines, { id: "c" })
+const latenessOf = (warnings: ReadonlyArray<string>) =>
+  warnings.flatMap((warning) => /(\w+) late, and undoes its child/.exec(warning)?.[1] ?? [])
+
+it.live.each<[string, number, number, ReadonlyArray<string>]>([
+  ["ended long after the failure", 20, 10, ["17s"]],
+  ["ended just over a second after the failure", 20, 4.2, ["17s"]],
+  ["ended within a second of the failure", 20, 3.8, []],
+  ["ended just before the failure", 20, 2.5, []],
+  ["has not ended", 20, 100, []]
+])("a join that waits for a slow sibling, and whose child %s", ([, stopsAt, shipsAt, lateness]) =>
+  playFamily(function* ({ bank, warnings }) {
+    const Buy = Cart.split("Buy", {
+      a: Workflow.call(Sale, ({ payload }) => payload[0]!),
+      b: Workflow.call(Sale, ({ payload }) => payload[1]!),
+      failing: () => Effect.delay(Effect.fail(new Down()), 3000),
+      slow: () => Effect.uninterruptible(Effect.sleep(stopsAt * 1000))
+    })
+      .join(Join.all, done)
+      .catch(giveUp)
+    yield* Effect.all([
+      boot(family.bothOf(bank, Cart.implement({ Buy }))),
+      start(line("a", shipsAt), line("b", shipsAt))
+    ])
+    expect([(yield* resultOf(bank))[0], latenessOf(warnings)]).toEqual(["GaveUp", lateness])
+  })
+)
+
+/** It takes a minute to leave, so that a signal can still end the state after the children have ended. */
+const leaveSlowly = (context: Parameters<typeof done>[0]) => Effect.as(Effect.sleep(60_000), done(context))
+
+const besideInsurance = (bank: Bank) =>
+  Cart.split("Buy", {
+    a: Workflow.call(Sale, ({ payload }) => payload[0]!),
+    insurance: ({ run }) => bank.pay("insurance", run)
+  })
+    .journal({ insurance: Schema.String })
+    .undo({ insurance: bank.refund })
+
+const joins = {
+  "all children": () => eachSale().join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
+  "a race": () => eachSale().join(Join.any, leaveSlowly).on({ Cancel: giveUp }),
+  "an unfinished branch": (bank: Bank) => besideInsurance(bank).join(Join.all, leaveSlowly).on({ Cancel: giveUp })
+}
+
+/** The parent has no process from the first second to the 20th. */
+it.live.each<[keyof typeof joins, ReadonlyArray<number>, number, ReadonlyArray<string>]>([
+  ["all children", [5, 5], 25, ["15s"]],
+  ["all children", [5, 5], 34, ["15s"]],
+  ["all children", [5, 5], 36, []],
+  ["all children", [5, 19.5], 25, []],
+  ["all children", [5, 18.5], 25, ["15s"]],
+  ["all children", [19.5], 20.2, []],
+  ["all children", [5, 500], 25, []],
+  ["all children", [5, 500], 19.5, []],
+  ["all children", [5, 500], 10, ["15s"]],
+  ["all children", [500, 500], 10, []],
+  ["a race", [5, 500], 25, ["15s"]],
+  ["an unfinished branch", [5], 25, []]
+])(
+  "a join of %s that ship at the seconds %j, and is cancelled at %d, warns of %j",
+  ([form, shipsAt, cancelsAt, lateness]) =>
+    playFamily(function* ({ bank, warnings }) {
+      bank.slow.set("insurance", 100_000)
+      const carts = cartsOf(Cart.implement({ Buy: joins[form](bank) }))
+      yield* start(...shipsAt.map((second, index) => line("ab"[index]!, second)))
+      yield* Effect.forkScoped(Effect.andThen(untilSecond(cancelsAt), Durable.signal(Cart, "c", { signal: "Cancel" })))
+      yield* Effect.all([
+        boot(salesOf(bank)),
+        Effect.flatMap(boot(carts), Effect.delay(1000)),
+        untilSecond(20),
+        boot(carts)
+      ])
+      expect([(yield* resultOf(bank))[0], latenessOf(warnings)]).toEqual(["GaveUp", lateness])
+    })
+)
+
+it.live.each([
+  ["before its parent's timeout keeps its charge", 15, ["+a"]],
+  ["after its parent's timeout is refunded", 25, ["+a", "-a"]]
+] as const)(
+  "a child whose delayed final state was due %s, although its cancellation came later",
+  ([, dueAt, statement]) =>
+    playFamily(function* ({ bank }) {
+      const cart = family.cartsWithDeadlines["a call's timeout"]
+      yield* Effect.all([
+        start(line("a", dueAt, "Commit")),
+        Effect.flatMap(boot(family.bothOf(bank, cart)), Effect.delay(1000))
+      ])
+      yield* Effect.all([untilSecond(30), boot(cartsOf(cart)), untilSecond(33), boot(salesOf(bank)), untilSecond(45)])
+      expect(bank.statement).toEqual(statement)
+    })
+)

@@ -1,0 +1,104 @@
+/** A rollback asks what has become of the run's forks and retried children, and undoes exactly what is still its own. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
+import { counting, Tally } from "../writing/wrappedJournals.ts"
+
+class Parcel extends Workflow.define("Parcel")
+  .failure(Schema.Unknown)
+  .state("Check", Schema.String, ["Pay", "Sent"])
+  .state("Pay", Schema.String, ["Sent"])
+  .exit("Sent")
+  .start("Check") {}
+
+class Delivery extends Workflow.define("Delivery")
+  .failure(Schema.Unknown)
+  .signal("Finish")
+  .state("Fee", Schema.Void, ["Send"])
+  .state("Send", Schema.Void, ["Wait"])
+  .state("Wait", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Fee") {}
+
+const playDelivery = playWith(Layer.merge(Durable.client(Delivery), Durable.client(Parcel)))
+
+/** The parcels "a" and "free" fail until an operator retries them. Only "free" has nothing to undo. */
+const workersOf = (bank: Bank) => {
+  const parcel = Parcel.implement({
+    Check: ({ payload, to }) =>
+      bank.down.has("check") && payload !== "b"
+        ? Effect.fail("down")
+        : Effect.succeed(payload === "free" ? to.Sent() : to.Pay(payload)),
+    Pay: Parcel.task("Pay", ({ payload, run, to }) => Effect.as(bank.pay(payload, run), to.Sent())).undo(bank.refund)
+  })
+  const delivery = Delivery.implement({
+    Fee: Delivery.task("Fee", ({ run, to }) => Effect.as(bank.pay("fee", run), to.Send())).undo(bank.refund),
+    Send: Delivery.forEach(
+      "Send",
+      () => ["a", "b", "free"],
+      Workflow.call(Parcel, ({ item }) => item)
+    ).join(Join.allSettled, ({ to }) => to.Wait()),
+    Wait: Delivery.wait("Wait", { Finish: ({ to }) => to.Done() })
+  })
+  return Layer.provide(Durable.layer(delivery, abruptly), Durable.layer(parcel, abruptly))
+}
+
+type Act = Effect.Effect<unknown, unknown, Delivery | Parcel>
+
+const retry = (name: string): Act =>
+  Effect.flatMap(Durable.list(Parcel), (runs) => Durable.retry(Parcel, runs.find(({ id }) => id.endsWith(name))!.id))
+const fork = (from: number): Act => Durable.fork(Delivery, "d", { from, id: "f" })
+const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
+
+it.live.each<[string, ReadonlyArray<Act>, string, string]>([
+  ["no relative", [cancel], "cancelled -b -fee", "8 commit, 3 find, 1 inbox, 3 toUndo, 1 visits"],
+  [
+    "a retried child",
+    [retry(".a"), cancel],
+    "cancelled -a -b -fee",
+    "1 cellsAt, 13 commit, 7 find, 1 inbox, 7 toUndo, 4 visits"
+  ],
+  [
+    "a retried child with nothing to undo",
+    [retry(".free"), cancel],
+    "cancelled -b -fee",
+    "8 commit, 4 find, 1 inbox, 5 toUndo, 1 visits"
+  ],
+  ["an unfinished fork", [fork(2), cancel], "cancelled -b -fee", "8 commit, 4 find, 1 inbox, 4 toUndo, 1 visits"],
+  [
+    "a finished fork that began after the children",
+    [fork(2), finishFork, cancel],
+    "failed Send Fee",
+    "3 commit, 2 find, 1 inbox, 4 toUndo, 1 visits"
+  ],
+  [
+    "a finished fork and a retried child",
+    [retry(".a"), fork(2), finishFork, cancel],
+    "failed Send Send Fee",
+    "1 cellsAt, 4 commit, 5 find, 1 inbox, 6 toUndo, 4 visits"
+  ],
+  [
+    "a finished fork, which an operator overrules",
+    [fork(2), finishFork, cancel, Durable.undoAgain(Delivery, "d")],
+    "failed -b -fee",
+    "6 commit, 3 find, 1 inbox, 3 toUndo, 1 visits"
+  ]
+])("a rollback with %s refunds what no fork needs, with a fixed number of calls", ([, acts, ...expected]) =>
+  playDelivery(function* ({ bank }) {
+    const calls = new Tally()
+    bank.down.add("check")
+    yield* Durable.start(Delivery, undefined, { id: "d" })
+    for (const act of [Effect.void, ...acts]) {
+      calls.take()
+      yield* act
+      yield* Effect.scoped(Effect.andThen(boot(Layer.provide(workersOf(bank), counting(calls))), Effect.sleep(5000)))
+      bank.down.clear()
+    }
+    const { status } = yield* Durable.get(Delivery, "d")
+    const left = (yield* Durable.toUndo(Delivery, "d")).map(({ state }) => state)
+    const refunds = bank.statement.filter((entry) => entry.startsWith("-"))
+    expect([[status, ...refunds, ...left].join(" "), calls.take()]).toEqual(expected)
+  })
+)
