@@ -5,8 +5,9 @@ import { afterEach, describe, expect, it, vi } from "vitest"
 import * as loaded from "../../../src/core/base/realTimers.ts"
 
 afterEach(() => {
-  vi.useRealTimers()
+  // Vitest remembers the globals that it sees at its first call about timers, so the stubs must go first.
   vi.unstubAllGlobals()
+  vi.useRealTimers()
   vi.restoreAllMocks()
 })
 
