@@ -167,9 +167,12 @@ export const simulate = async (
     ) {
       const { length } = world.trace
       const steps = countSteps()
+      const { kills } = world
       yield* Effect.sleep(pollIntervalMillis)
       // Each call cuts off a parent that waits for a bulkhead, although its children make progress.
-      if (hasBulkhead && countSteps() > steps) maxTooSlow = maxCutOffCalls + timesTooSlow(world)
+      const hasProgressed = hasBulkhead && countSteps() > steps
+      // After a crash, a whole new grace period passes before an undo, and each call during that period is cut off.
+      if (hasProgressed || world.kills > kills) maxTooSlow = maxCutOffCalls + timesTooSlow(world)
       quiet =
         operator.pending === 0 && !network.isStalled && world.trace.length === length ? quiet + pollIntervalMillis : 0
       if (quiet < 2 * pollIntervalMillis || (life.job && world.now < ticks.at(-1)! + 4 * pollIntervalMillis)) continue

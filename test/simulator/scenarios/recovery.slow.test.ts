@@ -96,6 +96,19 @@ itHolds({
     work: 2000,
     faults: [{ step: "S0", how: "slow" }, { step: "S0" }]
   },
+  // From seed 7974970476.
+  "a rollback under short calls of `work` ends, although two crashes each begin its grace period again": {
+    forward: "retry",
+    durable: true,
+    work: 2000,
+    steps: [{ id: "S0", undo: true, byKey: true, kind: "forEach", name: true }],
+    faults: [{ step: "S0", how: "slow" }],
+    events: [
+      { act: "halt", step: "S0" },
+      { act: "kill", step: "S0", on: "refund", nth: 2 },
+      { act: "kill", step: "S0", on: "refund", down: 100000 }
+    ]
+  },
   "forEach items in an in-memory run keep their idempotency keys even if the handler mutates them": {
     steps: [{ id: "S1", kind: "forEach", retry: "long", mutates: true }],
     noJournal: true,
