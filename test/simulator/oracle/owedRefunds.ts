@@ -8,7 +8,15 @@ import { framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, type StoredRuns } from "../world/StoredRuns.ts"
-import { cutOffChild, hasLeftPromise, isAtOutdatedExit, leftPromise, outdatedExit, wasCutOff } from "./blocks.ts"
+import {
+  cutOffChild,
+  hasLeftPromise,
+  isAtOutdatedExit,
+  leftPromise,
+  outdatedExit,
+  unstoredWork,
+  wasCutOff
+} from "./blocks.ts"
 import type { Wishes } from "./Wishes.ts"
 
 export const whyStillOwed = (
@@ -37,7 +45,7 @@ const whyByHand = ({ runs, world }: Business, wishes: Wishes, report: Report, pa
   const { reason = "" } = run
   const original = wishes.original(step)
   if (undo === undefined && !original?.journal && reason.includes("has got a compensation since"))
-    return original?.kind && "an undo by hand, for work that was not stored before a deploy"
+    return original?.kind && unstoredWork
   if (reason.includes("Check the work '") && hasLeftPromise(world, step)) return leftPromise
   if (!original?.unfinished && !original?.byKey && wasCutOff(runs, run)) return cutOffChild
   if (reason.includes(`Check the work '${run.id}/`) && wasTerminatedDuring(runs, run.id, payment))

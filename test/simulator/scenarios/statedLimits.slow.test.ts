@@ -113,6 +113,24 @@ it.each<[string, Life]>([
     }
   ],
   [
+    // From seed 8152776631. The child's rollback fails, so no retry of its blocked parent can succeed.
+    "an undo by hand, for work that was not stored before a deploy",
+    {
+      steps: [
+        {
+          id: "S0",
+          kind: "forEach",
+          child: { steps: [{ id: "S0a", kind: "split" }] },
+          join: "allSettled",
+          name: true,
+          until: "second"
+        }
+      ],
+      events: [{ act: "deploy", change: "undo", of: "S0a", hard: true, step: "S0a" }],
+      forward: "retry"
+    }
+  ],
+  [
     "an undo by hand, for a Promise that outlived its process",
     {
       steps: [{ id: "S0", undo: true, async: true }],
