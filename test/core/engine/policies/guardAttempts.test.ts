@@ -1,6 +1,6 @@
 /** A `.guard` function may start its handler several times. That must not repeat a side effect. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Logger, Schema } from "effect"
+import { Deferred, Effect, Exit, Logger, Schema } from "effect"
 import { constVoid } from "effect/Function"
 import { Workflow } from "sluice"
 import { Fan, implement } from "../../../support/fan.ts"
@@ -66,4 +66,22 @@ it.effect("a guard that retries a failed step with a compensation gives every at
     yield* valueOf(implement(Work).run())
     expect(keys).toEqual([keys[0], keys[0], keys[0]])
   }).pipe(quiet)
+)
+
+it.live.each([false, true])(
+  "an async handler that makes its guard give up is aborted before the catch runs (it has a compensation: %s)",
+  (isCompensated) =>
+    Effect.gen(function* () {
+      const [givenUp, signals] = [Deferred.makeUnsafe<never, string>(), [] as Array<AbortSignal>]
+      const task = Fan.task("Work", async ({ abortSignal, to }) => {
+        signals.push(abortSignal)
+        const aborted = new Promise((_, reject) => abortSignal.addEventListener("abort", reject))
+        Deferred.doneUnsafe(givenUp, Exit.fail("given up"))
+        return to.Done(await aborted)
+      })
+      const Work = (isCompensated ? task.compensate({ Done: constVoid }) : task)
+        .guard((work) => Effect.raceFirst(Deferred.await(givenUp), Effect.andThen(Effect.yieldNow, work)))
+        .catch(({ to }) => to.Done(signals.map(({ aborted }) => aborted)))
+      expect((yield* implement(Work).run()).payload).toEqual([true])
+    })
 )
