@@ -104,6 +104,19 @@ describe("split timeouts on the real clock", () => {
     })
   )
 
+  it("no timer remains if the branches finish synchronously", () => {
+    const before = timers()
+    expect(
+      Effect.runSync(
+        quoteOf(
+          Effect.suspend(() => Effect.void),
+          3_600_000
+        )
+      )
+    ).toMatchObject({ _tag: "Done" })
+    expect(timers()).toBe(before)
+  })
+
   it("no timer remains after the branches finish or are interrupted", () => {
     const [gate, before] = [Deferred.makeUnsafe<void>(), timers()]
     const ending = Effect.runFork(quoteOf(Deferred.await(gate), 3_600_000))

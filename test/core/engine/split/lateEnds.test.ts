@@ -1,8 +1,9 @@
 /** Once a join has decided, only the defects of its branches and its source still count, and each is reported once. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Option, References, Stream } from "effect"
+import { Cause, Deferred, Effect, Exit, Fiber, Option, References, Stream } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Observer from "sluice/observer"
+import { toPromise } from "sluice/promise"
 import type { Handler } from "sluice/types"
 import { Fan, implement } from "../../../support/fan.ts"
 import { untyped } from "../../../support/loose.ts"
@@ -87,6 +88,13 @@ describe.each<[string, (run: Work) => Work]>([
     )
   )
 
+  it.live("ignores a branch's defect if it is interrupted inside the state's timeout", () =>
+    Effect.gen(function* () {
+      const Work = each(() => [stopsBadly]).join(Join.all, done)
+      expect(yield* storyOf(interrupted(run(Work.timeout(100))))).toBe("15 interrupted in undefined null")
+    })
+  )
+
   it.live("keeps its decision if `within` passes while the losers stop", () =>
     Effect.gen(function* () {
       const Work = each(() => [fails, stopsWith(Effect.void)]).join(Join.allSettled({ failures: 0, within: 12 }), done)
@@ -142,6 +150,37 @@ it.live("an async loser is aborted before the join function runs, wherever its f
   })
 )
 
+// Only a retry calls the function in a fiber that the join can already interrupt.
+it.live("an async function that decides the race against itself is aborted before the join function runs", () =>
+  Effect.gen(function* () {
+    const [gate, signals] = [Deferred.makeUnsafe<void>(), [] as Array<AbortSignal>]
+    const Work = Fan.split("Work", {
+      winner: () => Deferred.await(gate),
+      loser: async ({ abortSignal, attempt }) => {
+        if (attempt === 1) throw new Error("busy")
+        signals.push(abortSignal)
+        Deferred.doneUnsafe(gate, Exit.void)
+        await new Promise(() => {})
+      }
+    })
+      .policy({ loser: (loser) => loser.retry({ times: 1 }) })
+      .join(Join.any, ({ to }) => to.Done(signals.map(({ aborted }) => aborted)))
+    expect((yield* run(Work)).payload).toEqual([true])
+  })
+)
+
+it.each<[string, Work]>([
+  ["is interrupted", Effect.never],
+  ["fails", Effect.uninterruptible(Effect.andThen(Effect.replicateEffect(Effect.yieldNow, 3), Effect.fail("late")))]
+])("an error's stack names the branch that failed the join, and not a loser that %s", async (_, loser) => {
+  const first = () => Effect.andThen(Effect.yieldNow, Effect.fail(new Error("down")))
+  const Work = Fan.split("Work", { first, loser: () => loser }).join(Join.all, done)
+  await expect(toPromise(run(Work))).rejects.toHaveProperty(
+    "stack",
+    expect.stringContaining("Fan.Work (branch 'first')")
+  )
+})
+
 describe("a branch that succeeds after the join has decided", () => {
   const late = Effect.uninterruptible(Effect.sleep(20))
   const undoing = (first: Work) =>
@@ -192,6 +231,16 @@ describe("the source of a `forEach`", () => {
     Effect.map(storyOf(run(each(() => untyped(items)).join(Join.all, done))), (story) =>
       expect(story).toBe("0 dies InvalidResult")
     )
+  )
+
+  it.live.each<[string, Stream.Stream<Work>]>([
+    ["emits another item", Stream.fromEffect(Effect.as(Effect.uninterruptible(Effect.sleep(20)), say("late item")))],
+    ["ends", Stream.drain(Stream.fromEffect(Effect.uninterruptible(Effect.sleep(20))))]
+  ])("changes nothing if it %s after the join has decided", ([, rest]) =>
+    Effect.gen(function* () {
+      const items = () => Stream.concat(Stream.succeed(wins), rest)
+      expect(yield* storyOf(run(each(items).join(Join.any, done)))).toBe("20 Done")
+    })
   )
 
   it.live("is not read further once the join has decided", () =>

@@ -41,3 +41,18 @@ it.effect.each(["byName", "whole"] as const)(
       )
     })
 )
+
+it.effect("the filter of a split's branch gets no item and no index", () =>
+  Effect.gen(function* () {
+    const fields: Array<string> = []
+    const Collect = Vote.split("Collect", {
+      vote: Workflow.signal("Cast", (context) => fields.push(...Object.keys(context)) > 0)
+    }).join(Join.all, ({ results, to }) => to.Done([results.vote]))
+    const run = yield* Vote.implement({ Collect }).fork([])
+    yield* Effect.andThen(run.signal("Cast", 1), Fiber.join(run.fiber))
+    assert.deepStrictEqual(
+      fields.filter((field) => ["item", "index", "signal"].includes(field)),
+      ["signal"]
+    )
+  })
+)

@@ -303,6 +303,14 @@ const rows: ReadonlyArray<Row> = [
     "30 joined, 30 left a1"
   ],
   [
+    "a branch that waits for a signal has sent no request, so it loses without a grace period",
+    Ballot.split("Ask", { vote: Workflow.signal("Vote"), veto: Workflow.signal("Veto") })
+      .undo({ veto: () => say("undo") }, { grace: 500 })
+      .join(Join.atLeast(1), counted),
+    "10 v1",
+    "10 undo, 10 joined v1"
+  ],
+  [
     "an infinite `within` never ends the join",
     voters(ab).join(Join.allSettled({ within: "Infinity" }), counted),
     "10 a1, 900 b1",

@@ -122,6 +122,16 @@ const rows: ReadonlyArray<readonly [rule: string, answers: string, chain: Chain,
     "0 charge 1, 20 charge 2, 50 refund 2, 50 refund 1, 50 invoice, 50 card wins"
   ],
   [
+    "each key is undone once, however many catches follow",
+    "down 10, down 10",
+    (card) =>
+      card
+        .catch(() => Effect.fail("no invoice"))
+        .retry(once)
+        .catch(invoice),
+    "0 charge 1, 10 refund 1, 110 charge 2, 120 refund 2, 120 invoice, 120 card wins"
+  ],
+  [
     "a failure that a guard replaces with a value is undone",
     "down 10",
     (card) => card.guard((work: Work) => Effect.ignore(work)),
