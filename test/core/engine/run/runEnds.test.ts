@@ -1,11 +1,13 @@
 /** However a run ends, it reports each failure and each lost signal once, and undoes only the steps that it should. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Fiber, Layer, Schema } from "effect"
+import { Cause, Effect, Fiber, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import type { Handler } from "sluice/types"
-import { say, storyOf } from "../../../support/story.ts"
+import { Fan, implement } from "../../../support/fan.ts"
+import { untyped } from "../../../support/loose.ts"
+import { describeExit, say, storyOf } from "../../../support/story.ts"
 
 class Trip extends Workflow.define("Trip")
   .failure(Schema.Unknown)
@@ -47,6 +49,12 @@ describe("a state's finalizer that dies", () => {
   ])("is reported after the rollback, if the state %s", ([, work, story]) =>
     Effect.map(storyOf(Trip.implement({ Book: booked, Pay: dying(work) }).run()), (told) => expect(told).toBe(story))
   )
+
+  it.live("fails a single step that has succeeded", () =>
+    Effect.map(storyOf(Trip.implement({ Book: toPay, Pay: dying(Effect.sleep(10)) }).step("Pay", undefined)), (story) =>
+      expect(story).toBe("10 dies bug")
+    )
+  )
 })
 
 describe("a child's failed compensation", () => {
@@ -68,6 +76,14 @@ describe("a child's failed compensation", () => {
     ["`Join.quorum` has left it out of its results", branches.join(Join.quorum(1), toPay), down, true],
     ["`Join.atLeast` has shown it to the join function", branches.join(Join.atLeast(1), toPay), down, false],
     ["`Join.allSettled` has shown it to the join function", branches.join(Join.allSettled, toPay), down, false],
+    [
+      "the child is a run that a plain branch has started, whose failure `Join.any` may ignore",
+      Trip.split("Book", { hotel: () => Hotel.run(), tent: () => Effect.sleep(20) })
+        .compensate({ tent: () => Effect.void })
+        .join(Join.any, toPay),
+      down,
+      false
+    ],
     ["a catch has seen it", call.catch(toPay), down, false],
     ["a guard has interrupted the child", call.guard((work) => Effect.raceFirst(work, down)), Effect.never, true]
   ])("is in its parent's error only if no function has seen it (%s)", ([, Book, confirm, isReported]) =>
@@ -80,7 +96,109 @@ describe("a child's failed compensation", () => {
       expect(yield* storyOf(Effect.catchCause(run, listFailures))).toMatch(isReported ? /\d Hold$/ : /\d none$/)
     })
   )
+
+  it.live("is not logged separately if a durable parent has it in its journal", () =>
+    Effect.gen(function* () {
+      const workers = Durable.layer(Trip.implement({ Book: call, Pay: paying(down) }))
+      const story = yield* storyOf(
+        Effect.provide(Trip.run(), Layer.provide(workers, [hotel(down), MemoryJournal.layer]))
+      )
+      expect(story).toMatch(/fails CompensationFailed$/)
+      expect(story).not.toContain("Compensations of a child workflow failed")
+    })
+  )
 })
+
+describe("a retry around a child that has failed", () => {
+  const hotel = (refund: Work) =>
+    Workflow.layer(
+      Hotel.implement({
+        Hold: Hotel.task("Hold", ({ to }) => Effect.as(say("hold"), to.Confirm())).compensate({
+          Confirm: () => refund
+        }),
+        Confirm: ({ to }) => Effect.as(down, to.Confirmed())
+      })
+    )
+  const branches = Trip.split("Book", { hotel: Workflow.call(Hotel, () => {}) })
+  const once = { times: 1 }
+
+  it.live.each<[string, Book]>([
+    [
+      "a call",
+      Trip.task(
+        "Book",
+        Workflow.call(Hotel, () => {}, { Confirmed: toPay })
+      ).retry(once)
+    ],
+    ["a branch", branches.policy({ hotel: (hotel) => hotel.retry(once) }).join(Join.all, toPay)],
+    ["`Join.any`", branches.join(Join.any, toPay).retry(once)],
+    ["`Join.atLeast`", branches.join(Join.atLeast(1), toPay).retry(once)],
+    ["`Join.allSettled`", branches.join(Join.allSettled({ failures: 0 }), toPay).retry(once)]
+  ])("calls it again only if its rollback has succeeded (retried: %s)", ([, Book]) =>
+    Effect.gen(function* () {
+      const holdsOf = (refund: Work) =>
+        Effect.map(storyOf(Effect.provide(Trip.implement({ Book, Pay: paying(down) }).run(), hotel(refund))), (story) =>
+          story.match(/\d+ hold/g)
+        )
+      expect(yield* holdsOf(Effect.void)).toEqual(["0 hold", "10 hold"])
+      expect(yield* holdsOf(Effect.fail("no refund"))).toEqual(["0 hold"])
+    })
+  )
+})
+
+describe("a run whose compensation fails, and that is interrupted meanwhile", () => {
+  const Book = Trip.task("Book", toPay).compensate({ Pay: () => Effect.delay(Effect.fail("no refund"), 20) })
+  const otherRun = Hotel.implement({
+    Hold: Hotel.task("Hold", ({ to }) => to.Confirm()).compensate({ Confirm: () => Effect.fail("no refund") }),
+    Confirm: ({ to }) => Effect.as(down, to.Confirmed())
+  }).run()
+
+  it.live.each<[string, Work, string]>([
+    ["a failure, which its `CompensationFailed` holds", down, "interrupted"],
+    ["a defect", Effect.delay(Effect.die("bug"), 10), "dies bug and interrupted"],
+    ["the `CompensationFailed` of another run", Effect.orDie(otherRun), "dies CompensationFailed and interrupted"]
+  ])("reports its original cause once: %s", ([, work, expected]) =>
+    Effect.gen(function* () {
+      const program = Effect.gen(function* () {
+        const fiber = yield* Effect.forkChild(Trip.implement({ Book, Pay: paying(work) }).run())
+        yield* Effect.delay(Fiber.interrupt(fiber), 20)
+        return describeExit(yield* Fiber.await(fiber))
+      })
+      expect(yield* storyOf(program)).toBe(
+        `30 error: Compensations of an interrupted run failed, 30 ${expected} and dies CompensationFailed`
+      )
+    })
+  )
+})
+
+it.live("a run can be interrupted in a split of plain functions, which is the first wait after a completed step", () =>
+  Effect.gen(function* () {
+    const Pay = Trip.split("Pay", { card: () => Effect.sleep(100) }).join(Join.all, ({ to }) => to.Done())
+    const story = yield* storyOf(Effect.timeout(Trip.implement({ Book: booked, Pay }).run(), 10))
+    expect(story).toBe("10 undo, 10 fails TimeoutError")
+  })
+)
+
+it.live("a run ends with a failed compensation even if a guard has swallowed it", () =>
+  Effect.gen(function* () {
+    const Book = Trip.split("Book", { room: () => Effect.void, flight: () => down })
+      .compensate({ room: () => Effect.fail("no refund") })
+      .join(Join.all, toPay)
+      .guard((work) => Effect.catchCause(work, () => Effect.fail("harmless")))
+      .catch(toPay)
+    expect(yield* storyOf(Trip.implement({ Book, Pay: paying(say("pay")) }).run())).toBe("10 fails CompensationFailed")
+  })
+)
+
+it.live.each<[string, unknown]>([
+  ["null", null],
+  ["a string", "Pay"]
+])("a handler that returns %s dies of an invalid transition", ([, result]) =>
+  Effect.map(
+    storyOf(Trip.implement({ Book: () => untyped<ReturnType<typeof toPay>>(result), Pay: paying(down) }).run()),
+    (story) => expect(story).toBe("0 dies InvalidTransition")
+  )
+)
 
 describe("steps that the `rollback` option has spared", () => {
   const spared = Trip.split("Book", { room: () => Effect.void, flight: () => down })
@@ -92,6 +210,19 @@ describe("steps that the `rollback` option has spared", () => {
     Effect.map(storyOf(Trip.implement({ Book: spared.retry({ times: 1 }), Pay: paying(down) }, never).run()), (story) =>
       expect(story).toBe("10 undo, 20 fails down")
     )
+  )
+
+  it.live("stay after the last retry, although a durable run replays its retries whenever it is loaded", () =>
+    Effect.gen(function* () {
+      const Book = Trip.split("Book", { room: () => Effect.void, flight: () => down })
+        .compensate({ room: () => say("undo") })
+        .journal({ room: Schema.Void })
+        .join(Join.all, toPay)
+        .retry({ times: 2, schedule: Schedule.exponential("1 minute") })
+      const workers = Durable.layer(Trip.implement({ Book, Pay: paying(down) }, never))
+      const story = yield* storyOf(Effect.provide(Trip.run(), Layer.provide(workers, MemoryJournal.layer)))
+      expect(story.match(/\d+ (undo|fails down)/g)).toEqual(["10 undo", "60020 undo", "180030 fails down"])
+    })
   )
 
   it.live("stay after their state's catch, even if a later state is retried", () =>
@@ -217,16 +348,43 @@ describe("a retry that would repeat a grandchild whose exit is final", () => {
     Confirm: ({ to }) => Effect.as(down, to.Confirmed())
   })
   const children = Layer.provide(Workflow.layer(hotel), ticket)
-  const retried = Trip.task(
+  const call = Trip.task(
     "Book",
     Workflow.call(Hotel, () => {}, { Confirmed: toPay })
-  ).retry({ times: 1 })
+  )
+  const retried = call.retry({ times: 1 })
+  const refused = "0 issue, 10 warning child-not-retried, 10 fails down and dies of final steps"
 
   it.live.each<[string, Book, string]>([
     [
       "fails, and says why it was not retried",
       retried,
       "0 issue, 10 warning child-not-retried, 10 fails down and dies of final steps"
+    ],
+    [
+      "says why if its condition would have retried",
+      call.retry({ times: 1, until: () => Effect.succeed(false) }),
+      refused
+    ],
+    [
+      "says nothing if its condition ends the retries anyway",
+      call.retry({ times: 1, until: () => true }),
+      "0 issue, 10 fails down"
+    ],
+    [
+      "says nothing if an Effect ends the retries anyway",
+      call.retry({ times: 1, until: () => Effect.succeed(true) }),
+      "0 issue, 10 fails down"
+    ],
+    [
+      "dies if a guard repeats the call",
+      call.guard((work) => Effect.retry(work, { times: 1 })),
+      "0 issue, 10 dies of final steps"
+    ],
+    [
+      "gives a hedge the failure of the attempt that it waited for",
+      call.guard((work) => Effect.race(work, Effect.delay(work, 5))),
+      "0 issue, 5 warning guard-repeats, 10 fails down and fails down"
     ],
     [
       "says nothing of it if a catch dies",
@@ -242,5 +400,22 @@ describe("a retry that would repeat a grandchild whose exit is final", () => {
     Effect.map(storyOf(Effect.provide(Trip.implement({ Book, Pay: paying(down) }).run(), children)), (told) =>
       expect(told.replace(/Error: .* has final steps.*/, "of final steps")).toBe(story)
     )
+  )
+
+  it.live("a child that was not retried fails without a defect, so its parent can catch the failure", () =>
+    Effect.gen(function* () {
+      const Work = Fan.task(
+        "Work",
+        Workflow.call(Trip, () => {}, { Done: ({ to }) => to.Done("booked") })
+      ).catch(({ error, to }) => Effect.as(say(`caught ${error}`), to.Done(0)))
+      const trip = Layer.provide(Workflow.layer(Trip.implement({ Book: retried, Pay: paying(down) })), children)
+      const story = yield* storyOf(
+        Effect.provide(
+          Effect.tapCause(implement(Work).run(), () => say("failed")),
+          trip
+        )
+      )
+      expect(story).toBe("0 issue, 10 warning child-not-retried, 10 caught down, 10 Done")
+    })
   )
 })

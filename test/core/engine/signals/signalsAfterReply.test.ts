@@ -85,6 +85,34 @@ it.live("a finalizer that awaits a request to its own run is refused, instead of
   })
 )
 
+it.effect.each([
+  ["has acquired a resource", true, ["NotWaiting", "NotWaiting"]],
+  ["has acquired nothing", false, ["Ada"]]
+] as const)(
+  "a reply's target accepts requests only once the hold that ends there is released (the holder %s)",
+  ([, isAcquiring, expected]) =>
+    Effect.gen(function* () {
+      const answers: Array<string> = []
+      const ask = (): Effect.Effect<unknown> =>
+        Effect.match(session.signal("s", "Who"), {
+          onFailure: ({ _tag }) => answers.push(_tag),
+          onSuccess: (name) => answers.push(name)
+        })
+      const Anonymous = Session.wait("Anonymous", {
+        Login: ({ to }) =>
+          Effect.as(
+            isAcquiring ? Effect.addFinalizer(() => Effect.andThen(ask(), Effect.sleep(10))) : Effect.void,
+            to.Known().reply("welcome")
+          )
+      })
+      const session = Session.implement({ Anonymous, Known }, { hold: { Anonymous: { until: ["Known"] } } })
+      const run = yield* session.fork(undefined, { id: "s" })
+      yield* Effect.forkChild(Effect.andThen(run.signal("Login"), ask()))
+      yield* TestClock.adjust("1 second")
+      expect(answers).toEqual(expected)
+    })
+)
+
 it.effect("a false start is dropped, and a request is refused immediately, while an earlier handler is running", () =>
   Effect.gen(function* () {
     const Anonymous = Session.wait("Anonymous", {
