@@ -7,6 +7,7 @@ import { abruptly, type Bank, boot, Down, play } from "../../../support/business
 import { keepUp } from "../../../support/processes.ts"
 import { done, type Form, giveUp, items, outcomeOf, playShop, Shop, shopsOf, startShop, task } from "../limits/shop.ts"
 import * as family from "../stopping/family.ts"
+import { keepingAsides, rowsOf } from "../writing/wrappedJournals.ts"
 import { bootUntil, mishaps, untilRequest } from "./mishaps.ts"
 
 const failures: ReadonlyArray<readonly [string, Form, string]> = [
@@ -31,6 +32,17 @@ const failures: ReadonlyArray<readonly [string, Form, string]> = [
         .undo(bank.refund)
         .join(Join.all, done),
     "Done +a +b -a"
+  ],
+  [
+    "the catches of two items that fail together",
+    (bank) => {
+      bank.losing.add("b")
+      return items(bank, "ab")
+        .policy((item) => item.catch(() => "none"))
+        .undo(bank.refund)
+        .join(Join.all, done)
+    },
+    "Done +a +b -a -b"
   ]
 ]
 
@@ -119,6 +131,48 @@ it.live("an operator's retry starts a loser again if the join function has block
     bank.losing.clear()
     yield* Durable.retry(Shop, "s")
     expect(yield* outcomeOf(bank)).toBe("Done +a +a +b -a")
+  })
+)
+
+const refusing = (bank: Bank) => (context: Parameters<typeof done>[0]) =>
+  bank.down.has("join") ? Effect.fail(new Down()) : Effect.succeed(done(context))
+
+/** The answer for "a" is lost. In a race, "b" wins, and "c" is too slow. */
+const blockingJoins = {
+  "a join that tolerates failures": (bank) => items(bank, "ab").undo(bank.refund).join(Join.allSettled, refusing(bank)),
+  "a race": (bank) => items(bank, "bc").undo(bank.refund, { grace: 0 }).join(Join.any, refusing(bank))
+} satisfies Record<string, Form>
+
+it.live.each<[keyof typeof blockingJoins, string, string]>([
+  ["a join that tolerates failures", "this release", "Done +a +a +b -a"],
+  ["a join that tolerates failures", "an older release", "Done +a +a +b -a"],
+  ["a race", "this release", "Done +b"]
+])("when %s is blocked by %s, its reasons for an undo no longer count", ([form, release, outcome]) =>
+  playShop(function* ({ bank }) {
+    bank.losing.add("a")
+    bank.slow.set("c", 5000)
+    bank.down.add("join")
+    const shops = shopsOf(blockingJoins[form](bank))
+    yield* startShop()
+    const stop = yield* boot(release === "this release" ? shops : Layer.provide(shops, keepingAsides()))
+    expect(yield* outcomeOf(bank)).toMatch(/^blocked/)
+    expect((yield* rowsOf("Shop", "s")).includes("aside")).toBe(release !== "this release")
+    for (const accounts of [bank.losing, bank.down]) accounts.clear()
+    yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops)])
+    expect(yield* outcomeOf(bank)).toBe(outcome)
+  })
+)
+
+it.live("a failure that is too large to store is still undone and caught", () =>
+  playShop(function* ({ bank }) {
+    bank.slow.set("refund", 5000)
+    const Pay = Shop.task("Pay", ({ run, to }) =>
+      Effect.as(Effect.andThen(bank.pay("a", run), Effect.fail("x".repeat(3000))), to.Done())
+    )
+      .undo(bank.refund)
+      .catch(giveUp)
+    yield* Effect.all([boot(shopsOf(Pay, { payloadLimit: 4000 })), startShop(), Effect.sleep(3000)])
+    expect([yield* rowsOf("Shop", "s"), yield* outcomeOf(bank)]).toEqual(["1 over, 1 unfinished", "GaveUp +a -a"])
   })
 )
 

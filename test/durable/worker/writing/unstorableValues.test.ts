@@ -1,11 +1,13 @@
 /** A value that fails its schema in the middle of a state is reported once, and the valid values beside it are stored. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
+import { Effect, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
 import { abruptly, boot, playWith } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
+import { disturbJournal } from "../limits/shop.ts"
 
 class Survey extends Workflow.define("Survey")
   .failure(Schema.Unknown)
@@ -95,5 +97,42 @@ it.live("a run does not keep an event from a state that it has left", () =>
     })
     yield* Effect.andThen(boot(Durable.layer(survey)), start)
     expect(yield* surveyAfter(10)).toMatchObject({ status: "done", events: { Progress: 1 } })
+  })
+)
+
+it.live("a poll fails instead of waiting without a store value, because its next call builds on that value", () =>
+  playSurvey(function* () {
+    const Ask = Survey.poll("Ask", ({ pending, store }) => Effect.as(store.set("score", 0.5), pending), {
+      schedule: Schedule.spaced("1 hour")
+    })
+    yield* Effect.andThen(boot(workersOf(untyped(Ask))), start)
+    expect(yield* surveyAfter(10)).toMatchObject({
+      status: "failed",
+      reason: expect.stringContaining("Expected an integer")
+    })
+  })
+)
+
+it.live("the results and store changes of items that end during a slow write share the next write", () =>
+  playSurvey(function* () {
+    const operations: Array<string> = []
+    const Ask = Survey.forEach(
+      "Ask",
+      () => [1, 2, 3],
+      ({ item, store }) =>
+        Effect.delay(
+          store.update("answers", (n) => n + 1),
+          2000 + item * 100
+        )
+    )
+      .journal(Schema.Int)
+      .join(Join.all, ({ to }) => to.Done())
+    yield* Effect.all([disturbJournal({ lagMillis: 1000 }, operations), boot(workersOf(Ask)), start])
+    expect((yield* surveyAfter(15)).store).toMatchObject({ answers: 3 })
+    expect(operations.filter((name) => name.startsWith("write"))).toEqual([
+      "write item 1",
+      "write item 2,item 3",
+      "write "
+    ])
   })
 )

@@ -48,3 +48,29 @@ export const counting = (tally: Tally) =>
       visits: count("visits", journal.visits)
     }
   })
+
+/** Writes as an older release does, which never deletes the rows of caught failures and of the reasons for an undo. */
+export const keepingAsides = () => {
+  const asides = new Set<number>()
+  return rewriting((change) => {
+    for (const { kind, n } of change.parts ?? []) if (kind === "aside") asides.add(n)
+    return { ...change, settled: change.settled?.filter(({ n }) => !asides.has(n)) }
+  })
+}
+
+/** Counts the reads of a run that include the lists in its store, which may be long. */
+export const countingWholeReads = (tally: Tally) =>
+  wrapped((journal) => ({
+    find: (workflow, id, isBare) => {
+      if (!isBare) tally.add(workflow)
+      return journal.find(workflow, id, isBare)
+    }
+  }))
+
+/** The rows of a run's current state by their kind, as "2 aside, 1 over". */
+export const rowsOf = (workflow: string, id: string) =>
+  Effect.gen(function* () {
+    const [journal, kinds] = [yield* Durable.Journal, new Tally()]
+    for (const { kind } of (yield* journal.find(workflow, id))!.parts) kinds.add(kind)
+    return kinds.take()
+  })
