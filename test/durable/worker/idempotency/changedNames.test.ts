@@ -73,6 +73,14 @@ for (const hasUndo of [false, true]) {
     })
   )
 
+  it.live(`a new \`name\` function blocks the run even if the content of the items has changed too (${items})`, () =>
+    playPayroll(function* ({ bank }) {
+      const staff = [ada, bob].map((one) => ({ ...one, email: "" }))
+      const { status } = yield* deploy(bank, hasUndo, first, { staff, name: ({ id }) => id.toUpperCase() })
+      expect([status, bank.statement]).toEqual(["blocked", ["+ada"]])
+    })
+  )
+
   it.live.each<[string, Release]>([
     ["is written differently", { ...first, name: (employee) => `${employee.id}` }],
     ["gets changed items", { ...first, staff: [bob, ada].map((one) => ({ ...one, email: "" })) }]

@@ -56,6 +56,22 @@ const call = (Child: typeof Room, Definition: typeof Trip) =>
     Workflow.call(Child, ({ payload }) => `a${payload}`, { Done: confirm })
   )
 
+const calls = (Child: typeof Room, Definition: typeof Trip) =>
+  Definition.forEach(
+    "Book",
+    ({ payload }) => [`a${payload}`],
+    Workflow.call(Child, ({ item }) => item)
+  ).join(Join.all, confirm)
+
+const slowly = { times: 1, delay: 20_000, maxDelay: 20_000 }
+
+/** Each call has another input, and only `attempt` tells the engine that this is intended. */
+const nextCard = (Child: typeof Room, Definition: typeof Trip, bank: Bank, readsAttempt: boolean) =>
+  Definition.task(
+    "Book",
+    Workflow.call(Child, (context) => `a${readsAttempt ? context.attempt : bank.calls.length + 1}`, { Done: confirm })
+  ).retry(slowly)
+
 const forms = {
   "a task": (bank, D) => D.task("Book", payOf(bank)),
   "a signal's handler": (bank, D) => D.wait("Book", { Go: payOf(bank) }),
@@ -68,7 +84,16 @@ const forms = {
   "a durable child": (_, D) => call(Room, D),
   "a tolerated child": (_, D) =>
     D.split("Book", { room: Workflow.call(Room, ({ payload }) => `a${payload}`) }).join(Join.allSettled, confirm),
-  "an in-memory child": (_, D) => call(RoomInMemory, D)
+  "an in-memory child": (_, D) => call(RoomInMemory, D),
+  "durable children": (_, D) => calls(Room, D),
+  "in-memory children": (_, D) => calls(RoomInMemory, D),
+  "an in-memory child with an undo": (_, D) => call(RoomInMemory, D).undo(() => Effect.void),
+  "a durable child with an undo": (_, D) => call(Room, D).undo(() => Effect.void),
+  "a retried durable child": (_, D) => call(Room, D).retry(slowly),
+  "a retried in-memory child": (_, D) => call(RoomInMemory, D).retry(slowly),
+  "a durable child for each attempt": (bank, D) => nextCard(Room, D, bank, true),
+  "an in-memory child for each attempt": (bank, D) => nextCard(RoomInMemory, D, bank, true),
+  "an in-memory child with a new input": (bank, D) => nextCard(RoomInMemory, D, bank, false)
 } satisfies Record<string, Form>
 
 interface Release {
@@ -76,11 +101,12 @@ interface Release {
   readonly Definition?: typeof Trip
   readonly migrations?: ReadonlyArray<unknown>
   readonly holdMillis?: number
+  /** How many quotes earlier processes have given. */
+  readonly quotes?: number
 }
 
 /** The first quote is 1, and each later one is 2. */
-const workersOf = (bank: Bank, { Definition = Trip, form, holdMillis = 0, migrations = [] }: Release) => {
-  let quotes = 0
+const workersOf = (bank: Bank, { Definition = Trip, form, holdMillis = 0, migrations = [], quotes = 0 }: Release) => {
   const roomOf = (Child: typeof Room) =>
     Child.implement({
       Pay: ({ payload, run, to }) => Effect.as(bank.pay(payload, run), to.Hold()),
@@ -118,7 +144,10 @@ it.live.each<[Release["form"], string, string]>([
   ["items with a compensation", "nowhere", "done +a1 +b1 -b1 -a1 +a2 +b2"],
   ["items with a compensation", "b1", "blocked +a1 +b1 -a1"],
   ["a durable child", "nowhere", "child blocked +a1"],
-  ["an in-memory child", "nowhere", "blocked +a1"]
+  ["an in-memory child", "nowhere", "blocked +a1"],
+  ["durable children", "nowhere", "child blocked +a1"],
+  ["in-memory children", "nowhere", "blocked +a1"],
+  ["an in-memory child with an undo", "nowhere", "done +a1 +a2"]
 ])("a retry with a new price, after %s has lost an answer at %s, ends as: %s", ([form, losing, outcome]) =>
   playTrip(function* ({ bank }) {
     bank.losing.add(losing)
@@ -179,4 +208,44 @@ it.live.each<Release["form"]>(["a task", "items", "a durable child", "an in-memo
       )
       expect((yield* Durable.get(Trip, "t")).reason).toContain("a migration has moved it to state 'Book'")
     })
+)
+
+it.live.each<[Release["form"], Release["form"], string]>([
+  ["an in-memory child", "a durable child", "blocked +a1"],
+  ["in-memory children", "durable children", "blocked +a1"],
+  ["an in-memory child with an undo", "a durable child with an undo", "done +a1 +a2"],
+  ["a task", "a durable child", "done +a1 +a2"]
+])("a retry with a new price, after a deploy has replaced %s with %s, ends as: %s", ([before, form, outcome]) =>
+  playTrip(function* ({ bank }) {
+    bank.down.add("trip")
+    yield* Effect.scoped(Effect.andThen(boot(workersOf(bank, { form: before })), after(start, bank)))
+    bank.down.clear()
+    yield* boot(workersOf(bank, { form, quotes: 1 }))
+    expect(yield* after(retry, bank)).toBe(outcome)
+    if (!outcome.startsWith("blocked")) return
+    expect(yield* after(Effect.all([Durable.cancel(Trip, "t"), Effect.sleep(2000), retry]), bank)).toBe(outcome)
+  })
+)
+
+// A new input normally means new work, such as another card. A migration only describes the same work differently.
+it.live.each<[Release["form"], number, string]>([
+  ["a retried durable child", 1, "done +a1"],
+  ["a retried durable child", 2, "child blocked +a1"],
+  ["a retried in-memory child", 1, "done +a1"],
+  ["a retried in-memory child", 2, "blocked +a1"],
+  ["a durable child for each attempt", 2, "done +a1 +a2"],
+  ["an in-memory child for each attempt", 2, "done +a1 +a2"],
+  ["an in-memory child with a new input", 1, "done +a1 +a2"]
+])("after %s has lost an answer, a migration to the price %i before the next attempt ends as: %s", (row) =>
+  playTrip(function* ({ bank }) {
+    const [form, price, outcome] = row
+    bank.losing.add("a1")
+    yield* Effect.scoped(Effect.andThen(boot(workersOf(bank, { form })), after(start, bank)))
+    bank.losing.clear()
+    const cases = { states: { Book: () => ({ _tag: "Book", payload: price }) } }
+    yield* boot(
+      workersOf(bank, { form, Definition: TripV2, migrations: [{ from: Trip.graph, to: TripV2.graph, cases }] })
+    )
+    expect(yield* after(Effect.sleep(20_000), bank)).toBe(outcome)
+  })
 )

@@ -93,3 +93,55 @@ it.live.each([
     expect(yield* warningsOfRetry(world, Book, "room", [...prices])).toEqual(Array(count).fill(warning))
   })
 )
+
+const carAndRoom = (bank: Bank) =>
+  Trip.split("Book", { car: ({ run }) => bank.pay("car", run), room: ({ run }) => bank.pay("room", run) }).journal({
+    car: Schema.String,
+    room: Schema.String
+  })
+
+it.live.each<[string, (bank: Bank) => Book]>([
+  [
+    "a task",
+    (bank) => Trip.task("Book", ({ run, to }) => Effect.as(bank.pay("car", run), to.Confirm())).compensate(...asAWhole)
+  ],
+  [
+    "a split whose branches have no compensations",
+    (bank) =>
+      carAndRoom(bank)
+        .join(Join.allSettled, confirm)
+        .compensate(...asAWhole)
+  ],
+  [
+    "a split whose branches undo their unfinished work",
+    (bank) =>
+      carAndRoom(bank)
+        .undo({ car: bank.refund, room: bank.refund })
+        .join(Join.allSettled, confirm)
+        .compensate(...asAWhole)
+  ],
+  [
+    "a split whose failed branch has no compensation",
+    (bank) =>
+      carAndRoom(bank)
+        .compensate({ room: bank.refund })
+        .join(Join.allSettled, confirm)
+        .compensate(...asAWhole)
+  ]
+])("%s repeats without a warning after it was undone as a whole", ([, formOf]) =>
+  playTrip(function* (world) {
+    expect(yield* warningsOfRetry(world, formOf(world.bank), "car")).toEqual([])
+  })
+)
+
+it.live("a failed task that needs two attempts warns only once of its changed payload", () =>
+  playTrip(function* (world) {
+    const { bank } = world
+    const Book = Trip.task("Book", ({ attempt, run, to }) =>
+      Effect.andThen(bank.pay("room", run), attempt === 1 ? Effect.fail("busy") : Effect.succeed(to.Confirm()))
+    ).retry({ times: 1 })
+    expect(yield* warningsOfRetry(world, Book, "room", [100, 120])).toEqual([
+      expect.stringContaining("but with a different payload")
+    ])
+  })
+)
