@@ -5,9 +5,12 @@ import type { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, TimeContext } from "sluice/types"
+import { runEntries } from "../../../../src/durable/journal/runEntries.ts"
+import { rowNameOf } from "../../../../src/durable/worker/once/onceRows.ts"
 import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
-import { counting, Tally } from "../writing/wrappedJournals.ts"
+import { type Change, counting, rewriting, Tally } from "../writing/wrappedJournals.ts"
 import { book, Ledger } from "./ledger.ts"
 
 class Tab extends Workflow.define("Tab")
@@ -144,5 +147,34 @@ it.live("the rows of finished runs are deleted together, at most once a second, 
       [2, 1],
       [3, 1]
     ])
+  })
+)
+
+it.live("the journal keeps the results of a timer's first 20 calls, and the table keeps the later ones", () =>
+  playTab(function* () {
+    const ledger = new Ledger()
+    let resultCount = 0
+    const record = (change: Change) => {
+      const { results = {} } = runEntries.onceResults.read(untyped(change.cells ?? {})) ?? {}
+      resultCount = Math.max(resultCount, Object.keys(results).length)
+      return change
+    }
+    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.never, to.Close())).after(3000, drinkAgain)
+    yield* Durable.start(Tab, undefined)
+    yield* boot(Layer.provide(Durable.layer(tabOf(Serve), abruptly), [ledger.layer, rewriting(record)]))
+    yield* Effect.sleep(23 * 3000 + 2000)
+    const rows = ledger.column("select run from sluice_once")
+    expect([ledger.booked.length, resultCount, rows.length]).toEqual([1 + 23, 20, 3])
+  })
+)
+
+it.live.each([
+  ["x".repeat(500), true],
+  ["😀".repeat(500), true],
+  ["x".repeat(501), false]
+] as const)("outside SQLite, a row's name is hashed only if it has over 500 characters (case %#)", ([name, isKept]) =>
+  Effect.gen(function* () {
+    const stored = yield* rowNameOf({ onDialectOrElse: ({ orElse }) => untyped<never>(orElse()) }, name)
+    expect([stored === name, [...stored].length <= 500]).toEqual([isKept, true])
   })
 )

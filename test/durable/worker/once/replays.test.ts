@@ -90,7 +90,13 @@ it.live.each<[string, number | undefined, Release, object]>([
     { status: "blocked", reason: expect.stringContaining("of version 1 or of a later one") }
   ],
   ["the old version is converted", 1, { Sale: V2, cases: totalInCents }, { status: "done", store: { total: 1200 } }],
-  ["the new version is not converted again", 2, { Sale: V2, cases: priceIn(100) }, { status: "done", payload: 12 }]
+  ["the new version is not converted again", 2, { Sale: V2, cases: priceIn(100) }, { status: "done", payload: 12 }],
+  [
+    "a version that no migration reaches blocks the run",
+    0,
+    { Sale: V2, cases: priceIn(100) },
+    { status: "blocked", reason: expect.stringContaining("Deploy a migration that converts this result") }
+  ]
 ])("a row with %s", ([, version, next, expected]) =>
   playSale(function* (world) {
     const ledger = new Ledger()
@@ -128,6 +134,68 @@ it.live.each<[string, Release, string]>([
     yield* serve(world, ledger, first, start)
     if (ledger.booked.length > 0) ledger.column("delete from sluice_once")
     expect([(yield* serve(world, ledger, {}, retryWithoutCopies)).status, ledger.booked]).toEqual([status, ["sale"]])
+  })
+)
+
+it.live.each<[string, Release, string | undefined, object]>([
+  ["the history shows where it led", { stops: "in the next state" }, undefined, { status: "done", payload: 1200 }],
+  ["the history has another payload", { stops: "in the next state" }, "13", { status: "blocked" }],
+  ["the run failed before its transition", { Price: failsAfterCommit }, undefined, { status: "blocked" }]
+])("a retry converts a row with no version only if it is sure of the version: %s", ([, first, payload, expected]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { ...first, rewrite: withoutResults }, start)
+    setVersion(ledger, undefined)
+    if (payload !== undefined) ledger.column(`update sluice_once set payload = '${payload}'`)
+    const migrated = { Sale: V2, cases: priceIn(100) }
+    expect(yield* serve(world, ledger, migrated, retry)).toMatchObject(expected)
+    expect(ledger.booked).toEqual(["sale"])
+  })
+)
+
+/** A timer's handler commits and stays, and then the state's own handler ends with `outcome`. */
+const onTimer = (outcome: Effect.Effect<void, string>) =>
+  V1.task("Price", ({ to }) => Effect.as(Effect.delay(outcome, 3000), to.Pay(0))).after(
+    1000,
+    Durable.once(({ stay }) => Effect.as(book("sale"), stay()))
+  )
+
+it.live.each([
+  ["reuses its recorded result", (change: Change) => change, "done"],
+  ["blocks the run if its result may have been deleted", withoutResults, "blocked"]
+] as const)("after an earlier release's retry, a timer's handler without a row %s", ([, rewrite, status]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { Price: onTimer(Effect.fail("down")), rewrite }, start)
+    ledger.column("delete from sluice_once")
+    const run = yield* serve(world, ledger, { Price: onTimer(Effect.void) }, retryWithoutCopies)
+    expect([run.status, ledger.booked]).toEqual([status, ["sale"]])
+  })
+)
+
+it.live("a committed step that is blocked by the version of its row is undone when the run is cancelled", () =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
+    setVersion(ledger, 0)
+    const Price = V2.task("Price", price).compensate({ Pay: () => book("refund") })
+    const cancel = Effect.delay(Durable.cancel(V1, "s"), 5000)
+    const run = yield* serve(world, ledger, { Sale: V2, cases: priceIn(100), Price }, cancel)
+    expect([run.status, ledger.booked]).toEqual(["cancelled", ["sale", "refund"]])
+  })
+)
+
+it.live("a step rolls back its SQL, and uses the result that another process has committed in the meantime", () =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const overtaken = Durable.once(({ run: { idempotencyKey: key }, to }: Workflow.Context<typeof V1, "Price">) => {
+      // The ledger has one connection, so the other process's row must be put back after the rollback.
+      const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', '7', null, '{"${onceVersionKey}":1}'`
+      ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
+      return Effect.as(book("sale"), to.Pay(12))
+    })
+    const run = yield* serve(world, ledger, { Price: V1.task("Price", overtaken) }, start)
+    expect([run.outcome?.payload, ledger.booked]).toEqual([7, []])
   })
 )
 

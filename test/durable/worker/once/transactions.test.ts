@@ -1,11 +1,11 @@
 /** The SQL of `Durable.once` and its changes to the store take effect together and once, or not at all. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Effect, Layer, Random, Schema } from "effect"
 import type { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
-import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
+import { abruptly, boot, connectTo, everySecond, playWith } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { bootUntil, mishaps } from "../decisions/mishaps.ts"
 import { book, Ledger } from "./ledger.ts"
@@ -194,5 +194,88 @@ it.live.each(["before", "after"] as const)(
       const Book = undoneBy(Durable.once((context) => Effect.andThen(breaking, change(context))))
       yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
       expect(yield* outcomeOf(ledger)).toEqual(["failed", changed, ["sale"]])
+    })
+)
+
+it.live("a compensation that returns an Effect without running it commits nothing, and stays in `toUndo`", () =>
+  playInvoice(function* () {
+    const ledger = new Ledger()
+    const Book = undoneBy(
+      Durable.once((context) => untyped<Effect.Effect<void>>(Effect.as(change(context), book("x"))))
+    )
+    yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
+    const { status } = yield* later
+    expect([status, ledger.booked, (yield* Durable.toUndo(Invoice, "i")).length]).toEqual(["failed", [], 1])
+  })
+)
+
+type Found = Effect.Success<ReturnType<Durable.Journal["find"]>>
+type Answer = (run: NonNullable<Found>) => Effect.Effect<Found, Durable.JournalUnavailable>
+
+/** The worker's journal gives `answer` when the transaction first asks whether its step is still current. */
+const workersAsking = (journal: Durable.Journal, ledger: Ledger, Book: Book, answer: Answer) => {
+  let hasAnswered = false
+  const find: Durable.Journal["find"] = (...args) =>
+    Effect.flatMap(journal.find(...args), (run) => {
+      if (hasAnswered || ledger.booked.length === 0) return Effect.succeed(run)
+      hasAnswered = true
+      return answer(run!)
+    })
+  return Layer.provide(workersOf(ledger, Book), Layer.succeed(Durable.Journal, { ...journal, find }))
+}
+
+it.live.each<[string, Answer, ReadonlyArray<string>]>([
+  ["is still current", Effect.succeed, ["sale"]],
+  ["has been left", (run) => Effect.succeed({ ...run, visit: { ...run.visit, seq: run.visit.seq + 1 } }), []],
+  ["has been parked by another process", (run) => Effect.succeed({ ...run, status: "waiting" }), []],
+  ["is being undone by another process", (run) => Effect.succeed({ ...run, status: "undoing" }), []]
+])("a transaction commits only in a current step: the journal says that the step %s", ([, answer, booked]) =>
+  playInvoice(function* ({ memory }) {
+    const ledger = new Ledger()
+    const Book = Invoice.task("Book", (context) =>
+      Effect.tap(Effect.exit(sell(context)), Effect.never).pipe(Effect.flatten)
+    )
+    yield* Effect.andThen(boot(workersAsking(connectTo(memory), ledger, Book, answer)), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["running", untouched, booked])
+  })
+)
+
+/** The pause before the next transaction is random, and passes in real time. */
+const withoutPause = Effect.provideService(Random.Random, { nextIntUnsafe: () => 0, nextDoubleUnsafe: () => 0 })
+
+it.live("a transaction that is repeated because the journal was down counts once, for the store and a timeout", () =>
+  playInvoice(function* ({ memory }) {
+    const ledger = new Ledger()
+    const slowly = Durable.once((context: Booking) => Effect.as(Effect.delay(change(context), 3000), context.to.Send()))
+    const Book = Invoice.task("Book", (context) => withoutPause(slowly(context))).timeout(5000)
+    const outage = () => Effect.fail(new Durable.JournalUnavailable({ reason: "down" }))
+    yield* Effect.andThen(boot(workersAsking(connectTo(memory), ledger, Book, outage)), start)
+    expect(yield* outcomeOf(ledger)).toEqual(["done", changed, ["sale"]])
+  })
+)
+
+const tip = ({ signal, stay, store }: Workflow.SignalContext<typeof Invoice, "Book", "Tip">) =>
+  Effect.as(
+    store.update("total", (total) => total + signal),
+    stay()
+  )
+
+it.live.each(["nothing", ...mishaps] as const)(
+  "a signal handler's update counts once if it comes between a lost commit and the replay, after %s",
+  (mishap) =>
+    playInvoice(function* (world) {
+      const [ledger, hang] = [new Ledger(), firstTime(Effect.sleep(6000))]
+      // The commit takes effect, but neither its answer nor the next query arrives.
+      const breaking = firstTime(Effect.sync(() => ledger.break("after", /^COMMIT|^select .* in \(\?\)$/, 2)))
+      const lost = Durable.once((context: Booking) =>
+        Effect.as(Effect.tap(change(context), breaking), context.to.Send())
+      )
+      const Book = Invoice.task("Book", (context) => Effect.tapError(lost(context), () => hang))
+        .retry(everySecond(1))
+        .on({ Tip: tip })
+      const restart = yield* bootUntil(mishap === "nothing" ? "a kill" : mishap, world, workersOf(ledger, Book))
+      yield* Effect.all([start, Invoice.signal("i", "Tip", 3), Effect.sleep(2000)])
+      if (mishap !== "nothing") yield* restart
+      expect(yield* outcomeOf(ledger)).toEqual(["done", { ...changed, total: 13 }, ["sale"]])
     })
 )

@@ -184,3 +184,34 @@ it.live("a moved run finds its debit although the first query fails", () =>
     expect(world.warnings).not.toContainEqual(expect.stringContaining("is waiting for its database"))
   })
 )
+
+it.live("a moved run finds the debit that a step committed under the key of an earlier visit", () =>
+  playTransfer(function* (world) {
+    const failing = V1.implement({
+      Open: V1.task("Open", ({ run, to }) => (run.id === "t" ? to.Debit() : to.Hold())).compensate({
+        Debit: () => Effect.void
+      }),
+      Debit: untyped<Debit>(V1.task("Debit", ({ run, to }) => Effect.as(Effect.fail(run.idempotencyKey), to.Kept()))),
+      Hold: ({ to }) => to.Kept(),
+      Sent: ({ to }) => to.Kept()
+    })
+    const running = Effect.flip(V1.run(undefined, { id: "t" }))
+    yield* Effect.all([
+      Effect.scoped(Effect.andThen(boot(Layer.provide(Durable.layer(failing), new Ledger().layer)), running)),
+      Durable.retry(V1, "t")
+    ])
+    const ledger = yield* crashAfterDebit(world, "a task")
+    yield* boot(workersOf(V2, "a task", ledger, moveTo("Hold")))
+    expect(yield* outcomeOf(ledger)).toBe("done, credit 5")
+  })
+)
+
+it.live("a migration that throws blocks a crashed run, and its debit is refunded once the migration is mended", () =>
+  playTransfer(function* (world) {
+    const ledger = yield* crashAfterDebit(world, "a task")
+    const stop = yield* boot(workersOf(V2, "a task", ledger, { states: { Debit: () => JSON.parse("?") } }))
+    expect(yield* outcomeOf(ledger)).toBe("blocked")
+    yield* Effect.andThen(stop, boot(workersOf(V2, "a task", ledger, moveTo("Hold"))))
+    expect(yield* outcomeOf(ledger)).toBe("done, credit 5")
+  })
+)
