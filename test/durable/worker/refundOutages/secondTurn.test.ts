@@ -3,11 +3,13 @@
  * if its policy would have retried any error.
  */
 import { expect, it } from "@effect/vitest"
-import { Effect, Schedule, Schema } from "effect"
+import { Effect, Layer, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, everySecond } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
 import { untilSecond } from "../stopping/family.ts"
+import { countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
 import {
   batch,
   buy,
@@ -94,5 +96,57 @@ it.live("a refund that an operator has ended is not repeated when the join decid
     const playing = outcomeOf(bank, batch, { undo: { retry: everySecond(100) } })
     const [outcome] = yield* Effect.all([playing, terminate], { concurrency: 2 })
     expect(outcome).toEqual(["blocked", "+a +parcel slow +slow"])
+  })
+)
+
+const paying = (bank: Bank) =>
+  Parcel.task("Charge", ({ payload, run, to }) =>
+    Effect.as(bank.pay(payload, run), payload ? to.Pack(payload) : to.Aborted())
+  )
+
+const withCharge = (bank: Bank, Charge: unknown) =>
+  Parcel.implement({
+    Charge: untyped<ReturnType<typeof paying>>(Charge),
+    Pack: Parcel.task("Pack", ({ payload, run, to }) =>
+      Effect.as(bank.pay(`pack ${payload}`, run), to.Ship(payload))
+    ).retry({ delay: 10_000, maxDelay: 10_000, times: 1000 }),
+    Ship: ({ payload, run, to }) => Effect.as(bank.pay(`parcel ${payload}`, run), to.Sent())
+  })
+
+const [repeated, left] = [
+  ["done", "+a +parcel slow +slow -a"],
+  ["blocked", "+a +parcel slow +slow"]
+]
+
+it.live.each<[string, (bank: Bank) => unknown, ReadonlyArray<string>]>([
+  ["has other policies too", (bank) => paying(bank).timeout(5000).undo(bank.refund, { retry: once }), repeated],
+  [
+    "retries without a delay",
+    (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund, retry: { times: 1 } }),
+    repeated
+  ],
+  ["has no retry policy", (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund }), left]
+])("a failed refund is repeated only if its policy would retry it: its state %s", ([, chargeOf, expected]) =>
+  playPurchase(function* ({ bank }) {
+    yield* boot(
+      Durable.group()
+        .add(withCharge(bank, chargeOf(bank)))
+        .add(batch)
+        .layer(abruptly)
+    )
+    yield* Effect.all([downUntil(bank, 60, "refund", "pack a"), downUntil(bank, 70, "pack slow"), buy("a", "slow")])
+    expect([yield* statusAt(120), ledgerOf(bank)]).toEqual(expected)
+  })
+)
+
+it.live("a parent finds the policy of a grandchild among other workflows, and reads no lists for that", () =>
+  playPurchase(function* ({ bank }) {
+    const [parcel, wholeReads] = [parcelOf(bank, { undo: { retry: once } }), new Tally()]
+    const workers = Durable.group().add(agent).add(parcel).add(throughAgents).layer(abruptly)
+    yield* Effect.all([downUntil(bank, 60, "refund", "pack a"), downUntil(bank, 70, "pack slow"), buy("a", "slow")])
+    yield* boot(Layer.provide(workers, countingWholeReads(wholeReads)))
+    expect([yield* statusAt(120), ledgerOf(bank)]).toEqual(repeated)
+    // The calls and their undos need these reads.
+    expect(wholeReads.take()).toBe("4 Agent, 4 Parcel")
   })
 )

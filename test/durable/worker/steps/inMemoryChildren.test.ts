@@ -4,9 +4,9 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
-import { abruptly, type Bank, playWith } from "../../../support/business.ts"
+import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
-import { bootUntil } from "../decisions/mishaps.ts"
+import { bootUntil, mishaps } from "../decisions/mishaps.ts"
 import { counting, Tally } from "../writing/wrappedJournals.ts"
 
 class Card extends Workflow.define("Card")
@@ -101,4 +101,56 @@ it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled whi
       expect(warnings).toEqual([expect.stringContaining("lives in memory and has steps to undo")])
       expect(bank.timesOf("refund")).toHaveLength(outcome.split("-").length - 1)
     })
+)
+
+it.live.each([
+  ["was completed before the restart", "Hold", "cancelled 1 refund, 0 to undo"],
+  ["has become final before the restart", "Commit", "cancelled 0 refund, 0 to undo"],
+  ["has never been completed", "nowhere", "failed 0 refund, 1 to undo"]
+] as const)(
+  "a child's Promise that hangs at a shutdown needs an operator only if its outcome is unknown: the step %s",
+  ([, next, outcome]) =>
+    playTour(function* (world) {
+      let [calls, refunds] = [0, 0]
+      const stay = Stay.implement({
+        Book: Stay.task("Book", ({ to }) =>
+          calls++ === 0 && next !== "nowhere" ? Promise.resolve(to[next].after(500)) : new Promise<never>(() => {})
+        ).compensate({ Hold: () => Effect.sync(() => refunds++), Commit: () => Effect.sync(() => refunds++) }),
+        Commit: ({ to }) => to.Hold(),
+        Hold: ({ to }) => Effect.as(Effect.never, to.Done())
+      })
+      const tour = Tour.implement({ Plan: Workflow.call(Stay, () => undefined, { Done: ({ to }) => to.Done() }) })
+      const workers = Layer.provide(Durable.layer(tour, abruptly), Workflow.layer(stay))
+      yield* Durable.start(Tour, undefined, { id: "t" })
+      yield* Effect.scoped(Effect.andThen(bootUntil("a kill", world, workers), Effect.sleep(2000)))
+      yield* Effect.scoped(Effect.andThen(boot(workers), Effect.sleep(5000)))
+      yield* Effect.all([Durable.cancel(Tour, "t"), boot(workers), Effect.sleep(60_000)])
+      const [{ status }, { length }] = [yield* Durable.get(Tour, "t"), yield* Durable.toUndo(Tour, "t")]
+      expect([calls, `${status} ${refunds} refund, ${length} to undo`]).toEqual([2, outcome])
+    })
+)
+
+it.live.each(mishaps)("a split with a durable child and an in-memory child goes on after %s", (mishap) =>
+  playTour(function* (world) {
+    const { bank } = world
+    bank.slow.set("card", 5000)
+    const stay = Stay.implement({
+      Book: untyped<Handler<typeof Stay, "Book", "Hold" | "Commit", never, never>>(forms["a task with an undo"](bank)),
+      Commit: ({ to }) => to.Hold(),
+      Hold: ({ to }) => Effect.as(Effect.sleep(5000), to.Done())
+    })
+    const card = Card.implement({ Pay: ({ payload, run, to }) => Effect.as(bank.pay(payload, run), to.Done()) })
+    const Plan = Tour.split("Plan", {
+      card: Workflow.call(Card, () => "card"),
+      stay: Workflow.call(Stay, () => undefined)
+    }).join(Join.all, ({ to }) => to.Done())
+    const children = Layer.merge(Workflow.layer(stay), Durable.layer(card, abruptly))
+    const restart = yield* bootUntil(
+      mishap,
+      world,
+      Layer.provide(Durable.layer(Tour.implement({ Plan }), abruptly), children)
+    )
+    yield* Effect.all([Durable.start(Tour, undefined, { id: "t" }), Effect.delay(restart, 3000), Effect.sleep(20_000)])
+    expect([(yield* Durable.get(Tour, "t")).status, bank.statement]).toEqual(["done", ["+a", "+card"]])
+  })
 )

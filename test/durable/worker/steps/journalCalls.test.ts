@@ -6,9 +6,10 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
+import { boot } from "../../../support/business.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
 import * as family from "../stopping/family.ts"
-import { counting, Tally } from "../writing/wrappedJournals.ts"
+import { counting, countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
 
 const { allSales, Cart, done, eachSale, giveUp, line, oneSale, untilSecond } = family
 
@@ -52,5 +53,21 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
       yield* Effect.all([untilSecond(3), isKilled ? kill : Effect.void, untilSecond(15), acts[act]])
       expect([(yield* family.resultOf(bank)).join(", "), calls.take()]).toEqual(expected)
       expect(warnings).toEqual([])
+    })
+)
+
+it.live.each<keyof typeof carts>(["has a timeout", "has branch timeouts"])(
+  "a late cart that %s looks at its children without reading the lists in their stores",
+  (form) =>
+    family.playFamily(function* ({ bank, warnings }) {
+      const wholeReads = new Tally()
+      const workers = Layer.provide(family.cartsOf(carts[form]), countingWholeReads(wholeReads))
+      yield* Effect.andThen(
+        Durable.start(Cart, [line("a", 22), line("b", 90)], { id: "c" }),
+        boot(family.salesOf(bank))
+      )
+      yield* Effect.all([Effect.flatMap(boot(workers), Effect.delay(1000)), untilSecond(25), boot(workers)])
+      yield* family.resultOf(bank)
+      expect([warnings, wholeReads.take()]).toEqual([[expect.stringContaining("late, and undoes its child")], ""])
     })
 )

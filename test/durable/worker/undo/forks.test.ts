@@ -44,9 +44,11 @@ const workersOf = (bank: Bank, isHotelRefundable: boolean) => {
     .layer()
 }
 
-type Act = Effect.Effect<unknown, unknown, Trip>
+type Act = Effect.Effect<unknown, unknown, Trip | Durable.Journal>
 
 const fork = (original: string, id: string, from: number): Act => Durable.fork(Trip, original, { from, id })
+const remove = (id: string): Act =>
+  Durable.Journal.use((journal) => Effect.flatMap(journal.find("Trip", id), (run) => journal.remove([run!.key])))
 const depart = (afterMillis: number): Act => Trip.signal("f", "Depart", { afterMillis })
 const [finish, cancel] = [(id: string): Act => Trip.signal(id, "Finish"), (id: string): Act => Durable.cancel(Trip, id)]
 
@@ -67,6 +69,7 @@ it.live.each<[string, ReadonlyArray<Act>]>([
   ["has left a final state, and waits for a delay", [depart(0), Trip.signal("f", "Return")]],
   ["has entered a final state after a delay", [depart(1000)]],
   ["was cancelled in a final state", [depart(1000), cancel("f")]],
+  ["was cancelled, and has been deleted since", [cancel("f"), remove("f")]],
   ["was cancelled, but its own fork has finished", [cancel("f"), fork("f", "g", 1), finish("g")]]
 ])("a rollback leaves the steps before a fork to an operator if the fork %s", ([, acts]) =>
   playTrip(function* ({ bank }) {

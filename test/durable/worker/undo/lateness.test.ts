@@ -101,3 +101,16 @@ it.live.each([
       expect(bank.statement).toEqual(statement)
     })
 )
+
+it.live.each([
+  ["warns that the child is stranded", false, 1],
+  ["says nothing if an operator has cancelled the run too", true, 0]
+] as const)("a run's timeout that cuts off a child after its final state %s", ([, isCancelled, count]) =>
+  playFamily(function* ({ bank, warnings }) {
+    const workers = family.bothOf(bank, Cart.implement({ Buy: family.oneSale }))
+    yield* Durable.start(Cart, [line("a", 0, "Commit")], { id: "c", timeout: 5000 })
+    yield* Effect.all([Effect.flatMap(boot(workers), Effect.delay(2000)), untilSecond(5.5)])
+    yield* Effect.all([isCancelled ? Durable.cancel(Cart, "c") : Effect.void, boot(workers), untilSecond(15)])
+    expect(warnings.filter((warning) => warning.includes("has passed a `final` state, but"))).toHaveLength(count)
+  })
+)

@@ -4,7 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
-import { counting, Tally } from "../writing/wrappedJournals.ts"
+import { counting, countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
 
 class Parcel extends Workflow.define("Parcel")
   .failure(Schema.Unknown)
@@ -47,8 +47,10 @@ const workersOf = (bank: Bank) => {
 
 type Act = Effect.Effect<unknown, unknown, Delivery | Parcel>
 
-const retry = (name: string): Act =>
-  Effect.flatMap(Durable.list(Parcel), (runs) => Durable.retry(Parcel, runs.find(({ id }) => id.endsWith(name))!.id))
+const parcelOf = (name: string) =>
+  Effect.map(Durable.list(Parcel), (runs) => runs.find(({ id }) => id.endsWith(name))!.id)
+const retry = (name: string): Act => Effect.flatMap(parcelOf(name), (id) => Durable.retry(Parcel, id))
+const cancelParcel = (name: string): Act => Effect.flatMap(parcelOf(name), (id) => Durable.cancel(Parcel, id))
 const fork = (from: number): Act => Durable.fork(Delivery, "d", { from, id: "f" })
 const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
 
@@ -65,6 +67,18 @@ it.live.each<[string, ReadonlyArray<Act>, string, string]>([
     [retry(".free"), cancel],
     "cancelled -b -fee",
     "8 commit, 4 find, 1 inbox, 5 toUndo, 1 visits"
+  ],
+  [
+    "a retried child that has not begun",
+    [Effect.andThen(retry(".a"), cancel)],
+    "cancelled -b -fee",
+    "1 cellsAt, 12 commit, 8 find, 3 inbox, 5 toUndo, 4 visits"
+  ],
+  [
+    "a retried child that was cancelled",
+    [Effect.andThen(retry(".a"), cancelParcel(".a")), cancel],
+    "cancelled -b -fee",
+    "8 commit, 4 find, 1 inbox, 4 toUndo, 1 visits"
   ],
   ["an unfinished fork", [fork(2), cancel], "cancelled -b -fee", "8 commit, 4 find, 1 inbox, 4 toUndo, 1 visits"],
   [
@@ -100,5 +114,18 @@ it.live.each<[string, ReadonlyArray<Act>, string, string]>([
     const left = (yield* Durable.toUndo(Delivery, "d")).map(({ state }) => state)
     const refunds = bank.statement.filter((entry) => entry.startsWith("-"))
     expect([[status, ...refunds, ...left].join(" "), calls.take()]).toEqual(expected)
+  })
+)
+
+it.live("a rollback reads the lists in the store of the child that it undoes, but not those of its forks", () =>
+  playDelivery(function* ({ bank }) {
+    const wholeReads = new Tally()
+    for (const act of [Durable.start(Delivery, undefined, { id: "d" }), fork(2), finishFork, cancel]) {
+      wholeReads.take()
+      yield* act
+      const workers = Layer.provide(workersOf(bank), countingWholeReads(wholeReads))
+      yield* Effect.scoped(Effect.andThen(boot(workers), Effect.sleep(5000)))
+    }
+    expect([(yield* Durable.get(Delivery, "d")).status, wholeReads.take()]).toEqual(["failed", "1 Parcel"])
   })
 )

@@ -160,3 +160,55 @@ it.live.each([
     expect(yield* cancelFair(bank, options)).toEqual(["cancelled", statuses, statement])
   })
 )
+
+it.live("a cancelled run that does not roll back lets a child finish the refund that it has begun", () =>
+  playFair(function* ({ bank }) {
+    bank.slow.set("refund", 20_000)
+    const cancelOne = Effect.flatMap(Effect.delay(Durable.list(Sale), 2000), (sales) =>
+      Durable.cancel(Sale, sales.find(({ id }) => id.endsWith(".b"))!.id)
+    )
+    const [outcome] = yield* Effect.all([cancelFair(bank, { rollback: () => false }), cancelOne], { concurrency: 2 })
+    expect(outcome).toEqual(["cancelled", all, "-b"])
+  })
+)
+
+class Stall extends Workflow.define("Stall")
+  .failure(Schema.Unknown)
+  .state("Rent", Schema.Void, ["Use"])
+  .state("Use", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Rent") {}
+
+const stallOf = (bank: Bank) => {
+  const Rent = Stall.task("Rent", ({ run, to }) => Effect.as(bank.pay("rent", run), to.Use())).undo(bank.refund)
+  return Stall.implement({ Rent, Use: ({ to }) => Effect.as(Effect.never, to.Done()) }, { rollback: () => false })
+}
+
+it.live("a child that its parent cancels is refunded, even if its own `rollback` option says no", () =>
+  playFair(function* ({ bank }) {
+    const fair = Fair.implement({ Sell: Workflow.call(Stall, () => undefined, { Done: ({ to }) => to.Done() }) })
+    yield* boot(Durable.group().add(stallOf(bank)).add(fair).layer(abruptly))
+    yield* Effect.all([
+      Durable.start(Fair, undefined, { id: "f" }),
+      untilSecond(5),
+      Durable.cancel(Fair, "f"),
+      untilSecond(10)
+    ])
+    expect([(yield* Durable.get(Fair, "f")).status, bank.statement]).toEqual(["cancelled", ["+rent", "-rent"]])
+  })
+)
+
+it.live("a terminated run lists its steps in `toUndo`, even if its `rollback` option says no", () =>
+  playWith(Durable.client(Stall))(function* ({ bank }) {
+    yield* Effect.all([
+      boot(Durable.layer(stallOf(bank))),
+      Durable.start(Stall, undefined, { id: "s" }),
+      untilSecond(5)
+    ])
+    yield* Effect.andThen(Durable.cancel(Stall, "s", { compensate: false }), untilSecond(10))
+    expect([(yield* Durable.toUndo(Stall, "s")).map(({ state }) => state), bank.statement]).toEqual([
+      ["Rent"],
+      ["+rent"]
+    ])
+  })
+)
