@@ -47,6 +47,16 @@ it.each<[string, Life]>([
     }
   ],
   [
+    // From seed 7947044512. Here the child ends, so the payment under the old key is refunded.
+    "renamed items of an in-memory child",
+    {
+      steps: [
+        { id: "S1", child: { steps: [{ id: "S1a", kind: "forEach", undo: true, unfinished: true }], inMemory: true } }
+      ],
+      events: [{ act: "deploy", change: "name", of: "S1a", hard: true, step: "S1a", on: "pay" }]
+    }
+  ],
+  [
     "renamed items of an in-memory child",
     {
       steps: [
