@@ -3,12 +3,14 @@
  * idempotency keys or results.
  */
 import { expect, it } from "@effect/vitest"
-import { Effect, Schedule, Schema } from "effect"
+import { Effect, Layer, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { boot, playWith } from "../../../support/business.ts"
 import { Bank } from "../../Bank.ts"
+import { counting, Tally } from "../writing/wrappedJournals.ts"
 
 class Payout extends Workflow.define("Payout")
   .failure(Schema.Unknown)
@@ -82,4 +84,23 @@ it.effect.each([
       bank.check(...(status === "done" ? ["fifty"] : ["fifty", "fifty"]))
     }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
   }
+)
+
+it.live.each([
+  ["stays the same", [2, 2, 2], "2 commit, 1 entry"],
+  ["grows", [2, 3, 4], "4 commit, 1 entry"]
+] as const)("a retried `forEach` writes the number of equal items only when it is new: the number %s", (row) =>
+  playWith(Durable.client(Payout))(function* () {
+    const [[, counts, expected], calls] = [row, new Tally()]
+    const Pay = Payout.forEach(
+      "Pay",
+      ({ attempt }) => Array<number>(counts[attempt - 1]!).fill(50),
+      ({ run }) => Effect.succeed(run.idempotencyKey)
+    )
+      .join(Join.all, ({ attempt, to }) => (attempt < 3 ? Effect.fail("busy") : Effect.succeed(to.Paid())))
+      .retry({ times: 2 })
+    const id = yield* Durable.start(Payout, undefined)
+    yield* boot(Layer.provide(Durable.layer(Payout.implement({ Pay })), counting(calls)))
+    expect([(yield* Durable.wait(Payout, id))._tag, calls.take()]).toEqual(["Paid", expected])
+  })
 )

@@ -76,14 +76,44 @@ const countedLedger = (tally: Tally) => {
 const twoDrinks = Effect.forEach([1000, 1000], (delay) => Effect.delay(Effect.ignore(Tab.signal("t", "Add")), delay))
 
 it.live.each<[keyof typeof forms, string, string, string, number]>([
-  ["task", "nothing", "6 BEGIN, 2 delete, 3 insert, 8 select", "3 commit, 3 find, 1 inbox", 1],
-  ["retried task", "nothing", "8 BEGIN, 2 delete, 3 insert, 9 select", "3 commit, 3 find, 1 inbox", 1],
-  ["task with signals", "nothing", "9 BEGIN, 3 delete, 5 insert, 12 select", "5 commit, 5 find, 3 inbox", 2],
-  ["wait", "nothing", "7 BEGIN, 4 delete, 5 insert, 10 select", "7 commit, 4 find, 4 inbox", 2],
-  ["timer", "nothing", "8 BEGIN, 3 delete, 4 insert, 10 select", "7 commit, 4 find, 1 inbox", 1],
-  ["task with signals", "a kill", "10 BEGIN, 3 delete, 5 insert, 13 select", "5 commit, 5 find, 3 inbox", 2],
-  ["task", "a retry", "10 BEGIN, 3 delete, 4 insert, 12 select", "9 commit, 4 find, 2 inbox, 1 toUndo", 2],
-  ["undone task", "a retry", "11 BEGIN, 3 delete, 6 insert, 14 select", "10 commit, 5 find, 2 inbox, 1 toUndo", 4]
+  ["task", "nothing", "6 BEGIN, 2 delete, 3 insert, 8 select", "3 commit, 3 entry, 3 find, 1 inbox, 1 row", 1],
+  ["retried task", "nothing", "8 BEGIN, 2 delete, 3 insert, 9 select", "3 commit, 3 entry, 3 find, 1 inbox, 1 row", 1],
+  [
+    "task with signals",
+    "nothing",
+    "9 BEGIN, 3 delete, 5 insert, 12 select",
+    "5 commit, 4 entry, 5 find, 3 inbox, 1 row",
+    2
+  ],
+  ["wait", "nothing", "7 BEGIN, 4 delete, 5 insert, 10 select", "7 commit, 4 entry, 4 find, 4 inbox, 1 row", 2],
+  [
+    "timer",
+    "nothing",
+    "8 BEGIN, 3 delete, 4 insert, 10 select",
+    "7 commit, 1 deletion, 5 entry, 4 find, 1 inbox, 1 row",
+    1
+  ],
+  [
+    "task with signals",
+    "a kill",
+    "10 BEGIN, 3 delete, 5 insert, 13 select",
+    "5 commit, 4 entry, 5 find, 3 inbox, 1 row",
+    2
+  ],
+  [
+    "task",
+    "a retry",
+    "10 BEGIN, 3 delete, 4 insert, 12 select",
+    "9 commit, 1 deletion, 6 entry, 4 find, 2 inbox, 3 row, 1 toUndo",
+    2
+  ],
+  [
+    "undone task",
+    "a retry",
+    "11 BEGIN, 3 delete, 6 insert, 14 select",
+    "10 commit, 2 deletion, 6 entry, 5 find, 2 inbox, 5 row, 1 toUndo",
+    4
+  ]
 ])("a durable run's %s that meets %s books each entry once, at a fixed cost", ([form, event, ...expected]) =>
   playTab(function* (world) {
     const [statements, calls] = [new Tally(), new Tally()]
@@ -176,5 +206,22 @@ it.live.each([
   Effect.gen(function* () {
     const stored = yield* rowNameOf({ onDialectOrElse: ({ orElse }) => untyped<never>(orElse()) }, name)
     expect([stored === name, [...stored].length <= 500]).toEqual([isKept, true])
+  })
+)
+
+it.live("a row that a restarted run moves out of the way is deleted once that run has ended", () =>
+  playTab(function* (world) {
+    const ledger = new Ledger()
+    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.sleep(66_000), to.Close())).after(3000, drinkAgain)
+    const kill = yield* bootUntil("a kill", world, Layer.provide(Durable.layer(tabOf(Serve), abruptly), ledger.layer))
+    // The 21st result is the first that only the table has.
+    yield* Effect.andThen(Durable.start(Tab, undefined, { id: "t" }), Effect.sleep(21 * 3000 + 2000))
+    yield* Effect.all([
+      kill,
+      Durable.wait(Tab, "t"),
+      Effect.delay(Durable.start(Tab, undefined), 2000),
+      Effect.sleep(2000)
+    ])
+    expect(ledger.column("select run from sluice_once where visit like 't/%'")).toEqual([])
   })
 )

@@ -61,16 +61,36 @@ const forms = {
  * slow bank makes the child's next process still be booking when the tour is cancelled.
  */
 it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled while it repeats", string, string]>([
-  ["a task with an undo", "goes on", "done +a", "4 commit"],
-  ["a task with an undo", "is cancelled while it repeats", "cancelled +a -a", "9 commit, 1 toUndo, 1 visits"],
-  ["a task with a compensation", "is cancelled while it repeats", "cancelled +a -a", "6 commit, 1 toUndo, 1 visits"],
-  ["a task before a final state", "goes on", "done +a", "3 commit"],
-  ["a task before a final state", "is cancelled", "cancelled +a", "4 commit, 1 toUndo"],
-  ["a task before a final state", "is cancelled while it repeats", "cancelled +a", "6 commit, 1 toUndo"],
-  ["items with an undo", "goes on", "done +a +b", "7 commit"],
-  ["items with an undo", "is cancelled while it repeats", "cancelled +a +b -a -b", "15 commit, 1 toUndo, 2 visits"],
-  ["durable children", "goes on", "done +a +b", "9 commit, 2 find"],
-  ["durable children", "is cancelled", "cancelled +a +b -a -b", "19 commit, 6 find, 5 toUndo"]
+  ["a task with an undo", "goes on", "done +a", "4 commit, 2 deletion, 1 entry, 2 row"],
+  [
+    "a task with an undo",
+    "is cancelled while it repeats",
+    "cancelled +a -a",
+    "9 commit, 2 deletion, 2 entry, 3 row, 1 toUndo, 1 visits"
+  ],
+  [
+    "a task with a compensation",
+    "is cancelled while it repeats",
+    "cancelled +a -a",
+    "6 commit, 1 deletion, 2 row, 1 toUndo, 1 visits"
+  ],
+  ["a task before a final state", "goes on", "done +a", "3 commit, 1 deletion, 1 entry, 1 row"],
+  ["a task before a final state", "is cancelled", "cancelled +a", "4 commit, 1 deletion, 1 entry, 1 row, 1 toUndo"],
+  [
+    "a task before a final state",
+    "is cancelled while it repeats",
+    "cancelled +a",
+    "6 commit, 1 deletion, 3 entry, 1 row, 1 toUndo"
+  ],
+  ["items with an undo", "goes on", "done +a +b", "7 commit, 4 deletion, 1 entry, 4 row"],
+  [
+    "items with an undo",
+    "is cancelled while it repeats",
+    "cancelled +a +b -a -b",
+    "15 commit, 4 deletion, 3 entry, 5 row, 1 toUndo, 2 visits"
+  ],
+  ["durable children", "goes on", "done +a +b", "9 commit, 4 deletion, 1 entry, 2 find, 6 row"],
+  ["durable children", "is cancelled", "cancelled +a +b -a -b", "19 commit, 6 deletion, 6 find, 9 row, 5 toUndo"]
 ])(
   "a restarted child with %s that %s makes each refund once, with a fixed number of calls",
   ([form, event, ...expected]) =>

@@ -3,10 +3,10 @@
  * forks and retried children must cost nothing in a run that has none.
  */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer } from "effect"
-import { Join } from "sluice"
+import { Effect, Layer, Schema } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot } from "../../../support/business.ts"
+import { abruptly, boot } from "../../../support/business.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
 import * as family from "../stopping/family.ts"
 import { counting, countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
@@ -31,16 +31,70 @@ const acts = {
 }
 
 it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
-  ["waits for all", "nothing", false, "Done, a, b, c, parcel a, parcel b, parcel c", "16 commit, 3 find, 4 inbox"],
-  ["waits for all", "a cancellation", false, "cancelled, parcel a", "30 commit, 12 find, 4 inbox, 5 toUndo, 3 visits"],
-  ["waits for all", "a termination", false, "cancelled, a, b, c, parcel a", "15 commit, 3 find, 4 inbox, 3 toUndo"],
-  ["calls one child", "nothing", false, "Done, a, parcel a", "6 commit, 2 find, 3 inbox"],
-  ["takes the first", "nothing", false, "Done, a, parcel a", "25 commit, 9 find, 4 inbox, 2 toUndo"],
-  ["has a timeout", "nothing", false, "GaveUp, parcel a", "31 commit, 13 find, 4 inbox, 4 toUndo"],
-  ["has a timeout", "nothing", true, "GaveUp, parcel a", "31 commit, 16 find, 4 inbox, 4 toUndo"],
-  ["has a timer", "nothing", false, "GaveUp, parcel a", "32 commit, 13 find, 4 inbox, 4 toUndo"],
-  ["has branch timeouts", "nothing", false, "Done, a, parcel a", "26 commit, 11 find, 4 inbox, 2 toUndo"],
-  ["handles a signal", "a signal", false, "GaveUp, parcel a", "29 commit, 11 find, 4 inbox, 4 toUndo"]
+  [
+    "waits for all",
+    "nothing",
+    false,
+    "Done, a, b, c, parcel a, parcel b, parcel c",
+    "16 commit, 5 deletion, 3 entry, 3 find, 4 inbox, 12 row"
+  ],
+  [
+    "waits for all",
+    "a cancellation",
+    false,
+    "cancelled, parcel a",
+    "30 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 16 row, 5 toUndo, 3 visits"
+  ],
+  [
+    "waits for all",
+    "a termination",
+    false,
+    "cancelled, a, b, c, parcel a",
+    "15 commit, 4 deletion, 2 entry, 3 find, 4 inbox, 12 row, 3 toUndo"
+  ],
+  ["calls one child", "nothing", false, "Done, a, parcel a", "6 commit, 1 deletion, 2 find, 3 inbox, 3 row"],
+  [
+    "takes the first",
+    "nothing",
+    false,
+    "Done, a, parcel a",
+    "25 commit, 10 deletion, 2 entry, 9 find, 4 inbox, 17 row, 2 toUndo"
+  ],
+  [
+    "has a timeout",
+    "nothing",
+    false,
+    "GaveUp, parcel a",
+    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo"
+  ],
+  [
+    "has a timeout",
+    "nothing",
+    true,
+    "GaveUp, parcel a",
+    "31 commit, 12 deletion, 5 entry, 16 find, 4 inbox, 17 row, 4 toUndo"
+  ],
+  [
+    "has a timer",
+    "nothing",
+    false,
+    "GaveUp, parcel a",
+    "32 commit, 11 deletion, 5 entry, 13 find, 4 inbox, 16 row, 4 toUndo"
+  ],
+  [
+    "has branch timeouts",
+    "nothing",
+    false,
+    "Done, a, parcel a",
+    "26 commit, 12 deletion, 3 entry, 11 find, 4 inbox, 18 row, 2 toUndo"
+  ],
+  [
+    "handles a signal",
+    "a signal",
+    false,
+    "GaveUp, parcel a",
+    "29 commit, 10 deletion, 4 entry, 11 find, 4 inbox, 16 row, 4 toUndo"
+  ]
 ])(
   "a cart that %s and meets %s makes a fixed number of calls (killed before: %s)",
   ([form, act, isKilled, ...expected]) =>
@@ -70,4 +124,35 @@ it.live.each<keyof typeof carts>(["has a timeout", "has branch timeouts"])(
       yield* family.resultOf(bank)
       expect([warnings, wholeReads.take()]).toEqual([[expect.stringContaining("late, and undoes its child")], ""])
     })
+)
+
+class Checkout extends Workflow.durable("Checkout", { timeout: "1 day" })
+  .state("Buy", Schema.Void, ["Close"])
+  .state("Close", Schema.Void, ["Pack"], { final: true })
+  .state("Pack", Schema.Void, ["Mail"])
+  .state("Mail", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Buy") {}
+
+it.live.each<[string, number | undefined, string]>([
+  ["is never killed", undefined, "9 commit, 4 deletion, 3 entry, 2 find, 1 inbox, 3 row, 2 toUndo"],
+  ["is killed later", 3, "9 commit, 4 deletion, 3 entry, 2 find, 1 inbox, 3 row, 2 toUndo"]
+])("a parent that %s writes the mark of a final child only while it needs that mark", ([, killAt, expected]) =>
+  family.playFamily(function* (world) {
+    const calls = new Tally()
+    const checkout = Checkout.implement({
+      Buy: Workflow.call(family.Sale, () => line("a", 0, "ShipToFinalExit"), {
+        Shipped: ({ to }) => to.Close(),
+        Closed: ({ to }) => to.Close()
+      }),
+      Close: ({ to }) => to.Pack(),
+      Pack: ({ to }) => Effect.as(Effect.sleep(5000), to.Mail.after(60_000)),
+      Mail: ({ to }) => to.Done()
+    })
+    const workers = Layer.provide(Durable.layer(checkout, abruptly), family.salesOf(world.bank))
+    yield* Effect.provide(Durable.start(Checkout, undefined), Durable.client(Checkout))
+    const kill = yield* bootUntil("a kill", world, Layer.provide(workers, counting(calls)))
+    yield* Effect.all([killAt === undefined ? Effect.void : Effect.andThen(untilSecond(killAt), kill), untilSecond(90)])
+    expect([world.bank.statement, calls.take()]).toEqual([["+a", "+parcel a"], expected])
+  })
 )

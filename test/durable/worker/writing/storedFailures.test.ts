@@ -77,6 +77,15 @@ const forms = {
     tickets.policy((ticket) => ticket.retry(everySecond(1)).catch(voucher(bank))).join(Join.all, done),
   "a child's catch before a retry": (bank) =>
     tickets.policy((ticket) => ticket.catch(voucher(bank)).retry(everySecond(1))).join(Join.all, done),
+  "a split's child's catch before a retry": (bank) =>
+    Party.split("Book", { a: Workflow.call(Ticket, () => "a"), b: Workflow.call(Ticket, () => "b") })
+      .policy({
+        b: (ticket) =>
+          ticket
+            .catch((context) => voucher(bank)({ run: context.run, store: context.store, item: "b" }))
+            .retry(everySecond(1))
+      })
+      .join(Join.allSettled, done),
   "an item's catch": (bank) =>
     seats(bank)
       .policy((seat) => seat.catch(voucher(bank)))
@@ -133,19 +142,43 @@ const hosts = {
 const [once, twice] = ["done 2 +b -b +voucher b", "done 2 +b -b +b -b +voucher b"]
 
 it.live.each<[Form, keyof typeof hosts, string, string, string]>([
-  ["a child's catch", "a kill", once, "2 aside, 2 called, 1 over", "22 commit, 6 find, 4 toUndo"],
-  ["a child's catch", "a shutdown", once, "2 aside, 2 called, 1 over", "23 commit, 6 find, 4 toUndo"],
-  ["a child's catch", "the end of `work`", once, "2 aside, 2 called, 1 over", "23 commit, 6 find, 4 toUndo"],
-  ["a child's stored catch", "a kill", once, "2 aside, 2 called, 1 item, 1 over", "24 commit, 6 find, 4 toUndo"],
+  [
+    "a child's catch",
+    "a kill",
+    once,
+    "2 aside, 2 called, 1 over",
+    "22 commit, 10 deletion, 3 entry, 6 find, 15 row, 4 toUndo"
+  ],
+  [
+    "a child's catch",
+    "a shutdown",
+    once,
+    "2 aside, 2 called, 1 over",
+    "23 commit, 11 deletion, 4 entry, 6 find, 16 row, 4 toUndo"
+  ],
+  [
+    "a child's catch",
+    "the end of `work`",
+    once,
+    "2 aside, 2 called, 1 over",
+    "23 commit, 10 deletion, 4 entry, 6 find, 15 row, 4 toUndo"
+  ],
+  [
+    "a child's stored catch",
+    "a kill",
+    once,
+    "2 aside, 2 called, 1 item, 1 over",
+    "24 commit, 12 deletion, 4 entry, 6 find, 19 row, 4 toUndo"
+  ],
   [
     "a catch after a child's retry",
     "a kill",
     twice,
     "2 aside, 4 called, 1 over",
-    "2 cellsAt, 40 commit, 16 find, 8 toUndo, 2 visits"
+    "2 cellsAt, 40 commit, 18 deletion, 3 entry, 16 find, 27 row, 8 toUndo, 2 visits"
   ],
-  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 over", "11 commit"],
-  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 over", "12 commit"]
+  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 over", "11 commit, 5 deletion, 5 entry, 8 row"],
+  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 over", "12 commit, 5 deletion, 6 entry, 8 row"]
 ])("%s that meets %s repeats no payment, and needs a fixed number of rows and calls", ([form, mishap, ...expected]) =>
   playParty(function* (world) {
     const calls = new Tally()
@@ -163,19 +196,19 @@ it.live.each<[Form, string, string, string]>([
     "a child's catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 over, 1 run",
-    "17 commit, 5 find, 1 inbox, 2 toUndo"
+    "17 commit, 6 deletion, 4 entry, 5 find, 1 inbox, 12 row, 2 toUndo"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 item, 1 over, 1 run",
-    "19 commit, 5 find, 1 inbox, 2 toUndo"
+    "19 commit, 7 deletion, 4 entry, 5 find, 1 inbox, 15 row, 2 toUndo"
   ],
   [
     "a catch after a child's retry",
     "done 1 +b -b +b -b +voucher b",
     "1 aside, 3 called, 1 over, 1 run",
-    "1 cellsAt, 26 commit, 10 find, 1 inbox, 4 toUndo, 1 visits"
+    "1 cellsAt, 26 commit, 11 deletion, 4 entry, 10 find, 1 inbox, 19 row, 4 toUndo, 1 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
   playParty(function* (world) {
@@ -219,24 +252,26 @@ it.live.each<[Form, Form]>([
 )
 
 for (const release of ["this release", "an older release"])
-  it.live.each<Form>(["a child's catch before a retry", "an item's catch before a retry"])(
-    `a failure that ${release} has retried is not replayed after a kill in the second attempt (%s)`,
-    (form) =>
-      playParty(function* (world) {
-        const { bank } = world
-        yield* start(world)
-        bank.slow.clear()
-        bank.down.add("voucher a").add("voucher b")
-        const parties = partiesOf(bank, form)
-        const workers = release === "this release" ? parties : Layer.provide(parties, keepingAsides())
-        const kill = yield* bootUntil("a kill", world, workers)
-        yield* Effect.repeat(Effect.sleep(100), { until: () => bank.statement.includes("-b") })
-        yield* Effect.sleep(100)
-        bank.down.clear()
-        bank.slow.set("ticket a", 10_000).set("ticket b", 10_000)
-        yield* untilSecond(8)
-        if (release === "this release") expect(yield* rowsOf("Party", "p")).not.toContain("aside")
-        yield* kill
-        expect(yield* outcomeOf(bank)).toBe("done 0 +b -b +b +ticket b")
-      })
+  it.live.each<Form>([
+    "a child's catch before a retry",
+    "a split's child's catch before a retry",
+    "an item's catch before a retry"
+  ])(`a failure that ${release} has retried is not replayed after a kill in the second attempt (%s)`, (form) =>
+    playParty(function* (world) {
+      const { bank } = world
+      yield* start(world)
+      bank.slow.clear()
+      bank.down.add("voucher a").add("voucher b")
+      const parties = partiesOf(bank, form)
+      const workers = release === "this release" ? parties : Layer.provide(parties, keepingAsides())
+      const kill = yield* bootUntil("a kill", world, workers)
+      yield* Effect.repeat(Effect.sleep(100), { until: () => bank.statement.includes("-b") })
+      yield* Effect.sleep(100)
+      bank.down.clear()
+      bank.slow.set("ticket a", 10_000).set("ticket b", 10_000)
+      yield* untilSecond(8)
+      if (release === "this release") expect(yield* rowsOf("Party", "p")).not.toContain("aside")
+      yield* kill
+      expect(yield* outcomeOf(bank)).toBe("done 0 +b -b +b +ticket b")
+    })
   )

@@ -1,6 +1,7 @@
 /** Journals that count a worker's calls, or that change its writes. */
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
+import { metadataEntryName } from "../../../../src/durable/journal/storedNames.ts"
 
 export type Change = Parameters<Durable.Journal["commit"]>[0]
 
@@ -31,7 +32,17 @@ export class Tally {
   }
 }
 
-/** Counts the calls that concern a single run, and leaves out the polls of the worker. */
+/** Leaves out the metadata, whose writes depend on whether any test in the process has used `Durable.once`. */
+const countContents = (tally: Tally, { cells = {}, parts = [], settled = [] }: Change): void => {
+  for (const _ of parts) tally.add("row")
+  for (const _ of settled) tally.add("deletion")
+  for (const name of Object.keys(cells)) if (name !== metadataEntryName) tally.add("entry")
+}
+
+/**
+ * Counts the calls that concern a single run, and leaves out the polls of the worker. Also counts the rows and entries
+ * that the commits write, and the rows that they delete.
+ */
 export const counting = (tally: Tally) =>
   wrapped((journal) => {
     const count =
@@ -40,7 +51,9 @@ export const counting = (tally: Tally) =>
         Effect.tap(method(...args), () => Effect.sync(() => tally.add(name)))
     return {
       cellsAt: count("cellsAt", journal.cellsAt),
-      commit: count("commit", journal.commit),
+      commit: count("commit", (change: Change) =>
+        Effect.tap(journal.commit(change), () => Effect.sync(() => countContents(tally, change)))
+      ),
       find: count("find", journal.find),
       firstVisit: count("firstVisit", journal.firstVisit),
       inbox: count("inbox", journal.inbox),
