@@ -3,7 +3,8 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, boot, Down, play } from "../../../support/business.ts"
+import { abruptly, type Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { done, type Form, giveUp, items, outcomeOf, playShop, Shop, shopsOf, startShop, task } from "../limits/shop.ts"
 import * as family from "../stopping/family.ts"
@@ -158,8 +159,106 @@ it.live.each<[keyof typeof blockingJoins, string, string]>([
     expect(yield* outcomeOf(bank)).toMatch(/^blocked/)
     expect((yield* rowsOf("Shop", "s")).includes("aside")).toBe(release !== "this release")
     for (const accounts of [bank.losing, bank.down]) accounts.clear()
-    yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops)])
+    yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops), Effect.sleep(500)])
+    expect(yield* rowsOf("Shop", "s")).not.toContain("aside")
     expect(yield* outcomeOf(bank)).toBe(outcome)
+  })
+)
+
+const noRetry = { grace: 0, retry: { times: 0 } }
+
+/** The answer for "a" is lost after a second. "b" succeeds after two, and the others are slow. */
+const undoingJoins = {
+  "a race": (bank) => items(bank, "bcd").undo(bank.refund, noRetry).join(Join.any, done),
+  "a race with an item's catch": (bank) =>
+    items(bank, "abc")
+      .policy((item) => item.catch(() => Effect.fail(new Down())))
+      .undo(bank.refund, noRetry)
+      .join(Join.any, done),
+  "a race that undoes its winner for a catch": (bank) => {
+    let calls = 0
+    bank.down.delete("refund")
+    return items(bank, "bc")
+      .undo(bank.refund, noRetry)
+      .join(Join.any, (context) => {
+        if (calls++ > 0) return Effect.succeed(done(context))
+        bank.down.add("refund")
+        return Effect.fail(new Down())
+      })
+      .catch(giveUp)
+  },
+  "a join that tolerates failures": (bank) => items(bank, "ab").undo(bank.refund, noRetry).join(Join.allSettled, done),
+  "a join with `within`": (bank) =>
+    items(bank, "bc")
+      .undo(bank.refund, noRetry)
+      .join(Join.allSettled({ within: 3000 }), done)
+} satisfies Record<string, Form>
+
+const disturb = (bank: Bank) => {
+  bank.losing.add("a")
+  bank.slow.set("b", 2000).set("c", 9000).set("d", 9000)
+}
+
+/** The accounts of all payment requests, as "abb". */
+const requestsOf = ({ calls }: Bank) => calls.flatMap(({ to }) => (to === "refund" ? [] : to)).join("")
+
+it.live.each<[keyof typeof undoingJoins, string, string, string, boolean]>([
+  ["a race", "this release", "bcd", "Done +b", true],
+  ["a race with an item's catch", "this release", "abcabc", "Done +a +a -a", false],
+  ["a race with an item's catch", "an older release", "abcabc", "Done +a +a -a", true],
+  ["a race that undoes its winner for a catch", "this release", "bcbc", "Done +b +b -b", false],
+  ["a join that tolerates failures", "this release", "aba", "Done +a +a +b -a", false],
+  ["a join with `within`", "this release", "bcc", "Done +b", false],
+  ["a join with `within`", "an older release", "bcc", "Done +b", true]
+])("a retry spares only the losers of a race: a failed refund has blocked %s under %s", (row) =>
+  playShop(function* ({ bank }) {
+    const [form, release, requests, outcome, keepsReasons] = row
+    disturb(bank)
+    bank.down.add("refund")
+    const shops = shopsOf(undoingJoins[form](bank))
+    yield* startShop()
+    const stop = yield* boot(release === "this release" ? shops : Layer.provide(shops, keepingAsides()))
+    yield* Effect.sleep(60_000)
+    expect((yield* rowsOf("Shop", "s")).includes("aside")).toBe(keepsReasons)
+    for (const accounts of [bank.losing, bank.down]) accounts.clear()
+    yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops)])
+    expect([yield* outcomeOf(bank), requestsOf(bank)]).toEqual([outcome, requests])
+  })
+)
+
+it.live.each<[keyof typeof undoingJoins, string, string, string]>([
+  ["a race", "2 aside, 1 item, 1 over, 2 unfinished", "Done +b", "bcd"],
+  ["a race with an item's catch", "1 aside, 1 over, 3 unfinished", "Done +a +b -a", "abcbc"],
+  ["a join with `within`", "1 aside, 1 item, 1 over, 1 unfinished", "Done +b", "bc"]
+])("%s that is killed during its refunds starts no undone item again", ([form, ...expected]) =>
+  playShop(function* (world) {
+    const { bank } = world
+    disturb(bank)
+    bank.slow.set("refund", 500)
+    const kill = yield* bootUntil("a kill", world, shopsOf(undoingJoins[form](bank)))
+    yield* Effect.andThen(startShop(), untilRequest(world, "refund"))
+    const rows = yield* rowsOf("Shop", "s")
+    yield* Effect.andThen(kill, Effect.forkScoped(Effect.andThen(untilRequest(world, "refund", 3), kill)))
+    expect([rows, yield* outcomeOf(bank), requestsOf(bank)]).toEqual(expected)
+  })
+)
+
+it.live("a catch gets the failure that was undone after a kill, and not an earlier one that had nothing to undo", () =>
+  playShop(function* (world) {
+    const { bank } = world
+    let attempts = 0
+    bank.losing.add("a")
+    bank.slow.set("refund", 5000)
+    const Pay = task(bank)
+      .undo(bank.refund)
+      .guard((work) =>
+        Effect.suspend(() => (attempts++ === 0 ? Effect.fail("busy") : Effect.mapError(work, () => "lost")))
+      )
+      .catch(({ error, to }) => (error === "lost" ? Effect.succeed(to.GaveUp()) : Effect.fail(new Down())))
+      .retry(everySecond(1))
+    const kill = yield* bootUntil("a kill", world, shopsOf(Pay))
+    yield* Effect.all([startShop(), untilRequest(world, "a"), Effect.sleep(2000), kill])
+    expect(yield* outcomeOf(bank)).toBe("GaveUp +a -a")
   })
 )
 
@@ -231,4 +330,80 @@ it.live.each(["a", "b"])(
       yield* Effect.all([untilRequest(world, "refund"), Effect.sleep(15_000), kill])
       expect([(yield* Fiber.join(running)).payload, written]).toEqual([2, ["1", "2"]])
     })
+)
+
+const counted = (
+  bank: Bank,
+  account: string,
+  { run, store }: Pick<Workflow.Context<typeof Tally, "Pay">, "run" | "store">
+) =>
+  Effect.andThen(
+    store.update("count", (count) => count + 1),
+    bank.pay(account, run)
+  )
+
+const report = ({ store, to }: Pick<Workflow.Context<typeof Tally, "Pay">, "store" | "to">) =>
+  Effect.map(store.get("count"), (count) => to.Done(count))
+
+const countedItems = (bank: Bank) =>
+  Tally.forEach(
+    "Pay",
+    () => ["a", "b"],
+    (context) => counted(bank, context.item, context)
+  )
+    .journal(Schema.String)
+    .undo(bank.refund)
+
+it.live.each<[string, Form, number]>([
+  [
+    "a task's catch",
+    (bank) =>
+      Tally.task("Pay", (context) => Effect.andThen(counted(bank, "a", context), report(context)))
+        .undo(bank.refund)
+        .catch(report),
+    1
+  ],
+  ["a join's catch", (bank) => countedItems(bank).join(Join.all, report).catch(report), 2],
+  ["a join that tolerates it", (bank) => countedItems(bank).join(Join.allSettled, report), 2]
+])("the store changes of failed work reach %s, although the process is killed during the refund", ([, form, count]) =>
+  play(function* (world) {
+    const { bank } = world
+    bank.losing.add("a")
+    bank.slow.set("a", 500).set("refund", 5000)
+    const tally = Tally.implement({ Pay: untyped<typeof report>(form(bank)) })
+    const kill = yield* bootUntil("a kill", world, Durable.layer(tally, abruptly))
+    const running = yield* Effect.forkChild(Effect.provide(Tally.run(undefined), Durable.client(Tally)))
+    yield* Effect.andThen(untilRequest(world, "refund"), kill)
+    expect([(yield* Fiber.join(running)).payload, bank.timesOf("a").length]).toEqual([count, 1])
+  })
+)
+
+it.live("after a deploy, the undo of a failed item spares an unfinished item that still waits for its turn", () =>
+  playShop(function* ({ bank }) {
+    bank.losing.add("a")
+    const shopsWith = (concurrency: number) =>
+      shopsOf(
+        items(bank, "ab", concurrency)
+          .policy((item) => item.catch(() => "none"))
+          .undo(bank.refund)
+          .join(Join.all, done)
+      )
+    yield* Effect.all([startShop(), Effect.flatMap(boot(shopsWith(2)), Effect.delay(500)), boot(shopsWith(1))])
+    expect([yield* outcomeOf(bank), bank.timesOf("refund").length]).toEqual(["Done +a +b -a", 1])
+  })
+)
+
+it.live("an item's failure still counts after a kill if a sibling has stored its result during the refund", () =>
+  playShop(function* (world) {
+    const { bank } = world
+    bank.losing.add("a")
+    bank.slow.set("b", 2000).set("refund", 5000)
+    const Pay = items(bank, "ab")
+      .policy((item) => item.catch(() => "none"))
+      .undo(bank.refund)
+      .join(Join.all, done)
+    const kill = yield* bootUntil("a kill", world, shopsOf(Pay))
+    yield* Effect.all([startShop(), untilRequest(world, "refund"), Effect.sleep(2000), kill])
+    expect([yield* outcomeOf(bank), requestsOf(bank)]).toEqual(["Done +a +b -a", "ab"])
+  })
 )

@@ -104,6 +104,12 @@ const paying = (bank: Bank) =>
     Effect.as(bank.pay(payload, run), payload ? to.Pack(payload) : to.Aborted())
   )
 
+const payingInBranch = (bank: Bank, retry: { readonly times: number }) =>
+  Parcel.split("Charge", { card: ({ payload, run }) => bank.pay(payload, run), note: () => Effect.void })
+    .journal({ card: Schema.String })
+    .undo({ card: bank.refund }, { retry })
+    .join(Join.all, ({ payload, to }) => (payload ? to.Pack(payload) : to.Aborted()))
+
 const withCharge = (bank: Bank, Charge: unknown) =>
   Parcel.implement({
     Charge: untyped<ReturnType<typeof paying>>(Charge),
@@ -125,7 +131,9 @@ it.live.each<[string, (bank: Bank) => unknown, ReadonlyArray<string>]>([
     (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund, retry: { times: 1 } }),
     repeated
   ],
-  ["has no retry policy", (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund }), left]
+  ["has no retry policy", (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund }), left],
+  ["has a branch that retries its undo", (bank) => payingInBranch(bank, once), repeated],
+  ["has a branch that never retries its undo", (bank) => payingInBranch(bank, { times: 0 }), left]
 ])("a failed refund is repeated only if its policy would retry it: its state %s", ([, chargeOf, expected]) =>
   playPurchase(function* ({ bank }) {
     yield* boot(
@@ -148,5 +156,16 @@ it.live("a parent finds the policy of a grandchild among other workflows, and re
     expect([yield* statusAt(120), ledgerOf(bank)]).toEqual(repeated)
     // The calls and their undos need these reads.
     expect(wholeReads.take()).toBe("4 Agent, 4 Parcel")
+  })
+)
+
+it.live("a failed refund is left to an operator if the parent's process lacks the child's code", () =>
+  playPurchase(function* ({ bank }) {
+    yield* Effect.all([downUntil(bank, 60, "refund", "pack a"), downUntil(bank, 70, "pack slow"), buy("a", "slow")])
+    const purchases = Durable.layer(batch, abruptly)
+    const stopParcels = yield* boot(Durable.layer(parcelOf(bank, { undo: { retry: once } }), abruptly))
+    yield* Effect.all([untilSecond(65), yield* boot(purchases), untilSecond(90), stopParcels, boot(purchases)])
+    expect([yield* statusAt(120), ledgerOf(bank)]).toEqual(left)
+    expect((yield* Durable.get(Purchase, "p")).reason).toContain("CompensationFailed")
   })
 )

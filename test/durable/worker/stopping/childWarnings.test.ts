@@ -131,3 +131,22 @@ it.live.each([
     expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/^Run 'c' .* allow for `shutdownTimeout`/)))
   })
 )
+
+it.live.each([
+  ["warns of the run's own timeout", 20_000, 1],
+  ["does not warn of a branch's timeout that had expired before", 200_000, 0]
+] as const)("a group's shutdown %s", ([, timeout, count]) =>
+  playFamily(function* ({ bank, warnings }) {
+    const Buy = Cart.split("Buy", {
+      early: Workflow.call(Sale, () => line("a", 50)),
+      packing: () => Effect.sleep(25_000)
+    })
+      .policy({ early: (sale) => sale.timeout(5000) })
+      .join(Join.allSettled, done)
+    const workers = Durable.group().add(Cart.implement({ Buy })).add(saleWorkflowOf(bank)).layer()
+    const stop = yield* boot(workers)
+    yield* Durable.start(Cart, [], { id: "c", timeout })
+    yield* Effect.all([untilSecond(10), stop, boot(workers), untilSecond(100)])
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining("allow for `shutdownTimeout`")))
+  })
+)

@@ -4,6 +4,7 @@ import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { type Bank, boot, Down } from "../../../support/business.ts"
+import { bootUntil } from "../decisions/mishaps.ts"
 import * as family from "../stopping/family.ts"
 
 const { Cart, cartsOf, done, eachSale, giveUp, line, playFamily, resultOf, Sale, salesOf, untilSecond } = family
@@ -39,10 +40,10 @@ it.live.each<[string, number, number, ReadonlyArray<string>]>([
 /** It takes a minute to leave, so that a signal can still end the state after the children have ended. */
 const leaveSlowly = (context: Parameters<typeof done>[0]) => Effect.as(Effect.sleep(60_000), done(context))
 
-const besideInsurance = (bank: Bank) =>
+const besideInsurance = (bank: Bank, account = "insurance") =>
   Cart.split("Buy", {
     a: Workflow.call(Sale, ({ payload }) => payload[0]!),
-    insurance: ({ run }) => bank.pay("insurance", run)
+    insurance: ({ run }) => bank.pay(account, run)
   })
     .journal({ insurance: Schema.String })
     .undo({ insurance: bank.refund })
@@ -50,7 +51,22 @@ const besideInsurance = (bank: Bank) =>
 const joins = {
   "all children": () => eachSale().join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
   "a race": () => eachSale().join(Join.any, leaveSlowly).on({ Cancel: giveUp }),
-  "an unfinished branch": (bank: Bank) => besideInsurance(bank).join(Join.all, leaveSlowly).on({ Cancel: giveUp })
+  "a failing function": () =>
+    eachSale()
+      .join(Join.all, (context) => Effect.as(Effect.delay(Effect.fail(new Down()), 5000), done(context)))
+      .catch(giveUp),
+  "an unfinished branch": (bank: Bank) => besideInsurance(bank).join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
+  "a finished branch": (bank: Bank) => besideInsurance(bank, "fee").join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
+  "a failed branch": (bank: Bank) =>
+    besideInsurance(bank, "closed")
+      .policy({ insurance: (work) => work.retry({ times: 1 }) })
+      .join(Join.allSettled, leaveSlowly)
+      .on({ Cancel: giveUp })
+      .after("1 hour", giveUp),
+  "children with an undo": (bank: Bank) =>
+    eachSale().journal(Schema.Unknown).undo(bank.refund).join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
+  "children in a state with a compensation": (bank: Bank) =>
+    eachSale().join(Join.all, leaveSlowly).compensate({}, { unfinished: bank.refund }).on({ Cancel: giveUp })
 }
 
 /** The parent has no process from the first second to the 20th. */
@@ -66,12 +82,18 @@ it.live.each<[keyof typeof joins, ReadonlyArray<number>, number, ReadonlyArray<s
   ["all children", [5, 500], 10, ["15s"]],
   ["all children", [500, 500], 10, []],
   ["a race", [5, 500], 25, ["15s"]],
-  ["an unfinished branch", [5], 25, []]
+  ["a failing function", [5], 500, []],
+  ["an unfinished branch", [5], 25, []],
+  ["a finished branch", [5], 25, ["15s"]],
+  ["a failed branch", [5], 25, ["15s"]],
+  ["children with an undo", [5], 25, ["15s"]],
+  ["children in a state with a compensation", [5], 25, ["15s"]]
 ])(
   "a join of %s that ship at the seconds %j, and is cancelled at %d, warns of %j",
   ([form, shipsAt, cancelsAt, lateness]) =>
     playFamily(function* ({ bank, warnings }) {
       bank.slow.set("insurance", 100_000)
+      bank.down.add("closed")
       const carts = cartsOf(Cart.implement({ Buy: joins[form](bank) }))
       yield* start(...shipsAt.map((second, index) => line("ab"[index]!, second)))
       yield* Effect.forkScoped(Effect.andThen(untilSecond(cancelsAt), Durable.signal(Cart, "c", { signal: "Cancel" })))
@@ -113,4 +135,38 @@ it.live.each([
     yield* Effect.all([isCancelled ? Durable.cancel(Cart, "c") : Effect.void, boot(workers), untilSecond(15)])
     expect(warnings.filter((warning) => warning.includes("has passed a `final` state, but"))).toHaveLength(count)
   })
+)
+
+const endings = {
+  "its timer": Effect.void,
+  "a signal": Durable.signal(Cart, "c", { signal: "Cancel" }),
+  "an operator": Durable.cancel(Cart, "c")
+}
+
+/** The insurance fails at once, and its refund takes five seconds. After a kill, it first waits for 30 more. */
+it.live.each<["a kill" | "a shutdown", keyof typeof endings, number, number, ReadonlyArray<string>]>([
+  ["a kill", "its timer", 20, 25, ["17s"]],
+  ["a kill", "its timer", 20, 500, []],
+  ["a kill", "its timer", 35.5, 25, ["1s"]],
+  ["a kill", "its timer", 36.5, 25, []],
+  ["a kill", "a signal", 100, 25, ["17s"]],
+  ["a kill", "an operator", 100, 25, []],
+  ["a shutdown", "its timer", 3, 5, []]
+])(
+  "a state that meets %s in an undo and is ended by %s (timer: %d, parcel: %d) warns of %j",
+  ([mishap, ending, timerAt, shipsAt, lateness]) =>
+    playFamily(function* (world) {
+      const { bank, warnings } = world
+      bank.losing.add("insurance")
+      bank.slow.set("refund", 5000)
+      const Buy = besideInsurance(bank)
+        .policy({ insurance: (work) => work.catch(() => "none") })
+        .join(Join.all, leaveSlowly)
+        .on({ Cancel: giveUp })
+        .after(timerAt * 1000, giveUp)
+      yield* start(line("a", shipsAt))
+      const restart = yield* bootUntil(mishap, world, family.bothOf(bank, Cart.implement({ Buy })))
+      yield* Effect.all([untilSecond(2), restart, untilSecond(20), endings[ending], resultOf(bank)])
+      expect(latenessOf(warnings.filter((warning) => warning.includes("an undo after a crash")))).toEqual(lateness)
+    })
 )
