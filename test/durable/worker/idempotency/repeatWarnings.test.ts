@@ -145,3 +145,17 @@ it.live("a failed task that needs two attempts warns only once of its changed pa
     ])
   })
 )
+
+it.live("a split that was undone as a whole warns only once of two unfinished branches", () =>
+  playTrip(function* (world) {
+    const { bank } = world
+    bank.down.add("room")
+    const Book = carAndRoom(bank)
+      .compensate({ car: bank.refund, room: bank.refund })
+      .join(Join.allSettled, confirm)
+      .compensate(...asAWhole)
+    expect(yield* warningsOfRetry(world, Book, "car")).toEqual([
+      expect.stringContaining("not compensated individually")
+    ])
+  })
+)

@@ -185,17 +185,43 @@ it.live("a committed step that is blocked by the version of its row is undone wh
   })
 )
 
+it.live("a committed step whose result cannot be decoded any more fails the run, instead of committing again", () =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
+    ledger.column(`update sluice_once set payload = '"twelve"'`)
+    const run = yield* serve(world, ledger, {}, Effect.void)
+    expect([run.status, ledger.booked]).toEqual(["failed", ["sale"]])
+  })
+)
+
+it.live.each([
+  ["a recorded result", (change: Change) => change, "done"],
+  ["a result that may have been deleted", withoutResults, "blocked"]
+] as const)("a retried step does not forget %s because its database fails once", ([, rewrite, status]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve(world, ledger, { stops: "in the next state", rewrite }, start)
+    ledger.column("delete from sluice_once")
+    ledger.break("before", /^COMMIT/)
+    const run = yield* serve(world, ledger, { Price: V1.task("Price", price).retry(everySecond(1)) }, retry)
+    expect([run.status, ledger.booked]).toEqual([status, ["sale"]])
+  })
+)
+
 it.live("a step rolls back its SQL, and uses the result that another process has committed in the meantime", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    const overtaken = Durable.once(({ run: { idempotencyKey: key }, to }: Workflow.Context<typeof V1, "Price">) => {
+    const overtaken = Durable.once(({ run, store, to }: Workflow.Context<typeof V1, "Price">) => {
+      const key = run.idempotencyKey
       // The ledger has one connection, so the other process's row must be put back after the rollback.
       const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', '7', null, '{"${onceVersionKey}":1}'`
       ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
-      return Effect.as(book("sale"), to.Pay(12))
+      return Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay(12))
     })
     const run = yield* serve(world, ledger, { Price: V1.task("Price", overtaken) }, start)
     expect([run.outcome?.payload, ledger.booked]).toEqual([7, []])
+    expect(run.store).toEqual({ total: 0 })
   })
 )
 

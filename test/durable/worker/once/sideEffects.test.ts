@@ -104,3 +104,41 @@ it.live.each<["A durable" | "An in-memory", string, Sell, boolean, string, numbe
     ])
   })
 )
+
+it.live("an in-memory run, which has no stream, may emit a streamed event in a transaction", () =>
+  playTill(function* () {
+    const ledger = new Ledger()
+    const selling = Durable.once(({ emit, to }: Selling) =>
+      Effect.as(Effect.andThen(book("sale"), emit.Receipt("receipt")), to.Count())
+    )
+    const tills = Layer.provide(Workflow.layer(tillOf(Till.task("Sell", selling))), ledger.layer)
+    expect([(yield* Effect.provide(Till.run(undefined), tills))._tag, ledger.booked]).toEqual(["Closed", ["sale"]])
+  })
+)
+
+it.live.each([
+  ["begins before the other", 0, 1000, "1 sales, 1 tips", 1],
+  ["begins during the other", 1000, 0, "1 sales, 1 tips", 1],
+  ["begins after the other has ended", 2000, 0, "0 sales, 1 tips", 0]
+] as const)("a failed transaction keeps the store changes of one in another database if it %s", (row) =>
+  playTill(function* ({ warnings }) {
+    const [, saleAt, tipAt, result, warningCount] = row
+    const sell = Durable.once((context: Selling) =>
+      Effect.as(Effect.all([countOne(context, "sales"), Effect.sleep(3000), Effect.fail("no")]), context.to.Count())
+    )
+    const tip = Durable.once((context: Selling) =>
+      Effect.as(Effect.delay(countOne(context, "tips"), 1500), context.to.Count())
+    )
+    const Sell = Till.task("Sell", (context) =>
+      Effect.zipWith(
+        Effect.ignore(Effect.flatMap(Effect.sleep(saleAt), () => sell(context))),
+        Effect.flatMap(Effect.sleep(tipAt), () => Effect.provide(tip(context), new Ledger().layer)),
+        (_, chosen) => chosen,
+        { concurrent: true }
+      )
+    )
+    const tills = Layer.provide(Workflow.layer(tillOf(Sell)), new Ledger().layer)
+    const { payload } = yield* Effect.provide(Till.run(undefined), tills)
+    expect([payload, warnings.length]).toEqual([result, warningCount])
+  })
+)

@@ -16,6 +16,7 @@ class Show extends Workflow.define("Show")
   .start("Reserve") {}
 
 class Evening extends Workflow.define("Evening")
+  .signal("Bid", Schema.Finite)
   .failure(Schema.Unknown)
   .state("Plan", Schema.Void, ["Done"])
   .exit("Done")
@@ -90,5 +91,42 @@ it.live("a state warns once if its catches return values that the journal cannot
     yield* boot(Durable.layer(Show.implement({ Reserve, Print: ({ to }) => to.Done() })))
     expect((yield* Show.run(undefined))._tag).toBe("Done")
     expect(warnings).toEqual([expect.stringContaining("a restart executes that branch again")])
+  })
+)
+
+it.live.each([
+  ["is consumed if its branch can store it", 2, "done", [], 0],
+  ["is not consumed if its branch can store it only for the compensation", 2.5, "failed", [2.5], 1]
+] as const)("a signal %s", ([, bid, ...expected]) =>
+  playShow(function* ({ warnings }) {
+    const refunds: Array<number> = []
+    const Plan = Evening.split("Plan", { bid: Workflow.signal("Bid") })
+      .journal({ bid: Schema.Int })
+      .compensate({ bid: ({ value }) => Effect.sync(() => refunds.push(value)) })
+      .join(Join.all, ({ to }) => to.Done())
+    yield* Effect.andThen(
+      boot(Durable.layer(Evening.implement({ Plan }))),
+      Durable.start(Evening, undefined, { id: "e" })
+    )
+    yield* Effect.andThen(Evening.signal("e", "Bid", bid), Effect.sleep(5000))
+    const unconsumed = warnings.filter((warning) => warning.includes("'Bid'"))
+    expect([(yield* Durable.get(Evening, "e")).status, refunds, unconsumed.length]).toEqual(expected)
+  })
+)
+
+it.live("at a shutdown, an in-memory child keeps its stored step if the one that it could not store is undone", () =>
+  playShow(function* () {
+    const undone: Array<number> = []
+    const Reserve = Show.split("Reserve", {
+      seat: ({ attempt }) => Effect.succeed(attempt === 1 ? seatOf([]) : { row: 2 })
+    })
+      .compensate({ seat: ({ value }) => Effect.sync(() => undone.push(value.row)) })
+      .join(Join.all, (context) => (context.attempt === 1 ? Effect.fail("taken") : Effect.succeed(print(context))))
+      .retry({ times: 1 })
+    const show = Show.implement({ Reserve, Print: ({ to }) => Effect.as(Effect.never, to.Done()) })
+    const evening = Evening.implement({ Plan: Workflow.call(Show, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const stop = yield* boot(Layer.provide(Durable.layer(evening, abruptly), Workflow.layer(show)))
+    yield* Effect.all([Durable.start(Evening, undefined), Effect.sleep(5000), stop, Effect.sleep(2000)])
+    expect(undone).toEqual([0.5])
   })
 )
