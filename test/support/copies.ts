@@ -34,10 +34,15 @@ export const copyRun = (filename: string, id: string, times: number): void => {
   const copy = (table: string, changed: Readonly<Record<string, string>>) => copyRows(db, table, n!, times, changed)
   const run = `${next} + i`
   db.exec("begin immediate")
-  copy("sluice_run", { n: run, id: "id || '-' || i" })
+  // A tag's value is a JSON string, so the suffix goes before its closing quote.
+  const value = `substr(value, 1, length(value) - 1) || '-' || i || '"'`
+  copy("sluice_run", {
+    n: run,
+    id: "id || '-' || i",
+    tags: `(select json_group_object(key, ${value}) from json_each(tags))`
+  })
   copy("sluice_step", { n: "null", run })
-  // The value is a JSON string, so the suffix goes before its closing quote.
-  copy("sluice_tag", { run, value: `substr(value, 1, length(value) - 1) || '-' || i || '"'` })
+  copy("sluice_tag", { run, value })
   db.exec("commit")
   db.close()
 }
