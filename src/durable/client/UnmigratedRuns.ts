@@ -30,9 +30,9 @@ export class UnmigratedRuns {
   }
 
   /** Returns a notice if a filter by state, with these statuses, may leave out runs. */
-  describe({ isSample, statuses }: CountOptions): JournalEffect<string | undefined> {
+  describe({ statuses, ...options }: CountOptions): JournalEffect<string | undefined> {
     const { journal, versions, workflow } = this
-    const counting = countUnserved(journal, workflow, versions, { isSample, statuses: statusesToCheck(statuses) })
+    const counting = countUnserved(journal, workflow, versions, { ...options, statuses: statusesToCheck(statuses) })
     return Effect.map(counting, (counts) =>
       counts.length === 0
         ? undefined

@@ -13,12 +13,17 @@ export const readUnmigratedNotices = (
   options: CountOptions
 ): JournalEffect<ReadonlyArray<string>> =>
   Effect.gen(function* () {
-    const notices: Array<string> = []
-    for (const workflow of selectWorkflows(site, query)) {
+    const selections = selectWorkflows(site, query).flatMap((workflow) => {
       const filter = Option.getOrUndefined(parseFilter(workflow, query))
-      if (filter?.state === undefined) continue
-      const statuses = filter.status && Array.ensure(filter.status)
-      const notice = yield* withClient(workflow, ({ unmigrated }) => unmigrated.describe({ statuses, ...options }))
+      return filter?.state === undefined ? [] : { workflow, statuses: filter.status && Array.ensure(filter.status) }
+    })
+    // An open list repeats its sample twice a second, so it must not search and load the runs of every workflow.
+    const trustsFingerprints = selections.length > 1
+    const notices: Array<string> = []
+    for (const { statuses, workflow } of selections) {
+      const notice = yield* withClient(workflow, ({ unmigrated }) =>
+        unmigrated.describe({ statuses, trustsFingerprints, ...options })
+      )
       if (notice !== undefined) notices.push(notice)
     }
     return notices

@@ -8,6 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import * as z from "zod"
+import { untyped } from "../../support/loose.ts"
 import { patiently } from "../outage.ts"
 
 class Old extends Workflow.define("Job").signal("Go").state("Wait", z.void(), ["Done"]).exit("Done").start("Wait") {}
@@ -42,4 +43,29 @@ it("the pages and bulk actions of a renamed state have each old and new run once
   expect(await read("&do=cancel")).toContain("Cancel 70 runs")
   const workflowPage = await (await handler(new Request("http://localhost/runs/Job"))).text()
   expect(workflowPage).toContain("count under their stored state, so those at &#39;Wait&#39; are in no row")
+})
+
+class Errand extends Workflow.define("Errand")
+  .state("Wait", z.void(), ["Hold"])
+  .state("Hold", z.void(), ["Done"])
+  .exit("Done")
+  .start("Wait") {}
+
+it.each([
+  { reader: Old, state: "Wait", notice: "has runs of version 2" },
+  { reader: Job, state: "Hold", notice: "has runs of version 1" }
+])("a list of several workflows in $state says that one $notice", async ({ notice, reader, state }) => {
+  const folder = mkdtempSync(join(tmpdir(), "sluice-renamed-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const journal = SqliteJournal.layer({ filename: join(folder, "jobs.db") })
+  await using oldJobs = await open.client(Old, { journal })
+  await oldJobs.start()
+  await using newJobs = await open(job, { journal, logger: false })
+  await newJobs.start()
+  await using jobs = await open.client(untyped<typeof Job>(reader), { journal, logger: false })
+  await using errands = await open.client(Errand, { journal, logger: false })
+  const handler = jobs.handler({ page: "/runs", workflows: [errands] })
+  const read = async () => (await handler(new Request(`http://localhost/runs?state=${state}`))).text()
+  // A worker records its version in the background.
+  await expect.poll(read, patiently).toContain(notice)
 })
