@@ -15,7 +15,7 @@ class Courier extends define("Courier") {}
 
 type Work = Handler<typeof Shop, "Work", "Done", unknown, Agent | Courier>
 
-const play = playWith(Layer.merge(Durable.client(Shop), Durable.client(Courier)))
+const playInShop = playWith(Layer.merge(Durable.client(Shop), Durable.client(Courier)))
 const done = ({ to }: Pick<Workflow.Context<typeof Shop, "Work">, "to">) => to.Done()
 const agent = Agent.implement({ Work: Workflow.call(Courier, () => {}, { Done: ({ to }) => to.Done() }) })
 
@@ -59,7 +59,7 @@ describe("a cancelled child is not replaced", () => {
     ],
     ["its grandparent's guard", calls.grandchild.guard(again), "RunCancelled"]
   ])("by %s", ([, Work, _tag]) =>
-    play(function* ({ bank }) {
+    playInShop(function* ({ bank }) {
       yield* cancelCourier(bank, Work)
       expect(yield* Effect.flip(Durable.wait(Shop, "s"))).toMatchObject({ _tag })
       expect(bank.timesOf("parcel")).toHaveLength(1)
@@ -68,14 +68,14 @@ describe("a cancelled child is not replaced", () => {
 })
 
 it.live("a retry gives up on a cancelled child without waiting for its delay", () =>
-  play(function* ({ bank }) {
+  playInShop(function* ({ bank }) {
     yield* cancelCourier(bank, calls.child.retry({ times: 1, delay: "1 hour" }))
     expect(yield* shopLater).toMatchObject({ status: "failed" })
   })
 )
 
 it.live.each(Object.entries(calls))("an operator's retry of the parent calls the cancelled %s again", ([, Work]) =>
-  play(function* ({ bank }) {
+  playInShop(function* ({ bank }) {
     yield* cancelCourier(bank, Work)
     expect(yield* shopLater).toMatchObject({ status: "failed" })
     yield* Durable.retry(Shop, "s")

@@ -11,7 +11,7 @@ class Ballot extends Workflow.define("Ballot")
   .exit("Done")
   .start("Ask") {}
 
-const play = playWith(Durable.client(Ballot))
+const playBallot = playWith(Durable.client(Ballot))
 
 it.live.each([
   [50, ["waiting", "waiting"]],
@@ -19,7 +19,7 @@ it.live.each([
 ] as const)(
   "a run waits for a moment before it parks only if it has over 50 signal branches (%i)",
   ([count, statuses]) =>
-    play(function* () {
+    playBallot(function* () {
       const voters = Ballot.forEach("Ask", () => Array.range(1, count), Workflow.signal("Vote"))
       yield* boot(Durable.layer(Ballot.implement({ Ask: voters.join(Join.all, ({ to }) => to.Done()) })))
       yield* Durable.start(Ballot, undefined, { id: "b" })
