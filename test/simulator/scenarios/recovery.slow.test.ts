@@ -8,6 +8,17 @@ import { withStorages } from "../world/storages.ts"
 import { itHolds, itHoldsOnceSettled } from "./holds.ts"
 
 itHolds({
+  "a retry keeps an item's payment if the write of its undo has overtaken that of another item": {
+    steps: [{ id: "S1", kind: "forEach", undo: true, each: "short", name: true, byKey: true }],
+    faults: [
+      { step: "S1", part: 2 },
+      { step: "S1", times: 99 }
+    ],
+    events: [{ act: "slowWrite", step: "S1" }],
+    acts: [{ act: "retry", stillDown: true }],
+    forward: "retry",
+    durable: "later"
+  },
   "a shutdown repeats no failed work while its catch's transition waits for a signal handler": {
     steps: [{ id: "S2", catch: "refuse" }],
     grace: 100,
