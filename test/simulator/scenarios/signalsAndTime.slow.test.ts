@@ -2,6 +2,30 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "no signal overtakes those that arrived while their run was being claimed": {
+    steps: [{ id: "S2" }],
+    lag: 5,
+    startAt: true,
+    events: [{ act: "deploy", step: "burst" }],
+    slowReads: 7,
+    forward: "retry",
+    durable: true,
+    bursts: [
+      { act: "Say", after: 20000 },
+      { act: "Say" },
+      { act: "Answer" },
+      { act: "Bye" },
+      { act: "Say" },
+      { act: "Answer" },
+      { act: "Say" },
+      { act: "Bye" },
+      { act: "Answer", local: true, after: 20000 },
+      { act: "Bye" },
+      { act: "Answer" },
+      { act: "Say" },
+      { act: "Bye" }
+    ]
+  },
   "a run starts if it gets its turn while another worker is publishing the rate limit": {
     steps: [{ id: "S3", undo: true }],
     twoWorkers: true,
