@@ -141,6 +141,25 @@ it.each<[string, Life]>([
     }
   ],
   [
+    // From seed 7855563999. The parent's timeout cancels a blocked grandchild, which the new code has not continued.
+    "an undo by hand, for a branch that a deploy has added",
+    {
+      steps: [
+        {
+          id: "S2",
+          child: {
+            steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "split", undo: true, unfinished: true }] } }]
+          },
+          retry: "short",
+          timeout: "attempt"
+        }
+      ],
+      faults: [{ step: "S2aa" }],
+      events: [{ act: "deploy", change: "moreBranches", of: "S2aa", step: "S2" }],
+      forward: "retry"
+    }
+  ],
+  [
     "an undo by hand, for a Promise that outlived its process",
     {
       steps: [{ id: "S0", undo: true, async: true }],
