@@ -1,0 +1,138 @@
+/** Steps become permanent when the run enters a final state: no earlier, and none of that state's own steps with them. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, Down, playWith } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
+import { untilSecond } from "../stopping/family.ts"
+
+class Seat extends Workflow.durable("Seat", { timeout: "1 day" })
+  .failure(Down)
+  .signal("Confirm")
+  .state("Charge", Schema.Void, ["Hold"])
+  .state("Hold", Schema.Void, ["Released"], { final: true })
+  .exit("Released", Schema.Void, { rollback: true })
+  .phase("Holding", ["Hold"], ["Released"])
+  .start("Charge") {}
+
+const defineSale = (final: boolean) =>
+  Workflow.define("Sale")
+    .failure(Schema.Unknown)
+    .state("Charge", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Shipped"], { final })
+    .exit("Shipped")
+    .start("Charge")
+
+const Sale = defineSale(true)
+
+class Shop extends Workflow.define("Shop")
+  .failure(Schema.Unknown)
+  .signal("Cancel")
+  .state("Sell", Schema.Void, ["Close"])
+  .state("Close", Schema.Void, ["Done", "Cancelled"], { final: true })
+  .exit("Done")
+  .exit("Cancelled", Schema.Void, { rollback: true })
+  .start("Sell") {}
+
+const playFinal = playWith(Layer.mergeAll(Durable.client(Seat), Durable.client(Sale), Durable.client(Shop)))
+
+/** The delay before `Hold` ends at minute 10. The first handler of `Hold` fails, and is retried two minutes later. */
+const seatsOf = (bank: Bank, deadlineMinute: number) => {
+  let calls = 0
+  const failOnce = <A>(transition: A): Effect.Effect<A, Down> =>
+    calls++ === 0 ? Effect.fail(new Down()) : Effect.succeed(transition)
+  const Hold = Seat.wait("Hold", { Confirm: ({ to }) => failOnce(to.Released()) })
+  const Charge = Seat.task("Charge", ({ run, to }) => Effect.as(bank.pay("a", run), to.Hold.after("10 minutes")))
+  const deadline = () => new Date(deadlineMinute * 60_000)
+  const seat = Seat.implement(
+    {
+      Charge: Charge.undo(bank.refund),
+      ...Workflow.phase(Seat, "Holding", { Hold }, (step) => step.after(deadline, ({ to }) => failOnce(to.Released())))
+    },
+    { policy: (step) => step.retry({ times: 1, delay: "2 minutes" }) }
+  )
+  return Durable.layer(seat)
+}
+
+it.live.each<[string, number, "signal" | "cancel" | "nothing", number, string]>([
+  ["a phase's deadline in the delay is retried", 5, "nothing", 0, "+a -a"],
+  ["the run is cancelled before that retry", 5, "cancel", 6, "+a -a"],
+  ["a phase's deadline after the delay is retried", 15, "nothing", 0, "+a"],
+  ["a signal's handler after the delay is retried", 30, "signal", 15, "+a"]
+])("a charge is refunded only until a final wait is entered: %s", ([, deadlineMinute, event, minute, statement]) =>
+  playFinal(function* ({ bank }) {
+    yield* Effect.all([boot(seatsOf(bank, deadlineMinute)), Durable.start(Seat, undefined, { id: "s" })])
+    yield* untilSecond(minute * 60)
+    if (event !== "nothing") yield* event === "signal" ? Seat.signal("s", "Confirm") : Durable.cancel(Seat, "s")
+    const { status } = yield* Effect.delay(Durable.get(Seat, "s"), "1 hour")
+    expect([status, bank.statement.join(" ")]).toEqual([event === "cancel" ? "cancelled" : "undone", statement])
+  })
+)
+
+const saleOf = (bank: Bank, definition = Sale) =>
+  definition.implement({
+    Charge: definition.task("Charge", ({ run, to }) => Effect.as(bank.pay("a", run), to.Ship())).undo(bank.refund),
+    Ship: definition.task("Ship", ({ run, to }) => Effect.as(bank.pay("parcel", run), to.Shipped())).undo(bank.refund)
+  })
+
+it.live.each([
+  ["is cancelled before the restart", "cancelled"],
+  ["fails after the restart", "failed"]
+] as const)("if a deploy makes the current state final, a run that %s undoes only that state's work", ([, status]) =>
+  playFinal(function* ({ bank }) {
+    bank.losing.add("parcel")
+    bank.slow.set("parcel", 5000)
+    yield* Durable.start(Sale, undefined, { id: "s" })
+    yield* Effect.flatMap(boot(Durable.layer(saleOf(bank, defineSale(false)), abruptly)), Effect.delay(3000))
+    if (status === "cancelled") yield* Durable.cancel(Sale, "s")
+    yield* Effect.andThen(boot(Durable.layer(saleOf(bank))), Effect.sleep("2 minutes"))
+    const run = yield* Durable.get(Sale, "s")
+    const parcels = status === "failed" ? ["+parcel", "-parcel"] : []
+    expect([run.status, bank.statement, bank.timesOf("refund").length]).toEqual([status, ["+a", ...parcels], 1])
+  })
+)
+
+const Close = Shop.task("Close", ({ to }) => Effect.as(Effect.sleep(20_000), to.Done())).on({
+  Cancel: ({ to }) => to.Cancelled()
+})
+
+const shopOf = (Sell: unknown) =>
+  untyped<Workflow.Workflow<typeof Shop, unknown, never>>(Shop.implement(untyped<never>({ Sell, Close })))
+
+const sell = (delayMillis = 0) =>
+  Shop.task(
+    "Sell",
+    Workflow.call(Sale, () => undefined, {
+      Shipped: ({ to }) => (delayMillis === 0 ? to.Close() : to.Close.after(delayMillis))
+    })
+  )
+
+it.live.each([0, 100, 60_000])(
+  "a transition to a final state makes an in-memory child's steps permanent, even if it is delayed by %d ms",
+  (delayMillis) =>
+    playFinal(function* ({ bank }) {
+      yield* boot(Layer.provide(Durable.layer(shopOf(sell(delayMillis))), Workflow.layer(saleOf(bank))))
+      yield* Effect.all([Durable.start(Shop, undefined, { id: "s" }), Effect.sleep(5000), Shop.signal("s", "Cancel")])
+      const { state } = yield* Effect.delay(Durable.get(Shop, "s"), "2 minutes")
+      expect([state, bank.statement]).toEqual(["Cancelled", ["+a", "+parcel"]])
+    })
+)
+
+it.live.each([
+  ["fails with the child's error after a restart", true, /^Down/],
+  ["is rejected in the same process", false, /does not repeat its call/]
+] as const)("a guard's second call of a child that failed past a final state %s", ([, restarts, reason]) =>
+  playFinal(function* ({ bank }) {
+    bank.down.add("parcel")
+    const Sell = sell().guard((work) => Effect.catch(work, () => Effect.delay(work, 10_000)))
+    const workers = Layer.provide(Durable.layer(shopOf(Sell), abruptly), Durable.layer(saleOf(bank), abruptly))
+    const stop = yield* boot(workers)
+    yield* Effect.andThen(Durable.start(Shop, undefined, { id: "s" }), Effect.sleep(5000))
+    bank.down.clear()
+    if (restarts) yield* Effect.andThen(stop, boot(workers))
+    const run = yield* Effect.delay(Durable.get(Shop, "s"), "2 minutes")
+    expect(run).toMatchObject({ status: "failed", reason: expect.stringMatching(reason) })
+    expect([bank.statement, (yield* Durable.list(Sale)).length]).toEqual([["+a"], 1])
+  })
+)

@@ -1,0 +1,80 @@
+/** A branch's child fails for a second time. That failure is stored like the first, so its catch keeps its key. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Fiber, Layer, Schema } from "effect"
+import { CompensationFailed, Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { abruptly, type Bank, boot, Down, everySecond, playWith } from "../../../support/business.ts"
+import { bootUntil, untilRequest } from "../decisions/mishaps.ts"
+import { rowsOf } from "./wrappedJournals.ts"
+
+class Ticket extends Workflow.define("Ticket")
+  .failure(Down)
+  .failure(CompensationFailed)
+  .state("Charge", Schema.Void, ["Issued"])
+  .exit("Issued")
+  .start("Charge") {}
+
+class Party extends Workflow.define("Party")
+  .failure(Down)
+  .failure(CompensationFailed)
+  .store({ vouchers: Schema.Int }, { vouchers: 0 })
+  .state("Book", Schema.Int, ["Book", "Done"])
+  .exit("Done")
+  .start("Book") {}
+
+const playParty = playWith(Durable.client(Party))
+
+/** The payload is the number of visits that remain. Each guest whose ticket fails gets a voucher. */
+const partiesOf = (bank: Bank) => {
+  const Charge = Ticket.task("Charge", ({ run, to }) => Effect.as(bank.pay("a", run), to.Issued())).undo(bank.refund)
+  const Book = Party.forEach(
+    "Book",
+    () => ["a", "b"],
+    Workflow.call(Ticket, () => undefined)
+  )
+    .policy((ticket) =>
+      ticket
+        .catch(({ item, run, store }) =>
+          Effect.tap(
+            bank.pay(`voucher ${item}`, run),
+            store.update("vouchers", (count) => count + 1)
+          )
+        )
+        .retry(everySecond(1))
+    )
+    .join(Join.all, ({ payload, to }) => (payload > 1 ? to.Book(payload - 1) : to.Done()))
+  const tickets = Durable.layer(Ticket.implement({ Charge }), abruptly)
+  return Layer.provide(Durable.layer(Party.implement({ Book }), abruptly), tickets)
+}
+
+for (const mishap of ["a kill", "the end of `work`"] as const)
+  it.live.each([
+    ["attempt", 1],
+    ["visit", 2]
+  ] as const)(`${mishap} in the catch of a second %s repeats no child, voucher or store change`, ([second, visits]) =>
+    playParty(function* (world) {
+      const { bank } = world
+      bank.losing.add("a")
+      if (second === "attempt") bank.down.add("voucher a").add("voucher b")
+      bank.slow.set("voucher a", 200).set("voucher b", 500)
+      yield* Durable.start(Party, visits, { id: "p" })
+      const parties = partiesOf(bank)
+      const strike =
+        mishap === "a kill"
+          ? yield* bootUntil(mishap, world, parties)
+          : Effect.andThen(
+              Fiber.join(yield* Effect.forkChild(Durable.work(parties, { timeout: 20_000 }))),
+              boot(parties)
+            )
+      yield* untilRequest(world, "voucher b")
+      bank.down.clear()
+      bank.slow.set("voucher b", 30_000)
+      yield* Effect.andThen(untilRequest(world, "voucher b", 2), Effect.sleep(5000))
+      expect(yield* rowsOf("Party", "p"), "each branch has one stored failure").toContain("2 aside")
+      yield* strike
+      const { status, store } = yield* Effect.delay(Durable.get(Party, "p"), "2 minutes")
+      expect(bank.timesOf("voucher b"), "the second catch was cut off and repeated").toHaveLength(3)
+      const vouchers = bank.statement.filter((entry) => entry.startsWith("+voucher")).length
+      expect([status, bank.timesOf("a").length, vouchers, store.vouchers]).toEqual(["done", 4, 2 * visits, 2 * visits])
+    })
+  )
