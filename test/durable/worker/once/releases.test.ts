@@ -1,0 +1,189 @@
+/** A step's SQL and store changes take effect once, although several releases take turns at the step. */
+import { expect, it } from "@effect/vitest"
+import { Effect, Layer, Record, Schema } from "effect"
+import { Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import { runEntries } from "../../../../src/durable/journal/runEntries.ts"
+import { metadataEntryName, onceResultsEntryName, onceVersionKey } from "../../../../src/durable/journal/storedNames.ts"
+import { abruptly, boot, connectTo, everySecond, playWith, type World } from "../../../support/business.ts"
+import { untyped } from "../../../support/loose.ts"
+import { type Change, rewriting } from "../writing/wrappedJournals.ts"
+import { book, Ledger } from "./ledger.ts"
+
+const define = (version: number, total: Schema.Top = Schema.Int) =>
+  Workflow.define("Sale", { version: untyped<1>(version) })
+    .failure(Schema.Unknown)
+    .signal("Tip")
+    .store({ total: untyped<typeof Schema.Int>(total) })
+    .state("Open", Schema.Void, ["Price"])
+    .state("Price", Schema.Void, ["Pay"])
+    .state("Pay", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Open")
+
+const V1 = define(1)
+const playSale = playWith(Durable.client(V1))
+
+type Pricing = Pick<Workflow.Context<typeof V1, "Price">, "store" | "to">
+
+const sell = ({ store, to }: Pricing) => Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay())
+const price = Durable.once(sell)
+const [down, selling] = [Effect.fail("down"), V1.task("Price", price)]
+const endingWith = (end: Effect.Effect<unknown, unknown>) => V1.task("Price", ({ to }) => Effect.as(end, to.Pay()))
+
+/** Writes as a release did that kept the results of `Durable.once` only in `sluice_once`. */
+const asOldRelease = (change: Change): Change => {
+  const strip = (json: string) => JSON.stringify(JSON.parse(json, (key, value) => (key === "once" ? undefined : value)))
+  const cells = Record.filter(
+    change.cells ?? {},
+    (_, name) => name !== onceResultsEntryName && name !== metadataEntryName
+  )
+  const { name: copies } = runEntries.earlierVisits
+  return { ...change, cells: Record.map(cells, (json, name) => (name === copies && json ? strip(json) : json)) }
+}
+
+interface Release {
+  readonly isOld?: boolean
+  readonly failsToPay?: boolean
+  /** The next version's schema for the total, and its conversion. */
+  readonly total?: readonly [Schema.Top, (euros: number) => unknown]
+}
+
+/** Runs a process for ten seconds. Returns the run's status and its total. */
+const serve = <R>(
+  [{ memory }, ledger]: readonly [World, Ledger],
+  act: Effect.Effect<unknown, unknown, R>,
+  Price: unknown,
+  { failsToPay, isOld, total }: Release = {}
+) =>
+  Effect.gen(function* () {
+    const Sale = total ? define(2, total[0]) : V1
+    const sale = Sale.implement({
+      Open: Sale.task("Open", ({ to }) => to.Price()).compensate({ Price: () => Effect.void }),
+      Price: untyped<typeof selling>(Price),
+      Pay: ({ to }) => Effect.as(failsToPay ? down : Effect.void, to.Done())
+    })
+    const cases = { cells: { total: ({ value }: { value: number }) => total?.[1](value) } }
+    const migrations = untyped<[]>(total ? [{ from: V1.graph, to: Sale.graph, cases }] : [])
+    const connect = () =>
+      Layer.provide(
+        rewriting(isOld ? asOldRelease : (change) => change),
+        Layer.succeed(Durable.Journal, connectTo(memory))
+      )
+    const stop = yield* boot(Layer.provide(Durable.layer(sale, { ...abruptly, migrations }), [ledger.layer, connect()]))
+    yield* Effect.provide(act, Layer.provideMerge(Layer.fresh(Durable.client(V1)), connect()))
+    yield* Effect.delay(stop, "10 seconds")
+    const { status, store } = yield* Effect.provide(Durable.get(Sale, "s"), Layer.fresh(Durable.client(Sale)))
+    return [status, store.total]
+  })
+
+const [start, retry] = [Durable.start(V1, undefined, { id: "s" }), Durable.retry(V1, "s")]
+
+it.live.each([
+  ["commits if the run ended in that step, because nothing can have deleted its row", down, "done", ["sale"]],
+  ["blocks the run if a later step may have deleted its row", Effect.void, "blocked", []]
+] as const)("a step without a row, which an old release has executed and retried, %s", ([, end, ...expected]) =>
+  playSale(function* (world) {
+    const [ledger, old] = [new Ledger(), { isOld: true, failsToPay: true }]
+    yield* serve([world, ledger], start, endingWith(end), old)
+    const [status] = yield* serve([world, ledger], retry, selling, { isOld: true })
+    expect([status, ledger.booked]).toEqual(expected)
+  })
+)
+
+const remind = Durable.once(({ stay }: { readonly stay: { after(millis: number): never } }) =>
+  Effect.map(book("reminder"), () => stay.after(11_000))
+)
+const reminding = (task: unknown) => untyped<typeof selling>(task).after(1000, untyped<never>(remind))
+
+it.live.each([
+  ["is not repeated if every release has recorded its calls", false, "done"],
+  ["blocks the run if only its later calls were recorded", true, "blocked"]
+] as const)("after a retry, the SQL of a timer without rows %s", ([, isOld, status]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    yield* serve([world, ledger], start, reminding(endingWith(Effect.never)), { isOld })
+    yield* serve([world, ledger], Effect.void, reminding(endingWith(Effect.delay(down, 5000))))
+    expect(ledger.booked).toEqual(["reminder", "reminder"])
+    ledger.column("delete from sluice_once")
+    const [ended] = yield* serve([world, ledger], retry, reminding(endingWith(Effect.sleep(2000))))
+    expect([ended, ledger.booked]).toEqual([status, ["reminder", "reminder"]])
+  })
+)
+
+const declined = Durable.once((context: Pricing) => Effect.tap(sell(context), down))
+
+it.live.each([
+  ["commits if its transaction is known to have failed", V1.task("Price", declined), "done", ["sale"]],
+  ["blocks the run if nothing is known of its transaction", endingWith(down), "blocked", []]
+] as const)("a retried step, whose state has gaps in its record from an old release, %s", ([, Price, ...expected]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const waiting = (task: unknown) => untyped<typeof selling>(task).after(1000, ({ stay }) => stay())
+    yield* serve([world, ledger], start, waiting(endingWith(Effect.never)), { isOld: true })
+    yield* serve([world, ledger], Effect.void, waiting(untyped<typeof selling>(Price).catch(({ to }) => to.Pay())), {
+      failsToPay: true
+    })
+    const [status] = yield* serve([world, ledger], retry, waiting(selling))
+    expect([status, ledger.booked]).toEqual(expected)
+  })
+)
+
+const inCents: Release = { total: [Schema.Int, (euros) => euros * 100] }
+const inWords: Release = { total: [Schema.String, (euros) => `${euros} euros`] }
+
+it.live.each([
+  ["is converted if only the old schema accepts it", inWords, ["done", "12 euros"]],
+  ["blocks the run if both schemas accept it", inCents, ["blocked", undefined]]
+] as const)("a row with no version %s", ([, next, expected]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const hanging = V1.task("Price", (context) => Effect.tap(price(context), Effect.never))
+    yield* serve([world, ledger], start, hanging, { isOld: true })
+    ledger.column(`update sluice_once set cells = json_patch(cells, '{"${onceVersionKey}":null}')`)
+    expect([yield* serve([world, ledger], Effect.void, price, next), ledger.booked]).toEqual([expected, ["sale"]])
+  })
+)
+
+it.live.each([
+  ["whose answer was lost", true],
+  ["that succeeded", false]
+] as const)("a migration converts a commit %s together with a signal handler's later update", ([, isLost]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const breaking = Durable.once((context: Pricing) => {
+      // The commit takes effect, but neither its answer nor the next query arrives.
+      if (isLost) ledger.break("after", /^COMMIT|^select .* in \(\?\)$/, 2)
+      return sell(context)
+    })
+    const Price = V1.task("Price", (context) =>
+      Effect.flatten(Effect.tap(Effect.exit(breaking(context)), Effect.never))
+    )
+    const tipped = Price.retry(everySecond(1)).on({
+      Tip: ({ stay, store }) => Effect.as(store.set("total", 15), stay())
+    })
+    yield* serve([world, ledger], Effect.andThen(start, Effect.delay(V1.signal("s", "Tip"), 3000)), tipped)
+    expect([yield* serve([world, ledger], Effect.void, price, inCents), ledger.booked]).toEqual([
+      ["done", 1500],
+      ["sale"]
+    ])
+  })
+)
+
+it.live("a retry replays the store changes of the process that committed, and not those that were rolled back", () =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const overtaken = Durable.once((context: Workflow.Context<typeof V1, "Price">) => {
+      const key = context.run.idempotencyKey
+      // The ledger has one connection, so the other process's row must be put back after the rollback.
+      const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', 'null', null, '{"${onceVersionKey}":1,"total":"7"}'`
+      ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
+      return sell(context)
+    })
+    expect(yield* serve([world, ledger], start, V1.task("Price", overtaken), { failsToPay: true })).toEqual([
+      "failed",
+      7
+    ])
+    expect([yield* serve([world, ledger], retry, selling), ledger.booked]).toEqual([["done", 7], []])
+  })
+)
