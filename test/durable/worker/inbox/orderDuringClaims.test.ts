@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { connectTo, playWith } from "../../../support/business.ts"
+import { boot, connectTo, playWith } from "../../../support/business.ts"
 
 class Chat extends Workflow.durable("Chat", { timeout: "1 day" })
   .signal("Say", Schema.Int)
@@ -11,7 +11,14 @@ class Chat extends Workflow.durable("Chat", { timeout: "1 day" })
   .exit("Closed")
   .start("Listen") {}
 
-const playChat = playWith(Durable.client(Chat))
+class Job extends Workflow.durable("Job", { timeout: "1 day" })
+  .signal("Note")
+  .state("Work", Schema.Void, ["Review"])
+  .state("Review", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Work") {}
+
+const playChat = playWith(Layer.merge(Durable.client(Chat), Durable.client(Job)))
 
 it.live.each(["another process", "the worker's process"])(
   "signals keep their order if the read after a claim is slow, and %s sends the next one",
@@ -60,4 +67,28 @@ it.live.each(["another process", "the worker's process"])(
       yield* Effect.sleep("1 minute")
       expect(heard).toEqual([1, 2, 3])
     })
+)
+
+it.live("a signal for an executing run is read once, although another workflow's run is being claimed", () =>
+  playChat(function* ({ memory }) {
+    const chat = Chat.implement({ Listen: Chat.wait("Listen", { Say: ({ to }) => to.Closed() }) })
+    const job = Job.implement({
+      Work: ({ to }) => Effect.as(Effect.sleep("1 hour"), to.Review()),
+      Review: Job.wait("Review", { Note: ({ to }) => to.Done() })
+    })
+    const journal = connectTo(memory)
+    const read: Array<string> = []
+    const take: typeof journal.take = (...args) =>
+      Effect.tap(journal.take(...args), (runs) => Effect.sleep(runs.length === 0 ? 0 : 100))
+    const messagesSince: typeof journal.messagesSince = (n) =>
+      Effect.tap(journal.messagesSince(n), (messages) =>
+        Effect.sync(() => read.push(...messages.map(({ name }) => name)))
+      )
+    const workers = Layer.provideMerge(Durable.layer(job), Durable.layer(chat))
+    yield* boot(Layer.provide(workers, Layer.succeed(Durable.Journal, { ...journal, take, messagesSince })))
+    yield* Durable.start(Job, undefined, { id: "j" })
+    yield* Effect.delay(Durable.start(Chat, undefined, { id: "c" }), "10 minutes")
+    yield* Effect.andThen(Effect.delay(Job.signal("j", "Note"), 50), Effect.sleep("1 minute"))
+    expect(read.filter((name) => name === "Note")).toEqual(["Note"])
+  })
 )
