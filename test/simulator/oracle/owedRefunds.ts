@@ -25,7 +25,7 @@ export const whyStillOwed = (
   report: Report,
   payment: Payment
 ): string | undefined => {
-  if (cameAfterUndo(business, payment)) return "a slow charge reached the bank after its refund, with a warning"
+  if (cameAfterUndo(business, payment)) return lateCharge
   if (report.run.status === "failed") return whyByHand(business, wishes, report, payment)
   if (isAtOutdatedExit(business.world, report)) return outdatedExit
   return hasMovedBranches(business, wishes, report)
@@ -33,8 +33,10 @@ export const whyStillOwed = (
     : undefined
 }
 
+export const lateCharge = "a slow charge reached the bank after its refund, with a warning"
+
 /** Whether the bank got the refund before the charge, whose Promise a shutdown or the end of `work` had abandoned. */
-const cameAfterUndo = ({ bank, world }: Business, { key }: Payment): boolean =>
+export const cameAfterUndo = ({ bank, world }: Business, { key }: Payment): boolean =>
   bank.cancelled.has(key) &&
   world.warnings.some(({ text }) => text.includes(`after the step was undone. Check the work '${key}'`))
 

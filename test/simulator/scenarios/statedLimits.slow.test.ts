@@ -193,6 +193,32 @@ it.each<[string, Life]>([
     }
   ],
   [
+    // From seed 7770888206. A catch lets the run finish, so the charge is in the `toUndo` of a run that is done.
+    "a slow charge reached the bank after its refund, with a warning",
+    {
+      steps: [
+        { id: "S0" },
+        {
+          id: "S1",
+          kind: "forEach",
+          undo: true,
+          unfinished: true,
+          async: true,
+          retry: "short",
+          guard: "hedge",
+          catch: "next",
+          sharedRate: true
+        }
+      ],
+      work: 2000,
+      orders: 3,
+      faults: [
+        { step: "S1", how: "late" },
+        { step: "S1", times: 99 }
+      ]
+    }
+  ],
+  [
     "an undo by hand, for an invalid result",
     {
       steps: [{ id: "S2", undo: true, refused: true }, { id: "S3" }],
