@@ -6,6 +6,7 @@ import type { World } from "../world/World.ts"
 interface Call {
   readonly order: string
   readonly isTip: boolean
+  readonly isUndo: boolean
   /** False once the engine has abandoned the call. An async function cannot be stopped, so it may still be running. */
   readonly isAwaited: () => boolean
 }
@@ -30,15 +31,18 @@ export class Slots {
     if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
     // A guarded poll stays in memory without a slot during its pauses, and its timers fire there.
     if (steps.some((step) => isGuardedPoll(step) && (step.remind || step.giveUp))) return () => {}
-    const call = { order: run.id, isAwaited, isTip: /^tip/.test(signal ?? "") }
+    const call = { order: run.id, isAwaited, isTip: /^tip/.test(signal ?? ""), isUndo: "workKey" in run }
     this.calls.add(call)
     const awaited = [...this.calls].filter((one) => one.isAwaited())
     const orders = new Set(awaited.map(({ order }) => order))
     const working = new Set(awaited.flatMap(({ isTip, order }) => (isTip ? [] : order)))
+    const goingForward = new Set(awaited.flatMap(({ isTip, isUndo, order }) => (isTip || isUndo ? [] : order)))
     const hasGuardedPoll = steps.some(isGuardedPoll)
     if (orders.size > slots)
       this.world.violateUnlessLimit(
-        hasGuardedPoll && working.size <= slots && "a signal between the calls of a guarded poll",
+        hasGuardedPoll &&
+          ((working.size <= slots && "a signal between the calls of a guarded poll") ||
+            (goingForward.size <= slots && "a rollback between the calls of a guarded poll")),
         "a worker exceeds its concurrency",
         [...orders].join(", ")
       )

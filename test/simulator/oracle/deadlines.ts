@@ -10,9 +10,13 @@ const maxDelayMillis = 30_000
 /** A rollback outlasts the deadline, even if it is blocked: ending the run would lose its refunds. */
 const mayStayOpen = (run: LoadedRun): boolean => /paused|undoing/.test(run.status) || rollbackOf(run) !== undefined
 
+/** A signal prepares a run's deadline before the run can begin. The run's first worker needs a moment to correct it. */
+const hasOnlyJustBegun = ({ now }: World, { startedAt, visit }: LoadedRun): boolean =>
+  visit.seq === 0 && now < startedAt + 1000
+
 export const judgeDeadline = (world: World, run: LoadedRun, timeoutMillis: number): void => {
   const { deadline, id, startedAt, status } = run
-  if (deadline === undefined || Math.round(deadline - startedAt) < timeoutMillis)
+  if (deadline === undefined || (Math.round(deadline - startedAt) < timeoutMillis && !hasOnlyJustBegun(world, run)))
     world.violate("a run lacks its whole timeout", `${id} has from ${startedAt} to ${deadline}`)
   else if (world.now > deadline + maxDelayMillis && !endedStatuses.has(status) && !mayStayOpen(run))
     world.violate("open after its deadline", `${id} is ${status}`)

@@ -2,6 +2,18 @@
 import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
+  "the simulator does not judge the deadline of a run that a left-over signal has only just started": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a" }, { id: "S0b", child: { steps: [{ id: "S0ba" }] } }] } }],
+    lag: 40,
+    work: 2000,
+    events: [
+      { act: "overload", down: 45000, step: "", on: "write" },
+      { act: "lock", down: 3000, step: "", on: "write" }
+    ],
+    letters: "alone",
+    forward: "retry",
+    durable: true
+  },
   "no signal overtakes those that arrived while their run was being claimed": {
     steps: [{ id: "S2" }],
     lag: 5,

@@ -469,6 +469,18 @@ it.each<[string, Life]>([
     }
   ],
   [
+    // From seed 7749131952. The runs time out while they are in memory without a slot.
+    "a rollback between the calls of a guarded poll",
+    {
+      slots: 1,
+      orders: 3,
+      steps: [{ id: "S2", kind: "poll", undo: true, guard: "delay", byKey: true }],
+      runTimeout: 3000,
+      forward: "retry",
+      durable: "later"
+    }
+  ],
+  [
     "a former owner created a child after the rollback, with a warning",
     {
       steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }, { id: "S0z" }] } }],
