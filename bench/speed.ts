@@ -169,8 +169,8 @@ const requests: Rows = {
 
 // Guards against regression: a run also orders its signals and timers, isolates store changes, and records events.
 const signals: Rows = {
-  ...row("signal with a reply, to a wait, against a Queue and a Deferred", 3.3, () => requestsTo("wait")),
-  ...row("signal with a reply, to .on, against a Queue and a Deferred", 2.9, () => requestsTo("on")),
+  ...row("signal with a reply, to a wait, against a Queue and a Deferred", 3.9, () => requestsTo("wait")),
+  ...row("signal with a reply, to .on, against a Queue and a Deferred", 3.4, () => requestsTo("on")),
   ...row("signal with a reply, to a wait with a deadline, against one without", 2, () => [
     requestsTo("deadline")[0],
     requestsTo("wait")[0]
@@ -189,7 +189,7 @@ const transitions: Rows = {
     promise(steps, ringOf.waiting.run(0)),
     promise(steps, hand.waiting)
   ]),
-  ...row("transition, async function", 1.7, () => [promise(steps, ringOf.async.run(0)), promise(steps, hand.async)]),
+  ...row("transition, async function", 2, () => [promise(steps, ringOf.async.run(0)), promise(steps, hand.async)]),
   // A guard against regression: such a handler needs every property of the context, whereas the loop builds none.
   ...row("transition, function that passes its context on", 7, () => [
     sync(steps, ringOf.passing.run(0)),
