@@ -6,7 +6,7 @@
 
 /** What readers search for, but the section does not say. The keys are headings of the manual. */
 export const synonyms: Readonly<Record<string, string>> = {
-  "# Upgrading": "changelog, release notes",
+  "# Changelog": "upgrade, upgrading, release notes",
   "## Branches are fibers": "interrupt losing branches"
 }
 
@@ -62,7 +62,7 @@ const tokenize = (text: string, field?: string): Array<string> => {
 /** Prefers the pages that teach to those that list details. */
 const boostDocument = (id: string, term: string): number => {
   if (
-    /\/(architecture|benchmarks|compile-time-checks|contributing|deprecated|formats|rare-cases|releasing|upgrading[^/]*)\.html/.test(
+    /\/(architecture|benchmarks|compile-time-checks|changelog|contributing|formats|rare-cases|releasing)\.html/i.test(
       id
     )
   )

@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, "../..")
 
 const read = (path: string) => readFileSync(join(root, path), "utf8")
 
-const pages = globSync(["README.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] })
+const pages = globSync(["*.md", "{docs,examples}/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] })
 
 /** Returns the text of a page without its code blocks. */
 const proseOf = (page: string) => read(page).replace(/^```.*?^```$/gms, "")
@@ -28,7 +28,7 @@ const anchorsOf = (page: string) =>
   })
 
 /** Matches the paths that are included in the published package. */
-const shipped = /^(README\.md|LICENSE|package\.json|(docs|examples|src)(\/.*)?)$/
+const shipped = /^((README|CHANGELOG)\.md|LICENSE|package\.json|(docs|examples|src)(\/.*)?)$/
 
 describe("links in the documentation", () => {
   const links = pages.flatMap((page) => linksOf(page).map((link) => ({ page, ...link })))

@@ -16,7 +16,7 @@ describe("the order of pages", () => {
 
   it("the sidebar begins with the guide's two parts, and has every page once", () => {
     expect(chapters.slice(0, 2).map(({ title }) => title)).toEqual(["Read first", "When you need it"])
-    expect([...allPages].sort()).toEqual(findFiles("README.md", "{docs,examples}/**/*.md"))
+    expect([...allPages].sort()).toEqual(findFiles("*.md", "{docs,examples}/**/*.md"))
   })
 
   it.each(guide)(

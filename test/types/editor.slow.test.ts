@@ -12,14 +12,7 @@ import { compilerOptions, filesIn, here, installed, makeProject, problemsOf, tra
 const right = filesIn("right").map((name) => `right/${name}`)
 
 /** Cases in which this compiler words its errors differently from the newest one. */
-const wrong = [
-  "typo-in-catch",
-  "deprecated-partial-timeout",
-  "missing-handler",
-  "deprecated-quorum",
-  "missing-service",
-  "guard"
-].map((name) => `cases/${name}.ts`)
+const wrong = ["typo-in-catch", "missing-handler", "missing-service", "guard"].map((name) => `cases/${name}.ts`)
 
 /** A message abbreviates the last branches of a split, and which ones come last depends on what was checked before. */
 const withoutBranchOrder = (text: string) => text.replace(/OwnBranch<[^<>]*>(?= \| OwnBranch)/g, "OwnBranch<...>")
@@ -155,7 +148,6 @@ describe("Sluice installed from its npm tarball", () => {
       ["a function", "Shop.implement({ Check: ({ to }) => to.| })"],
       ["a generator", "Shop.implement({ *Check({ to }) { return to.| } })"],
       ["a task", 'Shop.task("Check", ({ to }) => to.|)'],
-      ["a route", 'Shop.route("Check", ({ to }) => to.|)'],
       ["a join", 'Shop.split("Check", { one: () => Effect.succeed(1) }).join(Join.all, ({ to }) => to.|)'],
       ["a catch", 'Shop.task("Check", () => Effect.fail("no")).catch(({ to }) => to.|)']
     ])
@@ -167,11 +159,11 @@ describe("Sluice installed from its npm tarball", () => {
     inFiles([
       ["a signal", 'Purchase.wait("Review", { Approval: ({ to }) => to.| })', ["Cancelled", "Track"]],
       ["a timer", 'Purchase.wait("Review", {}).after("1 day", ({ to }) => to.|)', ["Cancelled", "Track"]],
-      ["a pause", 'Purchase.pause("Rest", "1 day", ({ to }) => to.|)', ["Done"]],
+      ["a pause", 'Purchase.wait("Rest", {}).after("1 day", ({ to }) => to.|)', ["Done"]],
       ["a poll", 'Purchase.poll("Track", ({ to }) => to.|, { schedule })', ["Cancelled", "Pay", "Track"]],
       [
         "a call",
-        'Purchase.call("Pay", Payment, () => ({ sum: 1 }), { Paid: ({ to }) => to.| })',
+        'Purchase.task("Pay", Workflow.call(Payment, () => ({ sum: 1 }), { Paid: ({ to }) => to.| }))',
         ["Cancelled", "Done", "Rest"]
       ]
     ])
@@ -185,10 +177,10 @@ describe("Sluice installed from its npm tarball", () => {
   const members = { definition: "Shop.|", workflow: "shop.|" }
   inFiles(Object.entries(members))
 
-  // Deprecated members are not counted.
+  // The members that only explain a mistake are struck out, and so are not counted.
   it("autocompletion offers exactly the public members of a workflow definition", async () => {
-    // A definition is a class, and every class is a function, so ignore what it inherits. It overrides `call`.
-    const inherited = [...Object.getOwnPropertyNames(Function.prototype), "prototype"].filter((name) => name !== "call")
+    // A definition is a class, and every class is a function, so ignore what it inherits.
+    const inherited = [...Object.getOwnPropertyNames(Function.prototype), "prototype"]
     assert.deepStrictEqual(
       (await completions(members.definition)).filter((name) => !inherited.includes(name)),
       [
@@ -242,7 +234,7 @@ describe("Sluice installed from its npm tarball", () => {
         'Workflow.define("A").state("B", Schema.Void, ["C"]).exit("C").never({ reach: "|" })',
         ["B", "C", "any exit"]
       ],
-      ["an entry of a run", 'shop.runFrom("|")', ["Check", "Ship"]],
+      ["an entry of a run", "shop.run(null as never, { from: { | } })", ["Check", "Ship"]],
       ["a step", 'shop.step("|")', ["Check", "Gather", "Pack", "Ship"]],
       ["the store", 'Shop.task("Check", ({ store }) => store.get("|"))', ["customer", "notes", "total"]],
       ["a wait", 'Purchase.wait("Review", { | })', ["Approval", "Withdrawal"]],
@@ -261,7 +253,11 @@ describe("Sluice installed from its npm tarball", () => {
         ["hold", "weight"]
       ],
       ["the options of a compensation", 'Purchase.task("Rest", ({ to }) => to.Done("")).compensate({}, { | })', undo],
-      ["the exits of a call", 'Purchase.call("Pay", Payment, () => ({ sum: 1 }), { | })', ["Declined", "Paid"]],
+      [
+        "the exits of a call",
+        'Purchase.task("Pay", Workflow.call(Payment, () => ({ sum: 1 }), { | }))',
+        ["Declined", "Paid"]
+      ],
       ["the options of a run", "purchase.run(null as never, { | })", ["compensationTimeout", "from", "id", "timeout"]],
       [
         "the options of a workflow",
@@ -357,10 +353,10 @@ describe("Sluice installed from its npm tarball", () => {
       ],
       [
         "a call with the child's errors and service",
-        `const cal|ling = Purchase.call("Pay", Payment, ({ payload }) => ({ sum: payload }), {
+        `const cal|ling = Purchase.task("Pay", Workflow.call(Payment, ({ payload }) => ({ sum: payload }), {
           Paid: ({ result, to }) => to.Done(result.receipt),
           Declined: ({ to }) => to.Rest()
-        })`,
+        }))`,
         'const calling: Task<typeof Purchase, "Pay", "Done" | "Rest", Refused, Payment, OwnWork<Refused>>'
       ]
     ])
@@ -395,10 +391,10 @@ describe("Sluice installed from its npm tarball", () => {
       ],
       [
         "the result of an exit",
-        `Purchase.call("Pay", Payment, () => ({ sum: 1 }), {
+        `Purchase.task("Pay", Workflow.call(Payment, () => ({ sum: 1 }), {
           Paid: ({ res|ult, to }) => to.Done(result.receipt),
           Declined: ({ to }) => to.Rest()
-        })`,
+        }))`,
         "result: {\n    readonly receipt: string;\n}"
       ],
       [

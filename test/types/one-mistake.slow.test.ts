@@ -46,7 +46,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   ),
   "no transition": inHandlers("to.Review(r)", "r", "'Charge'", "call a function of the 'to'"),
   "an async handler that returns no transition": inHandlers(
-    'Checkout.pause("Wait", "1 second", ({ to }) =>',
+    'Checkout.wait("Wait", {}).after("1 second", ({ to }) =>',
     'Checkout.task("Wait", async ({ to }) => Math.random() < 1 ? undefined :',
     "'Wait'",
     "every path"
@@ -71,8 +71,8 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   "an unknown state of a forEach": inHandlers('"Pack",\n', '"Pck",\n', '"Pck"', '"Pack"'),
   "an unknown state of a split": inHandlers('split("Ship"', 'split("Shp"', '"Shp"', '"Ship"'),
   "an unknown state of a poll": inHandlers('poll("Poll"', 'poll("Pol"', '"Pol"', '"Poll"'),
-  "an unknown state of a call": inHandlers('call("Pay"', 'call("Py"', '"Py"', '"Pay"'),
-  "an unknown state of a pause": inHandlers('pause("Wait"', 'pause("Wat"', '"Wat"', '"Wait"'),
+  "an unknown state of a call": inHandlers('task(\n  "Pay"', 'task(\n  "Py"', '"Py"', '"Pay"'),
+  "an unknown state of a pause": inHandlers('wait("Wait"', 'wait("Wat"', '"Wat"', '"Wait"'),
   "an unknown tag": inHandlers('catchTag("OutOfStock"', 'catchTag("OutOfStok"', '"OutOfStok"', '"OutOfStock"'),
   "an unknown tag among others": inHandlers(
     'catchTag("OutOfStock", ({ to }) => to.SoldOut())',
@@ -95,7 +95,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   "an unknown branch of a journal": inHandlers("journal({ local:", "journal({ lokal:", "'lokal'", '"local"'),
   "a wrong schema of a journal": inHandlers("local: Schema.Number", "local: Schema.String", "'local'"),
   "an unknown signal": inHandlers("Approval: ({ signal, to })", "Aproval: ({ signal, to })", "'Aproval'", '"Approval"'),
-  "an unknown exit": inHandlers("Ko: ({ to })", "Kp: ({ to })", "'Kp'", '"Ko"'),
+  "an unknown exit": inHandlers("Ko: ({ to })", "Kp: ({ to })", "{ Ok: ", "Kp: ", "Property 'Ko' is missing"),
   "one exit too many": inHandlers(
     "Ko: ({ to }) => to.Wait()",
     "Ko: ({ to }) => to.Wait(), Extra: ({ result, to }) => to.Wait()",
@@ -114,8 +114,8 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   "an unknown result": inHandlers("to.Poll(results.local)", "to.Poll(results.lokal)", "'lokal'"),
   "a quorum above the branches": inHandlers(
     "join(Join.all, ({ results, to }) => to.Poll(results.local))",
-    "join(Join.quorum(3), ({ results, to }) => to.Poll(results.length))",
-    "quorum(3)"
+    "join(Join.atLeast(3), ({ results, to }) => to.Poll(results.successes.length))",
+    "atLeast(3)"
   ),
   "items that are not iterable": inHandlers(
     "({ payload }) => payload,\n",
@@ -129,7 +129,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "'number'"
   ),
   "a wrong duration": inHandlers('timeout("1 second")', 'timeout("1 secnd")', '"1 secnd"'),
-  "a wrong duration for a pause": inHandlers('"Wait", "1 second"', '"Wait", "1 secnd"', '"1 secnd"'),
+  "a wrong duration for a pause": inHandlers('{}).after("1 second"', '{}).after("1 secnd"', '"1 secnd"'),
   "a misspelt option of a retry": inHandlers("retry({ times: 2 })", "retry({ tims: 2 })", "'tims'"),
   "a number for a retry": inHandlers("retry({ times: 2 })", "retry(2)", "'number'", "RetryPolicy"),
   "a misspelt option of a poll": inHandlers("schedule: Sch", "schedul: Sch", "'schedul'"),

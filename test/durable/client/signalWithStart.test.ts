@@ -11,18 +11,15 @@ describe("sending a signal with the `start` option (SQLite journal)", () => test
 it.effect("`Durable.signal` with the `start` option creates no run if it rejects the call as invalid", () =>
   Effect.gen(function* () {
     const journal = make()
-    const refusal = (sending: ReturnType<typeof say>, given = journal) =>
+    const refusal = (sending: ReturnType<typeof say>) =>
       Effect.map(Effect.flip(Effect.sandbox(sending)), Cause.pretty).pipe(
-        Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, given)))
+        Effect.provide(Layer.provide(Durable.client(Talk), Layer.succeed(Durable.Journal, journal)))
       )
     const send = (signal: "Say" | "Knock", input: string) =>
       Durable.signal(Talk, "t", { signal, payload: 1, start: { input } })
     expect(yield* refusal(send("Knock", ""))).toContain("a new run would drop this signal")
     expect(yield* refusal(send("Say", "x".repeat(2 ** 21)))).toContain("PayloadTooLarge")
     expect(yield* refusal(say(1, ""))).toContain("cannot be part of a URL")
-    expect(yield* refusal(say(1), { ...journal, send: (...given) => journal.send(...given) })).toContain(
-      "does not store `start`"
-    )
     expect(yield* journal.list({}, undefined, 1)).toEqual([])
   })
 )

@@ -29,14 +29,11 @@ export class Recording {
     const real = make(memory)
     const recorded = writing.map((name) => [
       name,
-      Object.assign(
-        (...args: ReadonlyArray<unknown>) =>
-          Effect.suspend(() => {
-            this.note(name, args)
-            return Reflect.apply(real[name], real, args)
-          }),
-        real[name]
-      )
+      (...args: ReadonlyArray<unknown>) =>
+        Effect.suspend(() => {
+          this.note(name, args)
+          return Reflect.apply(real[name], real, args)
+        })
     ])
     const journal: Journal = { ...real, ...Object.fromEntries(recorded) }
     memories.set(journal, memory)

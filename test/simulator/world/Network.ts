@@ -94,7 +94,7 @@ export class Network {
           ? this.write(process, name, args[0], call)
           : this.read(process, call, this.holdsUpStop(name, args[0]))
       }
-      return Object.assign(wrapped, member)
+      return wrapped
     }
     return Layer.succeed(Durable.Journal, {
       // Each wrapper has the same parameters and result as the real member.

@@ -76,7 +76,6 @@ export const manyOwners = (real: Journal): (() => Journal) => {
         }),
       messagesSince: (n) => Effect.map(real.messagesSince(n), (messages) => messages.filter(({ run }) => holds(run)))
     }
-    Object.assign(process.commit, real.commit)
     return process
   }
 }

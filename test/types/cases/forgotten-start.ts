@@ -9,7 +9,6 @@ export class Open extends table {} // expect: "definition 'Open' is not complete
 export const task = Open.task("Begin", ({ payload, to }) => to.End(payload)).timeout("1 second") // expect: "'Open' is not complete"
 export const split = Open.split("Begin", { one: ({ payload }) => payload }) // expect: "'Open' is not complete"
 export const open = Open.implement({ Begin: ({ payload, to }) => to.End(payload) }) // expect: "'Open' is not complete"
-export const layer = table.layer({ Begin: ({ payload, to }) => to.End(payload) }) // expect: "'Open' is not complete"
 export const run = table.run("one") // expect: "'Open' is not complete"
 
 export const empty = Workflow.define("Empty").start("Begin") // expect: 'no state is declared: call .state before .start'

@@ -11,7 +11,7 @@ const rest = Cart.handlers({ Charge: ({ to }) => to.Paid() })
 Cart.implement({ ...open, ...Cart.handlers({ Fill }), ...rest })
 
 // expect: "state 'Quote' has the target 'Dropped' from the phase 'Open': pass its handler to Workflow.phase"
-Cart.layer({ ...open, ...rest, Quote: ({ to }) => to.Charge(1) })
+Cart.implement({ ...open, ...rest, Quote: ({ to }) => to.Charge(1) })
 
 // expect: "state 'Quote' declares the target 'Charge', but its handler never goes there"
 Cart.handlers({ Quote: ({ to }) => to.Dropped("") })

@@ -10,7 +10,7 @@ Cart.implement({
   ...rest
 })
 
-Cart.layer({
+Cart.implement({
   // expect: "must return a transition on every path"
   ...Workflow.phase(Cart, "Open", { Fill, Quote: async () => {} }, (step) => step.catch(drop)),
   Charge: ({ to }) => to.Paid()

@@ -451,19 +451,7 @@ export const positions = {
     data: "input",
     aspects: ["error"],
     whole: "Testing.layer(Order, $)"
-  },
-
-  // Deprecated methods
-
-  "X.layer": { ...states, ...layer, covers: ["DeprecatedMethods.layer"], whole: "Order.layer($)" },
-  "X.route": {
-    covers: ["DeprecatedMethods.route"],
-    aspects: ["target", "result", "context"],
-    isPlain: true,
-    handler: 'Order.route("Pay", $)'
-  },
-  "X.pause": { covers: ["DeprecatedMethods.pause"], handler: 'Order.pause("Pay", 1, $)' },
-  "X.call": { ...childExit, covers: ["DeprecatedMethods.call"], handler: 'Order.call("Pay", Child, () => 1, $)' }
+  }
 } satisfies Record<string, Position>
 
 /** The methods that `publicCallbacks` finds but that have no position, by the reason. */
@@ -488,24 +476,15 @@ export const withoutPosition = {
     "promise.toPromise",
     "promise.work"
   ],
-  "It takes stubs with the same types as `Testing.run`": ["testing.crashes", "testing.runDurable", "testing.runFrom"],
-  "It is a deprecated form of a method that has a position": [
-    "Join.partialResults",
-    "Join.partialTimeout",
-    "Join.percentage",
-    "Join.quorum",
-    "Join.tolerate",
-    "scheduler.entry"
-  ],
+  "It takes stubs with the same types as `Testing.run`": ["testing.crashes", "testing.runDurable"],
   "It exists only to explain a mistake, and no call compiles": [
     "CompleteActivity.policy",
     "CompleteActivity.undo",
     "CompleteActivity.undo.compensate",
     "Unstarted.handlers",
     "Unstarted.implement",
-    "Unstarted.layer",
     "Unstarted.run"
   ],
-  "Only a check of its argument mentions a function": ["Builder.start", "Scheduler.trigger", "scheduler.cron"],
+  "Only a check of its argument mentions a function": ["Builder.start", "Scheduler.trigger"],
   "Only its type is exported": ["Types.assemble", "Types.forkRun", "Types.makeWorkflow"]
 }

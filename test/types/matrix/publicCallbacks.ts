@@ -74,7 +74,7 @@ export const publicCallbacks = (library: string): ReadonlyArray<string> => {
     for (const symbol of checker.getExportsOfModule(module))
       visit(name === "" ? symbol.name : `${name}.${symbol.name}`, resolve(symbol))
   }
-  // The main entry comes last, because it repeats some of the others under deprecated names.
+  // The main entry and `sluice/types` come last, because they repeat names of the other entries.
   for (const { file, name } of entries.toSorted((one, other) => rank(one.name) - rank(other.name)))
     visitModule(name, checker.getSymbolAtLocation(program.getSourceFile(file)!)!)
   return [...found].sort()

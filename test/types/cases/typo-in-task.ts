@@ -1,8 +1,8 @@
-/** Rejects a misspelt target in a task or a route. */
+/** Rejects a misspelt target in a task. */
 import { Effect } from "effect"
 import { Shop } from "../right/shop.ts"
 
-export const Check = Shop.route("Check", ({ payload, to }) =>
+export const Check = Shop.task("Check", ({ payload, to }) =>
   payload.total > 0
     ? to.Gahter(payload) // expect: 'Gahter', 'Gather', 'Rejected'
     : to.Rejected("nothing ordered")
