@@ -20,13 +20,13 @@ export const findDeployedWorkflows = ({
         (other) => other.graph.name === graph.name && (other.kind === "workflow" || other.graph.version > graph.version)
       )
   )
-  return Effect.forEach(deployed, ({ graph, shared, specs }) => {
+  return Effect.forEach(deployed, ({ graph, specs }) => {
     // A module may export both version 1 and version 2 of a workflow. Version 1 then keeps executing its own runs, so
     // it must not get the migration to version 2.
     const applicableMigrations = migrations.filter(({ to }) => to.name === graph.name && to.version <= graph.version)
     const problems = migrationProblems(graph, applicableMigrations)
     return problems.length > 0
       ? Effect.fail(cliErrors.invalidMigrations(graph.name, problems))
-      : Effect.succeed({ graph, migrations: applicableMigrations, shared, specs })
+      : Effect.succeed({ graph, migrations: applicableMigrations, specs })
   })
 }

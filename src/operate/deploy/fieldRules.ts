@@ -16,8 +16,8 @@ import {
 } from "../../core/graph/standardSchema/toJsonSchema.ts"
 import type { ZodDefinition } from "../../core/graph/standardSchema/zodRewriter.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
+import { isSelfContained } from "./closures.ts"
 import { memberPaths, propertyPath } from "./fieldPaths.ts"
-import { isSelfContained } from "./purityCheck.ts"
 import { sourceHash } from "./sourceHash.ts"
 
 /** A restriction on a string. Regular expressions are written as in source code, such as `/^ord_/i`. */

@@ -202,7 +202,7 @@ describe("`sluice check --against`", () => {
   it("`--markdown` with `--db` prints a pull request comment that includes the effect on existing runs", async () => {
     const database = join(shop.file, "../orders.db")
     await runOrders(shop.file, database)
-    const changed = shop.change(orderModule(1, { ...changes, "cents > 900": "cents > 500" }))
+    const changed = shop.change(orderModule(1, changes))
     const { stdout } = await check(changed, "--markdown", "--db", database)
     await expect(stdout).toMatchFileSnapshot("comment.md")
   })

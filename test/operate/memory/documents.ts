@@ -14,12 +14,9 @@ export class Doc extends Workflow.durable("Doc", { timeout: "7 days" })
   .exit("Done", z.string())
   .start("Route") {}
 
-/** The operator's process decides differently, so that `runs compare` finds a difference in every run. */
-const suffix = process.env.DOCUMENT_SUFFIX ?? ""
-
 export const doc = Doc.implement({
   Route: ({ payload: { status, text }, to }) =>
-    status === "waiting" ? to.Send(text) : status === "blocked" ? to.Parse(text) : to.Done(text + suffix),
+    status === "waiting" ? to.Send(text) : status === "blocked" ? to.Parse(text) : to.Done(text),
   Send: Doc.task("Send", ({ to }) => Promise.reject(new TypeError("down")).then(to.Done)).retry({ delay: "1 hour" }),
   Parse: ({ payload, to }) => Promise.reject(new TypeError(`cannot parse ${payload}`)).then(to.Done)
 })

@@ -31,7 +31,7 @@ const check = async (count: number, kilobytes: number, status: string, kind: str
   const node = ["--max-old-space-size=256", "--import", "../../support/register.mjs", "operator.ts"]
   const target = flag === "--db" && status === "waiting" ? [newUrl()] : []
   const args = [...node, flag, location, status, `${count}`, ...target]
-  const { code, stderr, stdout } = await run(recent, import.meta.dirname, recent, args, { DOCUMENT_SUFFIX: "." })
+  const { code, stderr, stdout } = await run(recent, import.meta.dirname, recent, args)
   expect(code, stdout + stderr.slice(0, 3000)).toBe(0)
 }
 

@@ -1,7 +1,7 @@
-/** What `sluice check --against` and `sluice runs compare` say about deploys that do harm real runs, and about their cures. */
+/** What `sluice check --against` says about deploys that do harm real runs, and about their cures. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { Deploy, verdictOf } from "./Deploy.ts"
+import { verdictOf } from "./Deploy.ts"
 import { graphChanges } from "./graphChanges.ts"
 import { approve, child, deployGraphs, prepareGraphs, type Shop, task } from "./graphDeploys.ts"
 import { deploySchemas, prepareSchemas, type SchemaCase } from "./schemaDeploys.ts"
@@ -248,37 +248,4 @@ describe("codecs", () => {
     expect(harms).toHaveLength(1)
     expect(check.stdout).toContain("its codec differs from the published one")
   })
-})
-
-describe("with a journal", () => {
-  const code = (limit: string, policy: string) => `
-    export class Order extends Workflow.durable("Order", { timeout: "30 days" })
-      .state("Check", z.object({ cents: z.int(), coupon: z.string().optional() }), ["Paid", "Declined"])
-      .exit("Paid", z.int()).exit("Declined").start("Check") {}
-    export const order = Order.implement({
-      Check: Order.task("Check", ({ payload, to }) => (payload.cents > ${limit} ? to.Declined() : to.Paid(payload.cents)))${policy}
-    })`
-
-  it.each(["", ".retry({ times: 3 }).catch(({ to }) => to.Declined())"])(
-    "a handler that now throws counts as a difference, whatever its policies (%s)",
-    async (policy) => {
-      const deploy = await Deploy.of(code("500", policy), code("(payload.coupon.length > 0 ? 900 : 500)", policy))
-      await deploy.playReleases(function* (old) {
-        yield* old.start("plain", { cents: 100 })
-        yield* old.start("vip", { cents: 100, coupon: "VIP" })
-        yield* old.workUntilIdle()
-      }, "sqlite")
-      const { stdout } = await deploy.sluice("runs", "compare", "v2/order.js", "--db", deploy.database, "--show")
-      expect(stdout).toContain(
-        "2 runs, 1 would now take a different transition\n  Check to a failure, not to Paid: 1\n    plain"
-      )
-      expect(stdout).toContain("is  TypeError: Cannot read properties of undefined")
-      const check = await deploy.check("--db", deploy.database)
-      expect(check.stdout).toContain(
-        "warning: 1 of the last 2 runs would now take a different transition: Check to a failure"
-      )
-      expect(check.stdout).toContain("not looked at: the data of the runs in progress, which `sluice runs check` reads")
-      expect(check.code).toBe(0)
-    }
-  )
 })

@@ -285,13 +285,13 @@ describe("published files", () => {
 })
 
 describe("with `--db`, unchanged code passes despite older troubles", () => {
-  it("a run is blocked already, and a handler has always failed into its catch", async () => {
+  it("a run is blocked already", async () => {
     const code = (cents: string) => `
       export class Order extends Workflow.durable("Order", { timeout: "30 days" }).signal("Go")
         .state("Check", z.object({ cents: ${cents} }), ["Hold", "Declined"]).state("Hold", z.void(), ["Declined"])
         .exit("Declined").start("Check") {}
       export const order = Order.implement({
-        Check: Order.task("Check", ({ payload, to }) => (payload.cents > 500 ? Effect.fail("too much") : to.Hold())).catch(({ to }) => to.Declined()),
+        Check: Order.task("Check", ({ payload, to }) => (payload.cents > 500 ? to.Declined() : to.Hold())),
         Hold: Order.wait("Hold", { Go: ({ to }) => to.Declined() })
       })`
     const deploy = await Deploy.of(code("z.int()"), code("z.int()"))
@@ -304,9 +304,6 @@ describe("with `--db`, unchanged code passes despite older troubles", () => {
       yield* old.workUntilIdle()
     }, "sqlite")
     expect((await deploy.check("--db", deploy.database)).code).toBe(0)
-    const { code: exitCode, stdout } = await deploy.sluice("runs", "compare", "v2/order.js", "--db", deploy.database)
-    expect(stdout).toContain("2 runs, 0 would now take a different transition")
-    expect(exitCode).toBe(0)
   })
 
   it("a waiting run holds a signal that it will set aside, and lost its undo long ago", async () => {
