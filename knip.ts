@@ -22,7 +22,6 @@ export default {
       entry: [
         "src/*.ts",
         "src/**/index.ts",
-        "src/core/graph/Store.ts",
         "src/testing/fastCheck.ts",
         "src/durable/backends/postgres/PostgresJournal.ts",
         "src/durable/backends/sqlite/SqliteJournal.ts",

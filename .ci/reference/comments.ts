@@ -21,13 +21,3 @@ export const introOf = (source: ts.SourceFile): string => {
   const text = source.getFullText().trimStart()
   return text.startsWith("/**") ? stripMarkers(text.slice(0, text.indexOf("*/") + 2)) : ""
 }
-
-/**
- * Extracts X from a tag of the form `@deprecated Write X`. Other `@deprecated` tags only say where a method belongs,
- * and are ignored.
- */
-export const replacementOf = ({ declarations = [] }: ts.Symbol): string | undefined => {
-  const tag = declarations.flatMap((declaration) => [...ts.getJSDocTags(declaration)]).find(ts.isJSDocDeprecatedTag)
-  const text = (ts.getTextOfJSDocComment(tag?.comment) ?? "").replaceAll(/\s+/g, " ")
-  return /^Write (?<replacement>.*?)\.?$/.exec(text)?.groups?.replacement
-}

@@ -1,7 +1,7 @@
 /** Distributes the package's exports over the pages of the reference. */
 import ts from "typescript59"
 import { entries } from "../entries.ts"
-import { introOf, replacementOf } from "./comments.ts"
+import { introOf } from "./comments.ts"
 import { commonCalls, compilerOnlyTypes, leadingPages, leadWith, namespaces, typePages } from "./outline.ts"
 import { checker, declarationOf, resolve, sourceFileOf } from "./program.ts"
 
@@ -9,8 +9,6 @@ export interface Export {
   readonly name: string
   readonly symbol: ts.Symbol
   readonly declaration: ts.Declaration
-  /** What to write instead, if the export is deprecated. */
-  readonly replacement: string | undefined
   /** The export's character offset in its file. */
   readonly position: number
 }
@@ -20,26 +18,24 @@ export interface Module {
   readonly name: string
   readonly title: string
   readonly file: string
+  /** The file that the page documents, unless it has only some of that file's exports. */
+  readonly source?: ts.SourceFile
   readonly usage: string
   readonly intro: string
   readonly exports: ReadonlyArray<Export>
 }
 
-export const exportsOf = (source: ts.Node): ReadonlyArray<Export> =>
+const exportsOf = (source: ts.Node): ReadonlyArray<Export> =>
   checker.getExportsOfModule(checker.getSymbolAtLocation(source)!).map((symbol) => ({
     name: symbol.name,
     symbol: resolve(symbol),
     declaration: declarationOf(resolve(symbol))!,
-    replacement: replacementOf(symbol) ?? replacementOf(resolve(symbol)),
     position: symbol.declarations?.[0]?.pos ?? 0
   }))
 
-const currentExportsOf = (source: ts.Node): ReadonlyArray<Export> =>
-  exportsOf(source).filter(({ replacement }) => replacement === undefined)
-
 /** Returns the modules that an entry point exports, such as `Workflow`. `Types` only repeats `sluice/types`. */
-export const namespacesIn = (source: ts.SourceFile): ReadonlyArray<Export> =>
-  currentExportsOf(source).filter(({ declaration, name }) => ts.isSourceFile(declaration) && name !== "Types")
+const namespacesIn = (source: ts.SourceFile): ReadonlyArray<Export> =>
+  exportsOf(source).filter(({ declaration, name }) => ts.isSourceFile(declaration) && name !== "Types")
 
 /** Puts functions first, then error classes, then types. In each group, the common calls lead. */
 const inReadingOrder = (file: string, exports: ReadonlyArray<Export>): ReadonlyArray<Export> => {
@@ -51,7 +47,7 @@ const inReadingOrder = (file: string, exports: ReadonlyArray<Export>): ReadonlyA
 
 const typeModules = (source: ts.SourceFile): ReadonlyArray<Module> => {
   const end = source.text.indexOf("// Types that only declaration files need.")
-  const types = currentExportsOf(source).filter(({ name, position }) => position < end && !compilerOnlyTypes.has(name))
+  const types = exportsOf(source).filter(({ name, position }) => position < end && !compilerOnlyTypes.has(name))
   const pageOf = ({ declaration }: Export) =>
     typePages.find(({ files }) => files.test(declaration.getSourceFile().fileName))
   return typePages.toReversed().map((page) => {
@@ -71,9 +67,10 @@ const moduleOf = (name: string, source: ts.SourceFile, usage: string): Module =>
     name,
     title: name,
     file,
+    source,
     usage,
     intro: introOf(source),
-    exports: inReadingOrder(file, currentExportsOf(source))
+    exports: inReadingOrder(file, exportsOf(source))
   }
 }
 
@@ -81,7 +78,7 @@ const moduleOf = (name: string, source: ts.SourceFile, usage: string): Module =>
 const rootModules = (source: ts.SourceFile): ReadonlyArray<Module> => {
   const errors = sourceFileOf("src/core/base/Errors.ts")
   const isFromOtherFile = ({ declaration }: Export): number => Number(declaration.getSourceFile() !== errors)
-  const exports = currentExportsOf(source)
+  const exports = exportsOf(source)
     .filter(({ declaration }) => !ts.isSourceFile(declaration))
     .toSorted((one, other) => isFromOtherFile(one) - isFromOtherFile(other))
   return [
@@ -97,7 +94,7 @@ export const readModules = (): ReadonlyArray<Module> => {
     const source = sourceFileOf(path)
     if (specifier === "sluice") return rootModules(source)
     if (specifier === "sluice/types") return typeModules(source)
-    const firstValue = currentExportsOf(source).find(({ symbol }) => symbol.flags & ts.SymbolFlags.Value)!
+    const firstValue = exportsOf(source).find(({ symbol }) => symbol.flags & ts.SymbolFlags.Value)!
     const imported = specifier in namespaces ? `* as ${namespaces[specifier]}` : `{ ${firstValue.name} }`
     return moduleOf(specifier, source, `import ${imported} from "${specifier}"`)
   })

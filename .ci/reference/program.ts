@@ -1,5 +1,5 @@
 /** The compiler's view of the package's entry points. */
-import { join } from "node:path"
+import { join, relative, sep } from "node:path"
 import ts from "typescript59"
 import { entries } from "../entries.ts"
 
@@ -20,6 +20,9 @@ const program = ts.createProgram(
 export const checker: ts.TypeChecker = program.getTypeChecker()
 
 export const sourceFileOf = (path: string): ts.SourceFile => program.getSourceFile(join(root, path))!
+
+/** Returns the path in the repository of the file that contains `node`. */
+export const pathOf = (node: ts.Node): string => relative(root, node.getSourceFile().fileName).replaceAll(sep, "/")
 
 export const resolve = (symbol: ts.Symbol): ts.Symbol =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol

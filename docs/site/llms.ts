@@ -2,12 +2,13 @@
 import { cpSync } from "node:fs"
 import { join } from "node:path"
 import { allPages, backMatter, type Chapter, chapters } from "./contents.ts"
-import { read, readWithLinks, root, siteFileOf, titleOf } from "./repository.ts"
+import { readPage, readWithLinks, siteFileOf, titleOf } from "./manual.ts"
+import { read, root } from "./repository.ts"
 import { writeFile } from "./writeFile.ts"
 
 /** Returns the first sentence of a page, if the page begins with one. */
 const summaryOf = (page: string): string | undefined => {
-  const paragraph = read(page)
+  const paragraph = readPage(page)
     .split("\n\n")[1]!
     .replaceAll("\n", " ")
     .replace(/\[([^\]]+)\]\([^)]+\)/g, "$1")

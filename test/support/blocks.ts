@@ -25,19 +25,13 @@ export const blocksOf = (source: string, text: string): ReadonlyArray<Block> =>
     folded: text.lastIndexOf("\n<details", index) > text.lastIndexOf("\n</details>", index)
   }))
 
-/** The folder of the pages that `npm run reference` writes. */
-const generated = "docs/reference/api/"
-
-/**
- * Returns the code blocks of the README, the manual and the doc comments. Generated pages are skipped, because they
- * only repeat doc comments.
- */
+/** Returns the code blocks of the README, the manual and the doc comments. */
 export const blocksIn = (root: string): ReadonlyArray<Block> => {
   const read = (path: string) => readFileSync(join(root, path), "utf8")
   return [
-    ...globSync(["README.md", "docs/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] })
-      .filter((path) => !path.startsWith(generated))
-      .flatMap((path) => blocksOf(path, read(path))),
+    ...globSync(["README.md", "docs/**/*.md"], { cwd: root, exclude: ["**/node_modules", "**/dist"] }).flatMap((path) =>
+      blocksOf(path, read(path))
+    ),
     ...globSync("src/**/*.ts", { cwd: root }).flatMap((path) => blocksOf(path, docComments(read(path))))
   ]
 }

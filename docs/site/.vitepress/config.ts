@@ -1,6 +1,7 @@
 import { defineConfig, type Plugin } from "vitepress"
 import { backMatter, chapters, guide } from "../contents.ts"
-import { read, siteFileOf, titleOf } from "../repository.ts"
+import { siteFileOf, titleOf } from "../manual.ts"
+import { read } from "../repository.ts"
 import { miniSearch, searchableText } from "../search.ts"
 import { slugify } from "../slugify.ts"
 import { codeBlocks, taskLists } from "./markdown.ts"

@@ -1,7 +1,9 @@
 /** Checks how the site arranges the manual. `test/examples/manual.long.test.ts` tests the built site. */
 import { describe, expect, it } from "vitest"
+import { apiPages } from "../../docs/site/apiPages.ts"
 import { allPages, backMatter, chapters, guide } from "../../docs/site/contents.ts"
-import { findFiles, linksOf, read } from "../../docs/site/repository.ts"
+import { linksOf, readPage, readWithLinks } from "../../docs/site/manual.ts"
+import { findFiles, read } from "../../docs/site/repository.ts"
 import { miniSearch, synonyms } from "../../docs/site/search.ts"
 import { foldsToTabs } from "../../docs/site/tabs.ts"
 
@@ -16,7 +18,7 @@ describe("the order of pages", () => {
 
   it("the sidebar begins with the guide's two parts, and has every page once", () => {
     expect(chapters.slice(0, 2).map(({ title }) => title)).toEqual(["Read first", "When you need it"])
-    expect([...allPages].sort()).toEqual(findFiles("*.md", "{docs,examples}/**/*.md"))
+    expect([...allPages].sort()).toEqual([...findFiles("*.md", "{docs,examples}/**/*.md"), ...apiPages.keys()].sort())
   })
 
   it.each(guide)(
@@ -53,12 +55,25 @@ describe("the order of pages", () => {
   })
 })
 
+describe("links to the source", () => {
+  const onSite = (page: string) => readWithLinks(page, (path) => `/${path}`)
+
+  it("a link to a declaration or an entry point leads to its API page", () => {
+    expect(onSite("docs/reference/runs.md")).toContain("](/docs/reference/api/promise.md#open)")
+    expect(onSite("README.md")).toContain("](/docs/reference/api/README.md)")
+  })
+
+  it("every link to a declaration names the file and the API heading of that declaration", () => {
+    expect(allPages.flatMap((page) => onSite(page).match(/\]\(\/src\/[^)]*#[^)]*\)/g) ?? [])).toEqual([])
+  })
+})
+
 it.each(Object.keys(synonyms))("a search synonym belongs to exactly one page (heading: %s)", (heading) => {
-  expect(allPages.filter((page) => read(page).split("\n").includes(heading))).toHaveLength(1)
+  expect(allPages.filter((page) => readPage(page).split("\n").includes(heading))).toHaveLength(1)
 })
 
 describe("turning folds into tabs", () => {
-  it.each(allPages.filter((page) => read(page).includes("<summary>With Effect")))(
+  it.each(allPages.filter((page) => readPage(page).includes("<summary>With Effect")))(
     "every line of text and code is kept (page: %s)",
     (page) => {
       const linesOf = (markdown: string) =>
