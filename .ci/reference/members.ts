@@ -4,9 +4,13 @@ import { commentOf } from "./comments.ts"
 import { compilerOnlyTypes, inheritedRetryOptions } from "./outline.ts"
 import { checker, isOurs, nameOf, targetOf } from "./program.ts"
 
+/** Applications only pass a `Journal` on. */
+const isOfJournal = ({ parent }: ts.Declaration): boolean =>
+  ts.isInterfaceDeclaration(parent) && parent.name.text === "Journal"
+
 /** Computed keys exist only for the compiler, and deprecated members are listed elsewhere. */
 const isForUsers = (member: ts.Declaration): boolean =>
-  /^\w/.test(nameOf(member)) && ts.getJSDocDeprecatedTag(member) === undefined
+  /^\w/.test(nameOf(member)) && !isOfJournal(member) && ts.getJSDocDeprecatedTag(member) === undefined
 
 /** Whether a field has only one possible value, as `_tag` does. Its type says all, so it is shown in its owner's signature. */
 export const isConstant = (member: ts.Declaration): boolean =>

@@ -20,7 +20,7 @@ export class IdlePolls {
   }
 
   /** Every poll begins with this call. It returns no markers, so each sender then reads its run. */
-  readonly stamps: NonNullable<Journal["stamps"]> = () =>
+  readonly stamps: Journal["stamps"] = () =>
     Effect.gen({ self: this }, function* () {
       if (++this.count > maxIdlePolls) {
         this.written.closeUnsafe()

@@ -80,10 +80,6 @@ export const publicNames: ReadonlyArray<PublicName> = [...sources].flatMap(([ent
   namesIn({ entry, name: "", symbol: checker.getSymbolAtLocation(program.getSourceFile(source)!)!, isTypeOnly: false })
 )
 
-/** Returns the members of a public interface, with the inherited ones. */
-export const membersOf = ({ symbol }: PublicName): ReadonlyArray<string> =>
-  checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol)).map(({ name }) => name)
-
 /** Returns the errors of a program that imports the package, each with its line. */
 export const errorsOf = (text: string): ReadonlyArray<string> => {
   const path = join(root, "user.ts")

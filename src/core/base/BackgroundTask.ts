@@ -1,6 +1,6 @@
 /**
  * Keeps background work alive. Nobody joins the fiber of a poller or a schedule, so a single exception from user code,
- * such as a wrapper around the journal, would otherwise end it for good and without a trace.
+ * such as a codec, would otherwise end it for good and without a trace.
  */
 import { Cause, Effect, type Fiber, type Latch, type Scope } from "effect"
 import { toLoggableCause } from "./formatError.ts"

@@ -5,7 +5,6 @@
 import { Array, Effect, Struct } from "effect"
 import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { shortcutsOf } from "../journal/shortcuts.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { batchSize } from "./bulkOperations.ts"
 
@@ -30,7 +29,7 @@ export const findAllDescendants = (
     const topmost = roots.filter((root) => !descendsFromAny(root, rootOrigins))
     for (const batch of Array.chunksOf(topmost, batchSize)) {
       const origins = batch.map(({ id, origin = id }) => origin)
-      const used = new Set(yield* shortcutsOf(journal)?.originsWithDescendants(origins) ?? Effect.succeed(origins))
+      const used = new Set(yield* journal.shortcuts?.originsWithDescendants(origins) ?? Effect.succeed(origins))
       const parents = batch.filter((_, i) => used.has(origins[i]!))
       const families = yield* Effect.forEach(parents, (root) => findDescendants(journal, root), {
         concurrency: maxConcurrentSearches

@@ -6,7 +6,7 @@ import { type Effect, Predicate } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { DriverTransaction } from "../journal/DriverTransaction.ts"
 import type { Journal } from "../journal/Journal.ts"
-import { invalidTransactionError, needsPostgres } from "../journal/transaction.ts"
+import { invalidTransactionError } from "../journal/transaction.ts"
 
 /** Runs `operation` inside `transaction` if one is given. Only a PostgreSQL journal supports this. */
 export const inTransaction = <A, E>(
@@ -14,7 +14,7 @@ export const inTransaction = <A, E>(
   transaction: DriverTransaction | undefined,
   operation: Effect.Effect<A, E>
 ): Effect.Effect<A, E | JournalUnavailable> =>
-  transaction === undefined ? operation : (journal.within?.(transaction, operation) ?? needsPostgres())
+  transaction === undefined ? operation : journal.within(transaction, operation)
 
 /**
  * Runs a journal read inside the caller's open transaction, if any, so that it sees the caller's uncommitted writes.
@@ -22,7 +22,7 @@ export const inTransaction = <A, E>(
 export const withOwnWrites = <A, E>(
   journal: Journal,
   read: Effect.Effect<A, E>
-): Effect.Effect<A, E | JournalUnavailable> => journal.within?.(undefined, read) ?? read
+): Effect.Effect<A, E | JournalUnavailable> => journal.within(undefined, read)
 
 /**
  * Throws if `options` has a `transaction`, which this operation would silently ignore. We check at run time, because

@@ -27,7 +27,7 @@ export const findPreviousRuns = Effect.fnUntraced(function* (
     if (previous?.stream?.next !== begin) break
     previousRuns.push(previous)
     // The previous run has a stream, so this journal must implement `batches`.
-    begin = (yield* journal.batches!(previous.key, first, 0, 1)).batches[0]?.n ?? first
+    begin = (yield* journal.batches(previous.key, first, 0, 1)).batches[0]?.n ?? first
   }
   return previousRuns.reverse()
 })

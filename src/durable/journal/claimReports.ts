@@ -1,6 +1,7 @@
 /**
- * A wrapper around the journal may throw after the backend has given runs to this process. The worker then gets no
- * result, so the backends also report those runs through the fiber's context, and the worker can hand them back.
+ * Decoding may throw after the backend has given runs to this process, for example if a codec returns nonsense. The
+ * worker then gets no result, so the backends also report those runs through the fiber's context, and the worker can
+ * hand them back.
  */
 import { Context, Effect } from "effect"
 import type { Journal } from "./Journal.ts"

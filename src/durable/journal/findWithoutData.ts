@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { Journal, LoadedRun } from "./Journal.ts"
 import { loadInPages } from "./loadInPages.ts"
-import { type RunLookup, shortcutsOf } from "./shortcuts.ts"
+import type { RunLookup } from "./shortcuts.ts"
 
 const maxConcurrentLookups = 10
 
@@ -16,7 +16,7 @@ export const findWithoutData = <A>(
   keep: (run: LoadedRun) => A
 ): Effect.Effect<ReadonlyArray<A>, JournalUnavailable> =>
   Effect.gen(function* () {
-    const shortcuts = shortcutsOf(journal, "find")
+    const { shortcuts } = journal
     const found: Array<A> = []
     const add = (runs: ReadonlyArray<LoadedRun>) =>
       Effect.sync(() => {

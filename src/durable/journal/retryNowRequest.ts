@@ -1,6 +1,6 @@
 /**
- * The message that asks a run's worker to end the delays before its next attempts. It is sent like a signal with a
- * reply, so releases up to 0.6.0 consume it without replying. A new kind of message would make them interrupt the run.
+ * The message that asks a run's worker to end the delays before its next attempts. It is stored like a signal with a
+ * reply.
  */
 import type { Change, Message, Part } from "./Journal.ts"
 

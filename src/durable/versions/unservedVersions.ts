@@ -7,7 +7,6 @@ import { openStatuses, type RunStatus } from "../../core/base/status.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { forEachRun } from "../journal/forEachPage.ts"
 import type { Journal, VersionCount } from "../journal/Journal.ts"
-import { shortcutsOf } from "../journal/shortcuts.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { fingerprintNote } from "./fingerprint.ts"
 
@@ -51,7 +50,7 @@ export const countUnserved = (
       (yield* fingerprintNote(journal, name, currentVersion + 1).text) !== undefined
     if (isSample && trustsFingerprints && !mustCount) return []
     // Without shortcuts, the newest run comes with all its data, which is too much for a sample.
-    const needsNewest = isSample ? shortcutsOf(journal) !== undefined : !mustCount
+    const needsNewest = isSample ? journal.shortcuts !== undefined : !mustCount
     const newest = needsNewest ? yield* readNewestVersion(journal, name, statuses) : undefined
     if (!mustCount && (newest ?? currentVersion) <= currentVersion) return []
     const counts = yield* countByVersion(journal, name, options)

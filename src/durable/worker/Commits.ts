@@ -117,8 +117,7 @@ export class Commits implements RunCommits {
   }
 
   private sendersOf(run: number): Effect.Effect<ReadonlyArray<string>> {
-    const { senders } = this.worker.journal
-    return senders === undefined ? Effect.succeed([]) : this.worker.waitFor(Effect.suspend(() => senders(run)))
+    return this.worker.waitFor(Effect.suspend(() => this.worker.journal.senders(run)))
   }
 
   /**

@@ -7,7 +7,6 @@ import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import { runStatuses } from "../../core/base/status.ts"
 import { UnmigratedRuns } from "../../durable/client/UnmigratedRuns.ts"
 import type { Journal, LoadedRun, RunFilter } from "../../durable/journal/Journal.ts"
-import { shortcutsOf } from "../../durable/journal/shortcuts.ts"
 import type { JournalEffect } from "../../durable/records/declareRecord.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 import { countByVersion, readNewestVersion } from "../../durable/versions/unservedVersions.ts"
@@ -31,7 +30,7 @@ export class StateNotices {
     const { filter, foundVersions, journal } = this
     const { place, statuses, workflow } = filter
     if (place === undefined) return
-    const allNames = yield* shortcutsOf(journal)?.workflowNames ?? Effect.succeed([...foundVersions.keys()])
+    const allNames = yield* journal.shortcuts?.workflowNames ?? Effect.succeed([...foundVersions.keys()])
     const names = allNames.filter((name) => name === (workflow ?? name))
     let isKnown = false
     for (const name of names) {

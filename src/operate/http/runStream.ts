@@ -12,7 +12,6 @@ import type { StreamOptions } from "../../durable/client/StreamEntry.ts"
 import { withClient } from "../../durable/client/service.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
-import { remoteObjects } from "../../durable/journal/shortcuts.ts"
 import type { ServedDefinition } from "./readRuns.ts"
 import { streamEntrySchema } from "./responseSchemas.ts"
 import { sseResponse, whileUnavailable } from "./sseResponse.ts"
@@ -52,7 +51,7 @@ export const respondWithStream = (
       })
       // Do not retry in a Cloudflare Worker, which may have reached its limit of subrequests. The browser will
       // reconnect by itself.
-      const retried = remoteObjects.has(client.journal) ? chunks : Stream.retry(chunks, whileUnavailable)
+      const retried = client.journal.remote ? chunks : Stream.retry(chunks, whileUnavailable)
       const ended = Stream.catchTag(retried, "RunNotReady", (error) =>
         Stream.succeed(formatBlockedEvent(error, isEventSource))
       )

@@ -5,7 +5,7 @@ import fc from "fast-check"
 import { findKeys, type IndexRange, planSearches, type Tables } from "../../../src/durable/backends/list.ts"
 import { forEachRun } from "../../../src/durable/journal/forEachPage.ts"
 import type { RunFilter } from "../../../src/durable/journal/Journal.ts"
-import { inheritShortcuts } from "../../../src/durable/journal/shortcuts.ts"
+import { adaptShortcuts } from "../../../src/durable/journal/shortcuts.ts"
 import { newRun } from "../journal/journal.ts"
 import { sqliteJournal } from "../kinds.ts"
 
@@ -55,15 +55,14 @@ it.live.each([
   Effect.gen(function* () {
     const journal = yield* Effect.flatten(sqliteJournal)
     for (const id of ["a", "b", "c", "d"]) yield* journal.create({ ...newRun(id), place: "A", tags: { kind: "x" } })
-    const changing = inheritShortcuts(
-      journal,
-      { ...journal, list: (...args) => journal.list(...args) },
+    const shortcuts = adaptShortcuts(
+      journal.shortcuts,
       Effect.map((runs) =>
         runs.map((run) => (run.id === "d" ? { ...run, ...change, visit: { ...run.visit, ...change } } : run))
       )
     )
     const ids: Array<string> = []
-    yield* forEachRun(changing, filter satisfies RunFilter, ({ id }) => ids.push(id), { limit: 2 })
+    yield* forEachRun({ ...journal, shortcuts }, filter satisfies RunFilter, ({ id }) => ids.push(id), { limit: 2 })
     expect(ids).toEqual(["c", "b"])
   })
 )

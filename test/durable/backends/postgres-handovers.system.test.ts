@@ -110,6 +110,7 @@ it.live("a child whose claim is dropped with the lease is claimed again, and sta
           if (stage === "waiting" && runs.some(({ visit }) => visit.place === "Ship")) stage = "claimed"
           return runs
         }),
+      shortcuts: undefined,
       inbox: (...args) => Effect.andThen(loseLeaseIfClaimed, journal.inbox(...args)),
       list: (...args) => Effect.andThen(loseLeaseIfClaimed, journal.list(...args))
     })

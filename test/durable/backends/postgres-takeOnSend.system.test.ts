@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Latch } from "effect"
 import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import type { LoadedRun, NewMessage } from "../../../src/durable/journal/Journal.ts"
-import { takingSenders } from "../../../src/durable/journal/shortcuts.ts"
+import type { Taker } from "../../../src/durable/journal/shortcuts.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, newSchema, openIn, openWith, serverOfTests } from "../postgres.ts"
 
@@ -20,11 +20,11 @@ const setUp = Effect.fn(function* ({ url = server().url, status = waiting, versi
   const { key } = yield* journal.create(newRun("o"))
   yield* journal.commit({ run: key, seq: 0, standing: status })
   const taken: Array<LoadedRun> = []
-  const send = takingSenders.get(journal)!({
+  const taker: Taker = {
     versions,
     takeIfIdle: (take) => Effect.map(take(), (runs) => void taken.push(...runs))
-  })
-  return { journal, key, schema, taken, send: (message = pay) => send(address, message) }
+  }
+  return { journal, key, schema, taken, send: (message = pay) => journal.send(address, message, taker) }
 })
 
 it.live.each([1, 100_000])("a signal of %i bytes claims the same run as `send` followed by `take`", (size) =>

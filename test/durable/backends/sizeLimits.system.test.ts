@@ -144,7 +144,7 @@ describe("a run larger than the 16 MiB limit of the application's `PgClient`", (
         const journal = yield* run(storeBranches.pipe(Effect.andThen(Journal)))
         const again = Effect.andThen(
           Durable.start(Scan, 10, { id: "large" }),
-          journal.within!(undefined, journal.find("Scan", "large"))
+          journal.within(undefined, journal.find("Scan", "large"))
         )
         const found = yield* run(sql.withTransaction(again))
         expect(found?.parts.length).toBe(10)

@@ -1,5 +1,4 @@
 /** A process takes over the runs of a SQLite file or a browser's storage, even if user code throws meanwhile. */
-import { utimesSync } from "node:fs"
 import { DatabaseSync } from "node:sqlite"
 import { expect, it } from "@effect/vitest"
 import { Context, Effect, Fiber, Latch, Layer } from "effect"
@@ -32,38 +31,6 @@ it.live("a SQLite owner regains its runs again after its listener has thrown at 
     }
     expect((yield* journal.create(newRun("o-1"))).isHeld).toBe(true)
     expect(log.lines).toEqual([expect.stringMatching(/could not take over the runs of the SQLite journal.*planted/)])
-  })
-)
-
-it.live("a SQLite owner hears of another process's write, although its listener throws in the file watcher", () =>
-  Effect.gen(function* () {
-    const [fault, log, notified] = [new Fault(), recordProblems(), Latch.makeUnsafe()]
-    const journal = yield* Effect.provide(Effect.flatten(sqliteJournal), log.layer)
-    fault.left = 3
-    yield* journal.own(() => {
-      fault.trip()
-      notified.openUnsafe()
-    })
-    utimesSync(`${journal.address}-bell`, new Date(), new Date())
-    yield* notified.await
-    expect(log.lines).toEqual([expect.stringMatching(/could not tell its workers about a change.*planted/)])
-  })
-)
-
-it.live("a SQLite owner survives a listener that throws when the runs are lost", () =>
-  Effect.gen(function* () {
-    const [fault, log] = [Object.assign(new Fault(), { left: 1 }), recordProblems()]
-    const journal = yield* Effect.provide(Effect.flatten(sqliteJournal), log.layer)
-    yield* journal.own(
-      () => {},
-      () => fault.trip()
-    )
-    const db = new DatabaseSync(journal.address!)
-    db.exec("update sluice_owner set epoch = epoch + 1; update sluice_journal set epoch = epoch + 1")
-    db.close()
-    yield* journal.note("any", "A write notices the takeover")
-    yield* until(Effect.void, () => log.lines.length > 0)
-    expect(log.lines).toEqual([expect.stringMatching(/could not stop the runs that another process.*planted/)])
   })
 )
 

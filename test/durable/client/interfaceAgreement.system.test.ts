@@ -113,12 +113,8 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
   const migrations = [fromV1]
   const interfaces = new Map<string, Interface>()
 
-  /** A wrapper written before a journal could search several states. It passes on only the fields that it knows. */
-  const wrap = (journal: Durable.Journal): Durable.Journal => ({
-    ...journal,
-    list: ({ idPrefix, place, statuses, tags, workflow }, ...rest) =>
-      journal.list({ idPrefix, place, statuses, tags, workflow }, ...rest)
-  })
+  /** Reads as a Cloudflare Worker does, with one search for each state. */
+  const wrap = (journal: Durable.Journal): Durable.Journal => ({ ...journal, shortcuts: undefined })
 
   const addProcess = (
     name: string,
@@ -173,7 +169,7 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
 
   addProcess("worker", { lacks: [] }, (options) => open(job, { ...options, migrations }))
   addProcess("client", { lacks: [] }, (options) => open.client(Job, { ...options, migrations }))
-  addProcess("client of a wrapped journal", { lacks: [] }, ({ journal, logger }) => {
+  addProcess("client of a journal without shortcuts", { lacks: [] }, ({ journal, logger }) => {
     const wrapped = Layer.provide(Layer.effect(Durable.Journal, Effect.map(Durable.Journal, wrap)), journal)
     return open.client(Job, { journal: wrapped, logger, migrations })
   })

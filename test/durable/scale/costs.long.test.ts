@@ -6,7 +6,6 @@ import { expect, it } from "vitest"
 import * as z from "zod"
 import { deleteRuns } from "../../../src/durable/client/deleteRuns.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
-import { shortcutsOf } from "../../../src/durable/journal/shortcuts.ts"
 import { closeLater, eventually, go, makeTree, openClient, openWorker, range, Tree } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
 
@@ -201,9 +200,7 @@ it("a child does not load its parent's record of its siblings", async () => {
   )
   await trees.start({ depth: 1, width: 50 })
   await db.until("place = 'Hold'", 50)
-  const reading = Journal.use((journal) =>
-    Effect.all([shortcutsOf(journal)!.ancestry(1, false), journal.list({}, 2, 1)])
-  )
+  const reading = Journal.use((journal) => Effect.all([journal.shortcuts!.ancestry(1, false), journal.list({}, 2, 1)]))
   const [[brief], [whole]] = await Effect.runPromise(Effect.provide(reading, db.journal()))
   expect(whole!.parts.length).toBeGreaterThanOrEqual(50)
   expect(brief).toMatchObject({ id: whole!.id, parts: [] })

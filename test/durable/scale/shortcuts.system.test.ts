@@ -6,7 +6,6 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { runEntries } from "../../../src/durable/journal/runEntries.ts"
 import { withoutData } from "../../../src/durable/journal/runSize.ts"
-import { shortcutsOf } from "../../../src/durable/journal/shortcuts.ts"
 import { currentUndoRecord, undoingParts } from "../../../src/durable/records/parts.ts"
 import { newFile } from "../files.ts"
 import { newRun } from "../journal/journal.ts"
@@ -23,7 +22,7 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
         ? SqliteJournal.layer({ filename: yield* newFile, codec })
         : PostgresJournal.layer({ url: server().url, schema: newSchema(), codec })
     const journal = Context.get(yield* Layer.build(layer), Journal)
-    const shortcuts = shortcutsOf(journal)!
+    const shortcuts = journal.shortcuts!
     yield* journal.own(() => {})
     const cells = runEntries.finalVisit.write(1, 3)
     yield* journal.create({ ...newRun("a"), workflow: "A", cells })
@@ -70,9 +69,6 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
     expect(undoingParts(chain[2]!)).toMatchObject([{ name: "a/1" }])
     expect(currentUndoRecord(chain[2]!)?.stoppedAt).toBe(5)
     expect(yield* shortcuts.ancestry(3, false)).toHaveLength(1)
-
-    expect(shortcutsOf({ ...journal, commit: (change) => journal.commit(change) })).toBe(shortcuts)
-    expect(shortcutsOf({ ...journal, inbox: (runs) => journal.inbox(runs) })).toBeUndefined()
   })
 )
 
@@ -89,7 +85,7 @@ it.live("PostgreSQL calls a run small only if its input, payload, store and resu
       seq: 0,
       parts: [{ seq: 0, n: 0, state: "Reserve", kind: "item", name: "0", value, undo: false }]
     })
-    const answers = yield* Effect.forEach([1, 2, 3, 4, 5], (key) => shortcutsOf(journal)!.areSmall!([1, key], 16_000))
+    const answers = yield* Effect.forEach([1, 2, 3, 4, 5], (key) => journal.shortcuts!.areSmall!([1, key], 16_000))
     expect(answers).toEqual([true, false, false, false, false])
   })
 )

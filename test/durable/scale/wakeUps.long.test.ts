@@ -1,13 +1,13 @@
 /** Workers look only at the workflows that an event concerns, but must still miss none. */
 import { PgClient } from "@effect/sql-pg"
-import { Effect, Latch, Layer, Record, Redacted } from "effect"
+import { Effect, Latch, Layer, Redacted } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import * as z from "zod"
-import { Journal, type LoadedRun } from "../../../src/durable/journal/Journal.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { closeLater, defineOrder, go, type JournalLayer, openClient, openWorker, range } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
 
@@ -119,41 +119,11 @@ it.each(["is full", "is finishing a step before it closes", "has closed only thi
   }
 )
 
-/** Stores each workflow under another name, as an application with tenants might. */
-const renamed = (inner: JournalLayer) =>
-  wrap(inner, (journal) => {
-    const stored = <A extends { readonly workflow?: string | undefined }>(value: A): A => ({
-      ...value,
-      workflow: `acme/${value.workflow}`
-    })
-    const shown = (run: LoadedRun) => ({ ...run, workflow: run.workflow.replace("acme/", "") })
-    const prefixed = Record.mapKeys<string, ReadonlyArray<number>, string>((name) => `acme/${name}`)
-    return {
-      create: (run) => journal.create(stored(run)),
-      send: (run, message) => journal.send(stored(run), message),
-      find: (workflow, id) => Effect.map(journal.find(`acme/${workflow}`, id), (run) => run && shown(run)),
-      list: (filter, ...rest) => Effect.map(journal.list(stored(filter), ...rest), (runs) => runs.map(shown)),
-      take: (served, ...rest) => Effect.map(journal.take(prefixed(served), ...rest), (runs) => runs.map(shown)),
-      nextDue: (served) => journal.nextDue(prefixed(served))
-    }
-  })
-
-it("a wrapper that renames workflows gets starts, timers and signals", async () => {
-  const db = await newDatabase()
-  await openWorker(renamed(db.journal()), 2)
-  const [, web] = await openClient(renamed(db.journal()), 2)
-  await db.quiet()
-  await web!.start("wait", { id: "o", at: new Date(Date.now() + 100) })
-  await db.until("place = 'Approve'")
-  await web!.signal("o", go)
-  await db.until("workflow = 'acme/W1' and status = 'done'")
-})
-
-it.each(["sessions", "no sessions", "a wrapper"])(
+it.each(["sessions", "no sessions"])(
   "new code rescues a run whose process was killed after blocking it (with %s)",
   async (kind) => {
     const db = await newDatabase()
-    const journal = () => (kind === "a wrapper" ? renamed(db.journal()) : db.journal({ sessions: kind === "sessions" }))
+    const journal = () => db.journal({ sessions: kind === "sessions" })
     await openWorker(journal(), 3)
     const [, web] = await openClient(journal(), 2)
     await web!.start("new", { id: "o", at: new Date(Date.now() + 86_400_000) })

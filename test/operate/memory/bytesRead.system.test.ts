@@ -18,7 +18,6 @@ import { forEachPage } from "../../../src/durable/journal/forEachPage.ts"
 import { publishLimits } from "../../../src/durable/worker/maintenance/tagLimits.ts"
 import { newRun } from "../../durable/journal/journal.ts"
 import { newSchema, serverOfTests } from "../../durable/postgres.ts"
-import { Fault } from "../../support/faults.ts"
 import { runHere } from "../cli/project.ts"
 import { patiently } from "../outage.ts"
 
@@ -177,25 +176,6 @@ describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
       expect((yield* opened.find("Doc", "waiting-0"))?.queue).toBeDefined()
     })
     await Effect.runPromise(Effect.provide(adding, journal))
-  })
-
-  it("a wrapper sees the reads of each method that it replaces", async () => {
-    const { journal, options } = await filled(kind)
-    for (const [method, path] of [
-      ["list", ""],
-      ["visits", "/Doc"],
-      ["find", "?after.Doc=done-3"]
-    ] as const) {
-      const fault = new Fault()
-      let calls = 0
-      const wrapper = Layer.effect(
-        Durable.Journal,
-        Effect.map(Durable.Journal, (inner) => fault.wrap(inner, method, "call", () => ++calls > 0))
-      )
-      await using docs = await open.client(define(), { ...options, journal: Layer.provide(wrapper, journal) })
-      await visit(docs.handler({ page: "/runs" }), path)
-      expect(calls, method).toBeGreaterThan(0)
-    }
   })
 
   it("a page has few runs if their results or failures take megabytes", async () => {

@@ -21,7 +21,7 @@ const filled = Effect.gen(function* () {
 it.live("pages leave out no run and repeat none, wherever the limit falls", () =>
   Effect.gen(function* () {
     const inner = yield* filled
-    for (const journal of [inner, { ...inner, list: (...query) => inner.list(...query) } satisfies Journal])
+    for (const journal of [inner, { ...inner, shortcuts: undefined }])
       for (const limit of [1, 26, 27, 51, 52, 306, 307, 1000]) {
         const keys: Array<number> = []
         const hasMore = yield* forEachRun(journal, {}, ({ key }) => keys.push(key), { before: 315, limit })
@@ -44,7 +44,7 @@ it.live("a run that leaves the state while an earlier page is handled is not sel
   })
 )
 
-it.live("a wrapped journal gets pages that shrink as its runs grow", () =>
+it.live("a journal without shortcuts gets pages that shrink as its runs grow", () =>
   Effect.gen(function* () {
     for (const [length, expected] of [
       [1, [10, 51]],

@@ -5,7 +5,9 @@
 
 import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, Semaphore } from "effect"
 import * as Durable from "sluice/durable"
+import { inertMembers } from "../../../src/durable/journal/inertMembers.ts"
 import type { Created, Delivery, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
+import { isQuery } from "../../support/journalMembers.ts"
 import { Stalls } from "./Stalls.ts"
 import { clientSlot, type Journal, type Storage } from "./Storage.ts"
 import type { Process, World } from "./World.ts"
@@ -77,14 +79,16 @@ export class Network {
   /** Returns the journal as seen by a process. If no process is given, the connection is immune to outages. */
   connect(process?: Process): Layer.Layer<Journal> {
     const real = this.storage.journals[process?.slot ?? clientSlot]!
-    const { address: _, inTransaction: __, within, ...members } = real
+    const members = { ...real, address: undefined, shortcuts: undefined, inTransaction: inertMembers.inTransaction }
     const wrap = (member: unknown, name: string): unknown => {
+      if (!isQuery(member)) return member
       if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
       if (typeof member !== "function") return Record.map(member as Record<string, unknown>, wrap)
       const wrapped = (...args: ReadonlyArray<unknown>) => {
         // Every journal member is an Effect that needs no services, a function that returns one, or a record of such
         // members.
-        const call = Effect.map((member as Method)(...args), (result) => {
+        // Without a `taker`, every run is claimed through `take`.
+        const call = Effect.map((member as Method)(...(name === "send" ? args.slice(0, 2) : args)), (result) => {
           this.report(name, args, result, process)
           return result
         })
@@ -100,7 +104,7 @@ export class Network {
       // Each wrapper has the same parameters and result as the real member.
       ...(Record.map<string, unknown, unknown>(members, wrap) as unknown as Journal),
       // `within` needs no wrapper, because it only encloses calls to other members, which are wrapped.
-      ...(within && { within }),
+      within: real.within,
       awaitEnd: (run) => this.awaitEnd(real, run),
       own: (changed, lost) => this.own(process!, { changed, lost })
     })

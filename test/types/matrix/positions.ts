@@ -461,8 +461,6 @@ export const withoutPosition = {
     "AwaitableStore.update",
     "Store.modify",
     "Store.update",
-    "Journal.own",
-    "Journal.take",
     "durable/memory.inStorage",
     "durable/postgres.layer",
     "durable/sqlite.layer",

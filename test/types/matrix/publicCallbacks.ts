@@ -52,6 +52,8 @@ export const publicCallbacks = (library: string): ReadonlyArray<string> => {
     const declaration = symbol.declarations?.[0]
     if (declaration === undefined || !isOurs(declaration) || visited.has(declaration)) return
     visited.add(declaration)
+    // The members of `Journal` are internal.
+    if (symbol.name === "Journal") return
     if (symbol.flags & ts.SymbolFlags.Module) return visitModule(name, symbol)
     if (symbol.flags & ts.SymbolFlags.Interface) visitMembers(name, checker.getDeclaredTypeOfSymbol(symbol))
     if (!(symbol.flags & ts.SymbolFlags.Value)) return

@@ -58,7 +58,7 @@ export const readPage = Effect.fnUntraced(function* (
  * forever, so the caller decides whether to fetch another page.
  */
 export const readBatchPage = Effect.fnUntraced(function* (
-  read: NonNullable<Journal["batches"]>,
+  read: Journal["batches"],
   ...[run, first, from, limit]: Parameters<typeof read>
 ): Effect.fn.Return<Batches, JournalUnavailable> {
   const batches: Array<Batch> = []

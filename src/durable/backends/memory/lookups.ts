@@ -8,7 +8,7 @@ import { currentStore, toLoadedRun } from "./MemoryRun.ts"
 
 export const makeLookups = (
   memory: MemoryDatabase
-): Required<Pick<Journal, "find" | "awaitEnd" | "batches" | "past" | "over">> => {
+): Pick<Journal, "find" | "awaitEnd" | "batches" | "past" | "over"> => {
   const { runs } = memory
   return {
     find: (workflow, id, isBare) =>

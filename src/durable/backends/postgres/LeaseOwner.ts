@@ -5,9 +5,6 @@
  * The process stores the server time of its last heartbeat in its row's `server` column. If a whole lease passes
  * without another heartbeat, the process counts as dead. This rule also covers a directly connected process that has
  * lost its locks.
- *
- * Older releases read `server` as the server's start time. They therefore assume that the server has restarted, and
- * fall back to counting heartbeats.
  */
 
 import { Effect, Schedule, type Scope } from "effect"

@@ -33,9 +33,8 @@ export class BlockedElsewhere {
         const run = yield* Effect.onInterrupt(worker.waitFor(findByKey(worker.journal, key)), () =>
           Effect.sync(() => this.add(key))
         )
-        // A wrapper of the journal may only find runs by their workflow. Every worker then has to look.
         for (const intake of all)
-          if (run === undefined || intake.mayUnblock(run))
+          if (run !== undefined && intake.mayUnblock(run))
             this.offers.set(intake, (this.offers.get(intake) ?? new Set<number>()).add(key))
       }
       for (const [intake, keys] of [...this.offers]) {

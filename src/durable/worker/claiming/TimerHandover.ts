@@ -3,7 +3,6 @@
  * full or shutting down will not, so it asks the other processes to look at its workflow's timers.
  */
 import { Effect } from "effect"
-import { shortcutsOf } from "../../journal/shortcuts.ts"
 import type { WorkerHost } from "../host/WorkerHost.ts"
 
 /** The other processes find later timers with their periodic polls. */
@@ -31,7 +30,7 @@ export class TimerHandover {
     const { worker } = this
     if (!this.hasNewTimers || this.isAsking || (worker.unusedSlots > 0 && !worker.shutdown.hasBegun)) return
     this.hasNewTimers = false
-    const asking = shortcutsOf(worker.journal)?.askOthersToPoll?.([worker.code.graph.name])
+    const asking = worker.journal.shortcuts?.askOthersToPoll?.([worker.code.graph.name])
     if (asking === undefined) return
     this.isAsking = true
     worker.forkTask(

@@ -1,6 +1,6 @@
 /**
- * A codec or a wrapper around the journal may throw during a write. That normally fails or blocks the run. In the two
- * cases here it cannot, and the process would go on owning a run that it no longer executes.
+ * A codec may throw during a write. That normally fails or blocks the run. In the two cases here it cannot, and the
+ * process would go on owning a run that it no longer executes.
  */
 import { Cause, Effect } from "effect"
 import { dieOnSelfInterruption } from "../../../core/base/selfInterruption.ts"

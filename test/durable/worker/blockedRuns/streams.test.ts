@@ -1,6 +1,6 @@
 /** Reading a run's stream with `unlessBlocked` while the run waits for a child that becomes blocked. */
 import { expect, it } from "@effect/vitest"
-import { Clock, Effect, Layer, Logger, Schema, Stream, Struct } from "effect"
+import { Clock, Effect, Layer, Logger, Schema, Stream } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
@@ -36,24 +36,20 @@ const chatOnJournal = <A>(journal: Durable.Journal, scenario: Effect.Effect<A, u
     passing
   )
 
-for (const [kind, newJournal] of Object.entries({
-  "with stamps": () => make(new MemoryDatabase()),
-  "without stamps": () => Struct.omit(make(new MemoryDatabase()), ["stamps"])
-}))
-  it.live(
-    `reading a parent's output stream with the \`unlessBlocked\` option fails promptly if the parent's child is blocked (journal: ${kind})`,
-    () => {
-      const read = Effect.gen(function* () {
-        const tags: Array<string> = []
-        const entries = Durable.stream(Chat, "c", { unlessBlocked: true })
-        const error = yield* Effect.flip(Stream.runForEach(entries, ({ _tag }) => Effect.sync(() => tags.push(_tag))))
-        expect(tags).toEqual(["Emitted", "Kept"])
-        expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
-        expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
-      })
-      return chatOnJournal(newJournal(), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
-    }
-  )
+it.live(
+  "reading a parent's output stream with the `unlessBlocked` option fails promptly if the parent's child is blocked",
+  () => {
+    const read = Effect.gen(function* () {
+      const tags: Array<string> = []
+      const entries = Durable.stream(Chat, "c", { unlessBlocked: true })
+      const error = yield* Effect.flip(Stream.runForEach(entries, ({ _tag }) => Effect.sync(() => tags.push(_tag))))
+      expect(tags).toEqual(["Emitted", "Kept"])
+      expect(error.message).toContain("of workflow 'Search' is blocked: state 'Ask' has failed: the index is down")
+      expect(yield* Clock.currentTimeMillis).toBeLessThan(25_000)
+    })
+    return chatOnJournal(make(new MemoryDatabase()), Effect.replicateEffect(read, 10, { concurrency: "unbounded" }))
+  }
+)
 
 it.live("by default, a parent's output stream stays open while the parent's child workflow is blocked", () =>
   chatOnJournal(

@@ -201,7 +201,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
             ...own.aside!,
             parts: (run) =>
               Effect.tap(
-                own.aside!.parts(run),
+                own.aside.parts(run),
                 Effect.sync(() => seen.reads++)
               )
           }
@@ -229,6 +229,7 @@ it.live(
       const newer = (own: Journal): Journal => ({
         ...own,
         take: (...given) => Effect.suspend(() => (isAside ? own.take(...given) : Effect.succeed([]))),
+        shortcuts: undefined,
         nextDue: (served) => Effect.suspend(() => (isAside ? own.nextDue(served) : Effect.undefined))
       })
       const older = (own: Journal): Journal => ({

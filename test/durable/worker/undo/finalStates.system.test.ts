@@ -91,12 +91,11 @@ describe.each([
         yield* reaches("undone")
         assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
 
-        const past = yield* journal.past?.((yield* journal.find("Billing", "b"))!.key) ?? Effect.undefined
-        if (past !== undefined)
-          assert.deepStrictEqual(
-            past.parts.map(({ value }) => value),
-            ["1", "2"]
-          )
+        const past = yield* journal.past((yield* journal.find("Billing", "b"))!.key)
+        assert.deepStrictEqual(
+          past.parts.map(({ value }) => value),
+          ["1", "2"]
+        )
       }).pipe(deployed())
     })
   )
