@@ -29,7 +29,7 @@ it("a Durable Object stays compatible with the first Sluice protocol for calls f
   expect(keys("refund")).toEqual(["first/zs6zc1r2/0/1/0"])
 
   for (const newer of [
-    { protocol: 3, method: "find", given: [] },
+    { protocol: 4, method: "find", given: [] },
     { protocol: 1, method: "commit", given: [] }
   ])
     expect(await call("object/journal", newer)).toEqual({ unavailable: expect.stringContaining("deploy the class") })
