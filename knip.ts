@@ -50,7 +50,7 @@ export default {
         "test/durable/worker/shutdown/shopProcess.ts",
         "test/durable/backends/{opener,tab}.ts",
         "test/durable/backends/cloudflare/{contractKit,contractWorker,lawsJournals,lawsWorker}.ts",
-        "test/durable/backends/cloudflare/{blocks,chats,durable,large,parcels,rate,readers,shop,sizes,tenants,traced}.ts",
+        "test/durable/backends/cloudflare/{blocks,chats,durable,large,parcels,rate,readers,shop,sizes,tenants,traced,transfers}.ts",
         "test/durable/backends/streams/{largeObject,object,owner}.ts",
         "test/durable/formats/{leave,leaveFolder,object,write,writeTexts}.ts",
         "test/durable/formats/*/runs.ts",
