@@ -43,7 +43,7 @@ export default {
         "test/types/chains/fixture.ts",
         "test/support/*.mjs",
         "test/support/ProgressReporter.ts",
-        "test/released/helpers.ts",
+        "test/types/genericHelpers.ts",
         "test/released/take.ts",
         "test/durable/journalProcess.ts",
         "test/durable/versions/addedStateProcess.ts",

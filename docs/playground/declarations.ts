@@ -18,7 +18,7 @@ const hasHovers = (path: string): boolean =>
   path.startsWith(sluiceFolder) &&
   !/\/(encoding|engine|journal|observe|operate|postgres|records|scheduler|sqlite|testing|worker\/\w+)\//.test(path)
 
-/** A hover shows only a comment's first paragraph. Completions need `@deprecated`, to leave out the old names. */
+/** A hover shows only a comment's first paragraph. Completions need `@deprecated`, to leave out the methods that belong before `.start`. */
 const withShortComments = (text: string): string =>
   text.replace(/\/\*\*.*?\*\//gs, (comment) =>
     comment.includes("@deprecated") ? comment : comment.replace(/\n *\*\n.*/s, " */")

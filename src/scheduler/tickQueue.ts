@@ -52,7 +52,7 @@ export const takeTicks = (job: JobSetup, state: JobState, skips: SkippedTicks, o
     return isDue(ticks.after(dropped.last), now) ? { ...dropped, last: now } : dropped
   }
   const { places, ...rules } = readQueueRules(job, state, now, triggered)
-  // Older releases start a scheduled run without removing it from the queue, so filter out runs that have started.
+  // A queue that an older release stored may still hold runs that have started.
   const isNew = (tick: number) => !hasStarted(state, tickRunId(job, tick))
   const queued = (state.queued ?? []).filter(isNew)
   let { last } = state

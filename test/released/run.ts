@@ -30,14 +30,11 @@ process.on("beforeExit", () => {
 
 /** What the examples in a folder print, without the lines of logs, which have a time, and without random ports. */
 export const run = async (directory: string): Promise<string> => {
-  // These define workflows and print nothing. What `running.ts` and `targets.ts` use is only declared, and only workerd
-  // loads `object.ts`.
-  const definitions = globSync("right/*.ts", { cwd: directory, exclude: ["right/{running,targets,object}.ts"] })
   const examples = globSync("examples/*/main.ts", {
     cwd: directory,
     exclude: others.map((name) => `examples/${name}/*`)
   })
-  writeFileSync(join(directory, "run.mjs"), runner([...definitions.sort(), ...examples.sort()]))
+  writeFileSync(join(directory, "run.mjs"), runner(examples.sort()))
   const output = await execute(process.execPath, ["run.mjs"], { cwd: directory })
   return output.replace(/^\[\d\d:\d\d.*\n/gm, "").replace(/^greeting port \d+$/gm, "greeting port N")
 }

@@ -15,7 +15,7 @@ export const hashOf = (commit: string): string => {
     throw new Error(
       isShallow
         ? `This clone is shallow, and has no commit '${commit}': run \`git fetch --unshallow\``
-        : `There is no commit '${commit}': docs/upgrading.md lists the releases`
+        : `There is no commit '${commit}': CHANGELOG.md names the last release's commit`
     )
   }
 }

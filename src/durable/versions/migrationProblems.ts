@@ -33,10 +33,7 @@ export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMig
  * current.
  */
 export const migrationsLeadingTo = (graph: Graph, given: ReadonlyArray<AnyMigration>): ReadonlyArray<AnyMigration> => {
-  // JavaScript may pass anything, and clients up to 0.11.0 accepted that because they ignored the option.
-  const own = [...new Set(Array.isArray(given) ? given : [])].filter(
-    (migration) => migration?.from?.name === graph.name && migration.to?.name === graph.name
-  )
+  const own = [...new Set(given)].filter(({ from, to }) => from.name === graph.name && to.name === graph.name)
   const chain: Array<AnyMigration> = []
   const leadsToGraph = ({ from, to }: AnyMigration): boolean =>
     from.version < to.version &&

@@ -3,7 +3,7 @@
  * responses.
  */
 
-import { Effect, Function, Schema, SchemaAST } from "effect"
+import { Function, Schema, SchemaAST } from "effect"
 import type { Graph, GraphEvent } from "../../core/graph/Graph.ts"
 import { withoutRefinements } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
@@ -47,18 +47,13 @@ export const dataFields = ({ cells, events, name }: Graph) => {
   return { events: makeOptionalStruct(`${name}Events`, storedEvents), store: makeOptionalStruct(`${name}Store`, store) }
 }
 
-/**
- * Builds the schema of a response field whose properties are all optional. A missing field decodes to `{}`, because
- * older servers do not send it.
- */
+/** Builds the schema of a response field whose properties are all optional. */
 const makeOptionalStruct = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {
   // The cast is safe because `Http.group` only accepts definitions with schemas.
   const fields = schemas.map(
     ([name, schema]) => [name, Schema.optionalKey(toResponseSchema(withoutRefinements(schema as Schema.Top)))] as const
   )
-  return ensureNamed(name, Schema.Struct(Object.fromEntries(fields))).pipe(
-    Schema.withDecodingDefaultKey(Effect.succeed({}))
-  )
+  return ensureNamed(name, Schema.Struct(Object.fromEntries(fields)))
 }
 
 export const eventResponseSchema = (graph: Graph, { name, payload }: GraphEvent): Schema.Top =>

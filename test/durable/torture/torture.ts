@@ -112,7 +112,7 @@ export const random = (below: number) => Math.floor(Math.random() * below)
 export interface Programs {
   /** Program of an earlier release. */
   readonly earlier?: string | undefined
-  /** Whether the handlers are async functions, in the releases that have them. */
+  /** Whether the handlers are async functions. */
   readonly isAsync?: boolean
 }
 

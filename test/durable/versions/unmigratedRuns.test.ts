@@ -56,8 +56,7 @@ it.live.each([
     migrations: [fromV1, { ...fromV1 }, fromV2],
     payloads: [500, undefined]
   },
-  { given: "only later migrations", reader: Job1, migrations: [fromV1], payloads: [undefined, 5] },
-  { given: "other values", reader: Job1, migrations: ["0001.sql", null], payloads: [undefined, 5] }
+  { given: "only later migrations", reader: Job1, migrations: [fromV1], payloads: [undefined, 5] }
 ])("a client that is given $given converts only what leads to its definition", ({ migrations, payloads, reader }) =>
   play(function* () {
     yield* leaveOldRun("v1", 1)

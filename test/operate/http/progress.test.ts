@@ -1,11 +1,10 @@
 /** HTTP clients can see a run's progress events and its store. */
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Redacted, Schema } from "effect"
+import { Effect, Layer, Redacted } from "effect"
 import { HttpApi, HttpApiBuilder, HttpApiClient } from "effect/http-api"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
-import { runSchema } from "../../../src/operate/http/responseSchemas.ts"
 import { Import, importing } from "../../durable/importing.ts"
 import { send, served } from "./shop.ts"
 
@@ -31,12 +30,5 @@ it.live("the response for a single run includes its latest events and store valu
     const { events, store } = yield* client.Import.get({ params: { id: "i-1" } })
     assert.deepStrictEqual([events.Progress, store.rows], [2, 2])
     assert.throws(() => Redacted.value(events.Session!))
-
-    // A server from an older release sends neither field.
-    const { events: _, store: __, ...older } = body
-    const read = yield* Schema.decodeUnknownEffect(
-      Schema.toCodecJson(runSchema(Import.graph) as Schema.Codec<unknown, unknown>)
-    )(older)
-    assert.deepInclude(read, { events: {}, store: {} })
   }).pipe(Effect.provide(served(routes)))
 )

@@ -166,7 +166,7 @@ export const childFactKinds = {
 } as const
 
 // Names of the records in a checkpoint's `positions` and `failures`, which let branches and compensations resume when a
-// run is reloaded. Older releases ignore these records, and restart their retries from the beginning.
+// run is reloaded.
 
 /**
  * A branch can record its work's failure, its progress through a retry schedule, its timeout's deadline, and when it
