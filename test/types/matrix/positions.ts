@@ -483,6 +483,5 @@ export const withoutPosition = {
     "Unstarted.implement",
     "Unstarted.run"
   ],
-  "Only a check of its argument mentions a function": ["Builder.start", "Scheduler.trigger"],
-  "Only its type is exported": ["Types.assemble", "Types.forkRun", "Types.makeWorkflow"]
+  "Only a check of its argument mentions a function": ["Builder.start", "Scheduler.trigger"]
 }
