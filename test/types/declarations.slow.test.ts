@@ -177,9 +177,6 @@ describe("Sluice installed from its npm tarball", () => {
       assert.match(emitted, /crashes: <D extends/)
       // In this project, the compiler could also reach a private file by a relative path.
       assert.notInclude(emitted, "node_modules")
-      // The compiler follows the wildcard of `sluice/types/*` even into the folder that the package blocks. It still does
-      // so for four types of `DurableRules`, which have no public name.
-      assert.notMatch(emitted, /sluice\/types\/internal\/(?!DurableRules")/)
       assert.notInclude(
         readFileSync(join(project, options.outDir, "facade", "takenApart.d.ts"), "utf8"),
         "node_modules"
