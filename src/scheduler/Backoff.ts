@@ -1,6 +1,7 @@
 /** Computes how long a job waits after consecutive failures, by advancing a schedule once per failure. */
 import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
 import { logSafely } from "../core/base/BackgroundTask.ts"
+import { unknownOptionProblems } from "../core/base/unknownOptions.ts"
 import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 
 /** Exponential backoff, without writing a `Schedule`. */
@@ -18,7 +19,10 @@ type ScheduleStep = Effect.Success<ReturnType<typeof Schedule.toStep<unknown, Ca
 export const backoffProblems = (backoff: FailureSchedule | Delays | undefined): ReadonlyArray<string> => {
   if (backoff === undefined || Schedule.isSchedule(backoff)) return []
   if (!Predicate.isObject(backoff)) return ["`backoff` is not a Schedule: use `Schedule.exponential(...)`, say"]
-  return backoff.delay === undefined ? ["`backoff` has no `delay`: add it"] : delayProblems("`backoff`", backoff)
+  return [
+    ...unknownOptionProblems(backoff, { delay: true, maxDelay: true }, "`backoff`"),
+    ...(backoff.delay === undefined ? ["`backoff` has no `delay`: add it"] : delayProblems("`backoff`", backoff))
+  ]
 }
 
 export class Backoff {

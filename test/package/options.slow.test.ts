@@ -1,11 +1,10 @@
-/**
- * Options accept `undefined`, as Effect's options do, so that user code can pass on an optional value without checking
- * it first.
- */
+/** Rules that every options object in the public API follows. */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import ts from "typescript59"
 import { expect, it } from "vitest"
+import { dying, rejecting, throwing } from "../core/optionCases.ts"
+import { optionsObjects } from "./optionsObjects.ts"
 
 const root = join(import.meta.dirname, "../../src")
 
@@ -32,10 +31,46 @@ const narrowOptionsIn = (path: string): ReadonlyArray<string> => {
   return found
 }
 
+// As with Effect's options, user code can then pass on an optional value without checking it first.
 it("every optional property of an options type accepts an explicit `undefined`", () => {
   // HTTP data is excluded because it is sent as JSON, which has no `undefined`.
   const files = globSync("**/*.ts", { cwd: root, exclude: ["operate/http/HttpData.ts"] })
   expect(files.length).toBeGreaterThan(200)
   // This one match is harmless, because the constraint of `Failures` includes `undefined`.
   expect(files.flatMap(narrowOptionsIn)).toEqual(["core/types/JoinRule.ts: readonly failures?: Failures"])
+})
+
+const withoutCase = {
+  "It takes data or a context, not options": [
+    "Builder.phase",
+    "Builder.start",
+    "Builder.store",
+    "CompleteActivity.with",
+    "Workflow.now",
+    "Workflow.outline.isIn",
+    "Workflow.outline.isTransition",
+    "HandlerConstructors.wait",
+    "Task.on",
+    "SplitNeedingJoin.join",
+    "UndoableForEachNeedingJoin.join",
+    "durable/cloudflare.layer",
+    "testing.items",
+    "testing.layer",
+    "testing.world.enter",
+    "testing.world.environment.ask"
+  ],
+  "It is a pattern, so an unknown key fails the assertion": [
+    "testing.assertReport blocked",
+    "testing.assertReport compensations",
+    "testing.assertReport events"
+  ],
+  "Its case is in `unknownOptions.test.ts`, because its module needs a mock": ["durable/cloudflare.make"]
+}
+
+it("every options object has a case in `optionCases.ts`, which checks that it rejects unknown keys", () => {
+  const found = optionsObjects()
+  const exempt = Object.values(withoutCase).flat()
+  const listed = new Set([...Object.keys({ ...throwing, ...dying, ...rejecting }), ...exempt])
+  expect(found.filter((name) => !listed.has(name))).toEqual([])
+  expect(exempt.filter((name) => !found.includes(name))).toEqual([])
 })

@@ -1,9 +1,12 @@
 /** Validates the `hold` option of `implement`, and works out where each hold ends. */
 import { Predicate } from "effect"
+import { type OptionNames, unknownOptionProblems } from "../base/unknownOptions.ts"
 import type { Graph } from "./Graph.ts"
 import type { HoldEnds } from "./HandlerSpec.ts"
 
 type Holds = Readonly<Record<string, { readonly until: ReadonlyArray<string> } | undefined>>
+
+const holdNames: OptionNames<Holds[string] & object> = { until: true }
 
 export const durableHoldProblem = "a resource cannot outlive a step of a durable run: remove `hold`"
 
@@ -14,6 +17,8 @@ export const holdProblems = ({ durable, places }: Graph, holds: unknown = {}): R
   return entries.flatMap(([holder, hold]) => {
     if (!Predicate.hasProperty(hold, "until") || !Array.isArray(hold.until))
       return `the hold of '${holder}' must list the states that end it: write { until: [...] }`
+    const unknownOptions = unknownOptionProblems(hold, holdNames, `the hold of '${holder}'`)
+    if (unknownOptions.length > 0) return unknownOptions
     return [holder, ...hold.until].flatMap((name: unknown) => {
       const place = places.find((place) => place.name === name)
       if (place === undefined) return `\`hold\` names '${String(name)}', which is not a state`

@@ -1,5 +1,8 @@
 /** Declares migrations, which say how runs of one definition version continue in a later version. */
 import type { Effect } from "effect"
+import { InvalidOptions } from "../../core/base/Errors.ts"
+import { asyncProblems } from "../../core/base/synchronous.ts"
+import { type OptionNames, unknownOptionProblems } from "../../core/base/unknownOptions.ts"
 import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
 import type { CheckedArgument } from "../../core/types/internal/CheckedArgument.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
@@ -30,6 +33,27 @@ type Undos<R> = Readonly<Record<string, (context: never) => Effect.Effect<unknow
 type Convert = (context: never) => unknown
 
 type Converters = Readonly<Record<string, Convert>>
+
+const caseNames: OptionNames<Conversions<unknown>> = {
+  states: true,
+  input: true,
+  cells: true,
+  signals: true,
+  undo: true,
+  undoBranches: true
+}
+
+const caseProblems = (cases: unknown): ReadonlyArray<string> => {
+  const { cells, input, signals, states }: Conversions<unknown> = cases ?? {}
+  const converters = [
+    ...Object.entries({ input }),
+    ...[states, cells, signals].flatMap((all) => Object.entries(all ?? {}))
+  ]
+  return [
+    ...unknownOptionProblems(cases, caseNames),
+    ...converters.flatMap(([name, convert]) => asyncProblems(`the conversion of '${name}'`, convert))
+  ]
+}
 
 export type AnyMigration = Migration<string, number, number, unknown>
 
@@ -75,6 +99,8 @@ export const migrate = <
   to: CheckedArgument<New & HasGraph, Successor<Old, New>>,
   ...[cases]: MigrationArguments<Old, New, Given>
 ): Migration<WorkflowName<Old>, VersionOf<Old>, VersionOf<New>, MigrationServices<Given>> => {
+  const problems = caseProblems(cases)
+  if (problems.length > 0) throw new InvalidOptions({ of: `a migration of workflow '${to.graph.name}'`, problems })
   // The cast restores what `Graph` erases: the names and versions come from the definitions' types, and the required
   // services from the type of `cases`.
   return { from: from.graph, to: to.graph, cases: cases ?? {} } as unknown as Migration<

@@ -45,7 +45,6 @@ const warningsAtStartup = (layer: Layer.Any) =>
   warningsOf(Effect.provide(Effect.void, Layer.provide(layer as Layer.Layer<never>, MemoryJournal.layer)))
 
 const undoAdvice = /cannot be a compensation.*Refund\.run\(input/
-const misspelt = { tims: 3, delay: () => 1000 }
 
 it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, unknown>, RegExp]>([
   ["a call as an undo", pay.undo(call), undoAdvice],
@@ -71,19 +70,10 @@ it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, u
   ],
   ["a call in `Durable.once`", Order.task("Pay", Durable.once(callThenDone)), /cannot be inside `Durable.once`/],
   [
-    "an async input",
-    Order.task(
-      "Pay",
-      Workflow.call(Refund, async () => 1, { Sent: ({ to }) => to.Done() })
-    ),
-    /async function.*earlier state/
-  ],
-  [
     "a child that is not durable",
     Order.split("Pay", { callWithoutJournal }).join(Join.all, done),
     /'Quote'.*must be durable/
-  ],
-  ["a misspelt retry option", pay.undo(() => {}, { retry: misspelt }), /ignores 'tims'/]
+  ]
 ])("building either kind of Layer logs one warning about %s", ([, Pay, message]) =>
   Effect.gen(function* () {
     for (const layer of [Durable.layer(Order.implement({ Pay })), Testing.inMemory(Order.implement({ Pay }))])

@@ -64,7 +64,10 @@ describe("forbidding paths with `.never`", () => {
       "without: 'Approve->Ship', which is not a state, an exit or a transition"
     ],
     [{ reach: "Ship", without: ["Approve", "Ship"] }, "without: 'Ship', which it also has as reach"],
-    [{ reach: "Ship", afer: "Edit", without: "Approve" }, "'afer', which is not 'reach', 'after' or 'without'"],
+    [
+      { reach: "Ship", afer: "Edit", without: "Approve" },
+      "unknown option 'afer': the options are `reach`, `after`, `without`"
+    ],
     [{ without: "Approve" }, "reach: 'undefined', which is not declared"]
   ])("`.start` rejects a malformed rule (rule: %j)", (rule, message) => {
     expect(problemsOf(draft, [rule])).toEqual([`a rule has ${message}`])

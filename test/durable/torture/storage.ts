@@ -9,10 +9,12 @@ import { filesOf, type Orders, type Share } from "./orders.ts"
 export const nameOf = (life: number): string => `program-${life}`
 
 /** Uses PostgreSQL for a cluster, and otherwise a SQLite file in the folder. */
-export const storageOf = ({ folder, life, share }: Pick<Orders, "folder" | "life" | "share">) =>
-  share === undefined
-    ? Layer.merge(SqliteJournal.layer(filesOf(folder)), SqliteJournal.sqlClient(filesOf(folder)))
+export const storageOf = ({ folder, life, share }: Pick<Orders, "folder" | "life" | "share">) => {
+  const { filename } = filesOf(folder)
+  return share === undefined
+    ? Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename }))
     : PostgresJournal.layer({ lease: share.lease }).pipe(Layer.provideMerge(clientOf(share, nameOf(life))))
+}
 
 const clientOf = ({ isPooled, url }: Share, applicationName: string) =>
   // On the fast clock, the default timeout would expire before a connection is established.

@@ -4,6 +4,8 @@ import { type CompensationFailed, Join, type RunCancelled, type RunTimeout, Work
 import type { Handler, Tagged, TagOf, Task } from "sluice/types"
 import * as z from "zod"
 
+type Same<A, B> = [A, B] extends [B, A] ? true : false
+
 const Route = Schema.Struct({ mode: Schema.Literals(["air", "sea"]), leg: Schema.Tuple([Schema.Int, Schema.String]) })
 const unstarted = Workflow.durable("Ship", { timeout: "1 day" }).signal("Legal").state("Go", Route, ["Done"])
 class Ship extends unstarted.exit("Done").start("Go") {}
@@ -25,8 +27,17 @@ Paint.forEach(
 )
 Workflow.call<typeof Paint, { readonly item: "blue" }>(Paint, ({ item }) => [item])
 
-// `RunCancelled` can be caught by its tag, although the call's errors do not include it.
-void (call satisfies Handler<typeof Ship, "Go", "Done", CompensationFailed | RunTimeout, Ship>)
+// A call of a durable child can fail with `RunCancelled`, as a state, a branch or an item.
+type CallError = CompensationFailed | RunCancelled | RunTimeout
+type ErrorOf<H> = H extends Handler<typeof Ship, "Go", "Done", infer E, Ship> ? E : never
+const toShip = Workflow.call(Ship, () => ({ mode: "sea", leg: [1, "a"] }))
+const joined = split.join(Join.all, ({ to }) => to.Done())
+const each = Ship.forEach("Go", () => [1], toShip).join(Join.all, ({ to }) => to.Done())
+void (true satisfies Same<ErrorOf<typeof call>, CallError>)
+void (true satisfies Same<ErrorOf<typeof joined>, CallError>)
+void (true satisfies Same<ErrorOf<typeof each>, CallError>)
+const caught = call.catchTag(["RunTimeout", "RunCancelled"], ({ to }) => to.Done())
+void (true satisfies Same<ErrorOf<typeof caught>, CompensationFailed>)
 const messageOf = (error: Pick<RunCancelled, "_tag">) => error._tag
 call.catchTag("RunCancelled", ({ error, to }) => (messageOf(error) === error._tag ? to.Done() : to.Done()))
 call.catchTags({ RunCancelled: ({ error, to }) => (messageOf(error) === error._tag ? to.Done() : to.Done()) })

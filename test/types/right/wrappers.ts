@@ -33,11 +33,6 @@ void Count.signal("id", flag ? "Up" : "Down")
 Count.split("Work", { a: () => 1 }).join(flag ? Join.all : Join.any, ({ to }) => to.Done())
 Count.implement(flag ? { Work: ({ to }) => to.Done() } : { Work: ({ to }) => Effect.succeed(to.Done()) })
 
-// An options object can have an unrelated `until`.
-const sale = { within: 1000, until: new Date() }
-Count.split("Work", { a: () => 1 }).join(Join.allSettled(sale), ({ to }) => to.Done())
-Join.allSettled({ ...sale, failures: 1 })._tag satisfies "fewFailed"
-
 // A complete set of catches needs only the listed errors.
 const task: Task<typeof Count, "Work", "Done", RunTimeout, never> = Count.task("Work", ({ to }) => to.Done())
 task.catchTags({ RunTimeout: ({ to }) => to.Done() } satisfies Required<CatchCases<typeof Count, "Work", RunTimeout>>)

@@ -4,7 +4,7 @@
  */
 import { Clock, Duration, Fiber } from "effect"
 import type { Limit } from "../../base/numericValidation.ts"
-import { logMistakes, wholeProcess } from "../logging/optionWarnings.ts"
+import { warnOfMistake } from "../logging/warnOfMistake.ts"
 
 const dayMillis = 86_400_000
 const yearMillis = 365 * dayMillis
@@ -22,6 +22,8 @@ const isTimestamp = (millis: number): boolean => {
 const describe = (what: string, advice: string): string =>
   `${what} looks like a timestamp, but a number is a duration in milliseconds, so the run waits for decades: ${advice}`
 
+const wholeProcess = {}
+
 /** Warns once for each state. Call it in the run's fiber, because only that has the application's logger. */
 export const warnIfTimestamp = (
   what: string,
@@ -29,13 +31,14 @@ export const warnIfTimestamp = (
   run: { readonly workflow: string; readonly state: string }
 ): void => {
   if (Duration.isDuration(limit) && isTimestamp(Duration.toMillis(limit)))
-    logMistakes(wholeProcess, [
+    warnOfMistake(
+      wholeProcess,
       describe(`In state '${run.state}' of workflow '${run.workflow}', ${what}`, "pass `new Date(timestamp)`")
-    ])
+    )
 }
 
 /** Warns once for each `delay` function of a retry. Such a function cannot return a date. */
 export const warnIfRetryTimestamp = (computeDelay: object, delay: Duration.Duration): void => {
   if (isTimestamp(Duration.toMillis(delay)))
-    logMistakes(computeDelay, [describe("The result of a retry's `delay`", "subtract the current time")])
+    warnOfMistake(computeDelay, describe("The result of a retry's `delay`", "subtract the current time"))
 }

@@ -11,12 +11,7 @@ import type { AnyDefinition, DefinitionTypes } from "../Table.ts"
 /** The phases among a builder's declarations. */
 export type PhasesIn<Extras> = Extract<Extras, Phase<string, string, string>>
 
-// `Table` has no such property, because a new required member would break the types that users derive from it.
-type PhasesOf<D extends AnyDefinition> = D[typeof DefinitionTypes] extends {
-  readonly phases: infer All extends Phase<string, string, string>
-}
-  ? All
-  : never
+type PhasesOf<D extends AnyDefinition> = D[typeof DefinitionTypes]["phases"]
 
 /** The names of the phases. */
 export type PhaseName<D extends AnyDefinition> = PhasesOf<D>["name"]

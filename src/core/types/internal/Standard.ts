@@ -8,7 +8,7 @@
 import type { Schema } from "effect"
 import type { PayloadSchema, TagSchema } from "../Place.ts"
 import type { Problem } from "../Problem.ts"
-import type { CellRecord } from "../Store.ts"
+import type { CellRecord, CellSchema } from "../Store.ts"
 
 /** The input and output types of a Standard Schema. */
 interface StandardTypes<out Input = unknown> {
@@ -69,7 +69,7 @@ export type AsEffectSchema<P> = P extends PayloadSchema ? P : P extends Standard
  */
 export type StoreArgument<C, Mixed, V> = [V] extends [never]
   ? C
-  : Mixed & Readonly<Record<string, CellRecord[string] | { readonly "~standard": { readonly version: V } }>>
+  : Mixed & Readonly<Record<string, CellSchema | { readonly "~standard": { readonly version: V } }>>
 
 /** The store's keys, with any Standard Schemas converted to Effect schemas. */
 export type ResolvedStore<C, Mixed, V> = [V] extends [never]

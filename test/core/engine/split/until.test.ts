@@ -89,17 +89,9 @@ it.effect.each<readonly [string, () => unknown, string]>([
   })
 )
 
-it.effect("the join ignores an unrelated `until` in its options object", () =>
-  Effect.gen(function* () {
-    const sale = { within: 50, until: new Date(0) }
-    const { buy } = buying(Join.allSettled(sale))
-    expect((yield* valueOf(buy.run({ depots: [1, 2, 60], wanted: 1 }))).payload).toEqual([1, 2])
-  })
-)
-
 it("`implement` rejects an `until` that is not a function, and still checks the constant options beside one", () => {
   // @ts-expect-error Only untyped code can confuse `until` with `within`.
-  expect(() => buying({ _tag: "allSettled", until: "1 hour" })).toThrow("`until` is not a function")
+  expect(() => buying(Join.allSettled({ until: "1 hour" }))).toThrow("`until` is not a function")
   expect(() => buying(Join.allSettled({ until, failures: Number("-1") }))).toThrow("failures")
 })
 

@@ -99,7 +99,7 @@ it("a state cannot be declared with both `final: true` and `rollback: true`", ()
   assert.throws(() => begun.places({ B: both }).start("A"), message)
   assert.throws(
     () => Workflow.define("Both").state("A", Schema.Void, ["A"], both).start("A"),
-    /state 'A' has 'rollback'/
+    /state 'A' has unknown option 'rollback'/
   )
 })
 

@@ -1,0 +1,115 @@
+/** JavaScript may still use a form that has been removed. Ignoring it would silently change what a run does. */
+import { inspect } from "node:util"
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Equal, Formatter, Schema } from "effect"
+import { Join, Workflow } from "sluice"
+import * as Durable from "sluice/durable"
+import * as Testing from "sluice/testing"
+import type { RunInfo } from "sluice/types"
+import { begin, done, durably, dying, Order, throwing } from "./optionCases.ts"
+
+// Every cast in this file stands for JavaScript.
+const split = Order.split("Pay", { card: () => 1 })
+const joining = (rule: unknown) => () => Order.implement({ Pay: split.join(rule as typeof Join.all, done) })
+
+it.for<readonly [string, () => unknown, string | RegExp]>([
+  ["`oneAtATime`", () => throwing["Builder.tag"]!({ oneAtATime: true }), /'oneAtATime'.*`concurrency`/],
+  ["`stopWithin`", () => throwing["Scheduler.layer"]!({ stopWithin: 5 }), /'stopWithin'.*`shutdownTimeout`/],
+  ["`readBack`", () => throwing["durable.layer"]!({ readBack: false }), "unknown option 'readBack'"],
+  ["`early` on a wait", () => Reflect.apply(Order.wait, Order, ["Pay", {}, { early: "drop" }]), "`.signal`"],
+  ["`X.call`", () => Reflect.apply(Order.call, Order, ["Pay", Order, () => {}, {}]), "Workflow.call(Child"],
+  ["`Join.settled`", joining(Reflect.get(Join, "settled")), "is not a join rule"],
+  ["an old join rule", joining({ _tag: "quorum", count: 1 }), "is not a join rule"],
+  ["an old join rule with a function", joining({ _tag: "quorum", count: () => 1 }), "is not a join rule"],
+  [
+    "a cell",
+    () => begin().store({ total: { _tag: "Cell", schema: Schema.Int, initial: 0 } as never }),
+    "`.store(schemas, initialValues)`"
+  ]
+])("%s throws", ([, use, message]) => expect(use).toThrow(message))
+
+it.for<readonly [string, ReturnType<(typeof dying)[string]>, RegExp]>([
+  ["`stop({ within })`", dying["Scheduler.stop"]!({ within: 5 }), /'within'.*`shutdownTimeout`/],
+  ["`retry({ state })`", durably(Durable.retry(Order, "o", { state: "Pay", payload: 1 } as never)), /'payload'.*`from`/]
+])("%s dies", ([, use, message]) => expect(Effect.runPromise(Effect.scoped(use))).rejects.toThrow(message))
+
+describe.for([
+  ["in memory", Testing.run],
+  ["with a journal", Testing.runDurable]
+] as const)("`run` %s", ([, test]) => {
+  class Trip extends Workflow.define("Trip")
+    .signal("Go")
+    .state("Book", Schema.Void, ["Pack"])
+    .state("Pack", Schema.Void, ["Wait"])
+    .state("Wait", Schema.Void, ["Sleep"])
+    .state("Sleep", Schema.Void, ["Rest"])
+    .state("Rest", Schema.Void, [])
+    .exit("Off", Schema.Void, { rollback: true })
+    .phase("Resting", ["Rest"], ["Off"])
+    .start("Book") {}
+
+  const collectRuns = Effect.suspend(() => {
+    const runs: Array<readonly [string, RunInfo]> = []
+    const see =
+      (where: string) =>
+      ({ run }: { readonly run: RunInfo }) =>
+        void runs.push([where, run])
+    const seeing = <C extends { readonly run: RunInfo }, A>(where: string, context: C, result: A) => {
+      see(where)(context)
+      return result
+    }
+    const trip = Trip.implement({
+      Book: Trip.task("Book", async (context) => seeing("an async handler", context, context.to.Pack())).undo(
+        see("an undo")
+      ),
+      Pack: Trip.split("Pack", { bag: see("a branch") })
+        .journal({ bag: Schema.Void })
+        .compensate({ bag: see("a compensation") })
+        .join(Join.all, (context) => seeing("a join", context, context.to.Wait())),
+      Wait: Trip.wait("Wait", { Go: (context) => seeing("a signal handler", context, context.to.Sleep()) }),
+      Sleep: Trip.task("Sleep", (context) => seeing("a handler", context, context.to.Rest.after("1 hour"))),
+      ...Workflow.phase(Trip, "Resting", { Rest: Trip.wait("Rest", {}) }, (step) =>
+        step.after(
+          (context) => seeing("a timer's limit", context, new Date(7_200_000)),
+          (context) => seeing("a timer", context, context.to.Off())
+        )
+      )
+    })
+    return Effect.as((test as typeof Testing.run)(trip, undefined, { signals: [{ at: 1, signal: "Go" }] }), runs)
+  })
+
+  it.effect("throws if `key` is read, in every context", () =>
+    Effect.map(collectRuns, (runs) => {
+      expect(new Set(runs.map(([where]) => where)).size).toBe(9)
+      for (const [where, run] of runs) expect(() => Reflect.get(run, "key"), where).toThrow("`run.idempotencyKey`")
+    })
+  )
+
+  it.effect("can be copied, printed and compared like a plain object", () =>
+    Effect.map(collectRuns, (runs) => {
+      for (const [, run] of runs) {
+        const plain = { ...run }
+        expect(plain).toMatchObject({ id: expect.any(String), idempotencyKey: expect.any(String) })
+        expect(run).toStrictEqual(plain)
+        expect(structuredClone(run)).toEqual(plain)
+        expect(JSON.stringify(run)).toBe(JSON.stringify(plain))
+        expect(Formatter.format(run)).toBe(Formatter.format(plain))
+        expect(inspect(run)).toMatch(/^{\s+id: /)
+        expect(Equal.equals(run, plain)).toBe(true)
+      }
+    })
+  )
+})
+
+it.effect("a durable run can store its `run` as part of a payload", () => {
+  class Audit extends Workflow.durable("Audit", { timeout: "1 day" })
+    .state("Write", Schema.Void, ["Done"])
+    .exit("Done", Schema.Struct({ run: Schema.Struct({ id: Schema.String }), all: Schema.Unknown }))
+    .start("Write") {}
+  const audit = Audit.implement({ Write: ({ run, to }) => to.Done({ run, all: run }) })
+  return Effect.map(Testing.runDurable(audit, undefined, { id: "a" }), ({ exit, outcome, stuck }) =>
+    expect(outcome?.payload, stuck?.detail ?? (exit?._tag === "Failure" ? Cause.pretty(exit.cause) : "")).toMatchObject(
+      { run: { id: "a" }, all: { id: "a" } }
+    )
+  )
+})
