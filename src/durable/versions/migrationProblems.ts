@@ -5,6 +5,12 @@
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { AnyMigration } from "./Migration.ts"
 
+/** JavaScript may pass anything as `migrations`, such as the names of SQL files. */
+export const migrationListProblems = (given: unknown): ReadonlyArray<string> =>
+  Array.isArray(given) && given.every((value) => value?.from !== undefined && value.to !== undefined)
+    ? []
+    : ["`migrations` is not an array of the results of `Durable.migrate`"]
+
 export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMigration>): ReadonlyArray<string> =>
   migrations.flatMap((migration, index) => {
     const { from, to } = migration

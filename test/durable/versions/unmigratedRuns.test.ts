@@ -69,6 +69,16 @@ it.live.each([
   })
 )
 
+it.each([[["0001.sql"]], [[null]], [fromV1]])(
+  "a client and a worker reject `migrations` that are not an array of migrations (%#)",
+  (given) => {
+    // The cast stands for a caller without types.
+    const options = { migrations: given as never }
+    expect(() => Durable.client(Job, options)).toThrow("`migrations` is not an array")
+    expect(() => Durable.layer(job, options)).toThrow("`migrations` is not an array")
+  }
+)
+
 it.live("a client ignores the migrations of another workflow", () =>
   play(function* ({ warnings }) {
     yield* Durable.start(Order, "ada", { id: "o" })
