@@ -1,5 +1,5 @@
 import type { Primitive } from "type-fest"
-import type { Standard } from "../types/internal/Standard.ts"
+import type { Standard } from "../types/Standard.ts"
 import type { Cell } from "../types/Store.ts"
 
 /**

@@ -4,7 +4,7 @@ import { InvalidOptions } from "../../core/base/Errors.ts"
 import { asyncProblems } from "../../core/base/synchronous.ts"
 import { type OptionNames, unknownOptionProblems } from "../../core/base/unknownOptions.ts"
 import type { Graph, HasGraph } from "../../core/graph/Graph.ts"
-import type { CheckedArgument } from "../../core/types/internal/CheckedArgument.ts"
+import type { CheckedArgument } from "../../core/types/CheckedArgument.ts"
 import type { MigrationArguments, MigrationCases, MigrationServices, Successor } from "../../core/types/Migration.ts"
 import type { AnyDefinition, VersionOf, WorkflowName } from "../../core/types/Table.ts"
 

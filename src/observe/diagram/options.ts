@@ -1,7 +1,7 @@
 /** Options of a diagram, and the objects that can be drawn. */
 
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { RunEvent } from "../../core/types/internal/Event.ts"
+import type { RunEvent } from "../../core/types/Event.ts"
 
 /** A definition or a workflow to draw. A workflow's diagram also describes each state's handler. */
 export interface Drawable {

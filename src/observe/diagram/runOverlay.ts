@@ -1,7 +1,7 @@
 /** Draws a run over its workflow's diagram: the path that it took, where it is now, and what happened in each state. */
 import { match } from "ts-pattern"
 import { count, undoMark } from "../../core/base/displayText.ts"
-import type { RunEvent } from "../../core/types/internal/Event.ts"
+import type { RunEvent } from "../../core/types/Event.ts"
 import {
   childRunsOf,
   currentHold,

@@ -3,7 +3,7 @@
  * be incomplete, because a run may be in progress or some events may not have been stored.
  */
 import type { Cause } from "effect"
-import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/internal/Event.ts"
+import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
 
 export interface History {
   /** Earliest known time, in milliseconds since the epoch. */

@@ -2,7 +2,7 @@
  * Builds a `History` from a flat list of run events. It tolerates missing events, and a system clock that was set back.
  */
 import { Cause } from "effect"
-import type { Caller, RunEvent } from "../../core/types/internal/Event.ts"
+import type { Caller, RunEvent } from "../../core/types/Event.ts"
 import {
   currentHold,
   type Ending,

@@ -1,7 +1,7 @@
 /** Request and response types. They avoid Effect's HTTP modules so that `sluice/types` can export them. */
 
 import type { Priority, RunStatus } from "../../core/base/status.ts"
-import type { AnyRun, PlaceName } from "../../core/types/internal/Snapshot.ts"
+import type { AnyRun, PlaceName } from "../../core/types/Snapshot.ts"
 import type { AnyDefinition, Payload, Tags } from "../../core/types/Table.ts"
 import type { AnyVisit, VisitUnread } from "../../durable/client/DurableRun.ts"
 

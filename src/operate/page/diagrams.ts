@@ -1,6 +1,6 @@
 /** Embeds diagrams and timelines in the dashboard as inline SVG. */
 import { DateTime, Effect } from "effect"
-import type { RunEvent } from "../../core/types/internal/Event.ts"
+import type { RunEvent } from "../../core/types/Event.ts"
 import { describeAction, type OperatorAction } from "../../durable/encoding/operatorActions.ts"
 import { makeDiagramModel } from "../../observe/diagram/DiagramModel.ts"
 import { writeDot } from "../../observe/diagram/dot.ts"

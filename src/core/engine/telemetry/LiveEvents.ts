@@ -3,7 +3,7 @@
  * a library's closed sockets. So each consumer has a buffer of its own, which holds only what it has not read yet.
  */
 import { Effect, Stream } from "effect"
-import type { RunEvent } from "../../types/internal/Event.ts"
+import type { RunEvent } from "../../types/Event.ts"
 import { EventConsumer } from "./EventConsumer.ts"
 import { EventLog } from "./EventLog.ts"
 

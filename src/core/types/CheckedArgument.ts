@@ -7,7 +7,7 @@
  *     Argument of type '"Check"' is not assignable to parameter of type '"'Lost' cannot be reached from the start"'.
  */
 import type { IsUnion } from "type-fest"
-import type { Problem, Unchecked } from "../Problem.ts"
+import type { Problem, Unchecked } from "./Problem.ts"
 
 /**
  * `Argument & Check`, or only the message if the check fails. Use it if `Argument` is a type parameter, or contains no

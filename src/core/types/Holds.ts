@@ -1,8 +1,8 @@
 /** The type of the `hold` option of `implement`, and its compile-time checks. */
 
-import type { AnyDefinition, ExitName, IsDurable, StateName } from "../Table.ts"
 import type { CheckedArgument } from "./CheckedArgument.ts"
 import type { Enforce } from "./DurableRules.ts"
+import type { AnyDefinition, ExitName, IsDurable, StateName } from "./Table.ts"
 
 /** For each state whose resources outlive it, the states that end the hold. */
 export type Holds<D extends AnyDefinition> = {

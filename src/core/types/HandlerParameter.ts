@@ -5,10 +5,10 @@
  * `payload.euros` could handle a state whose payload has only `cents`.
  */
 import type { OmitIndexSignature, Primitive, RequiredKeysOf, Simplify } from "type-fest"
-import type { Context } from "../Context.ts"
-import type { AnyFunction, Result } from "../Result.ts"
-import type { AnyDefinition, DefinitionTypes, StateName } from "../Table.ts"
-import type { Targets } from "../Transition.ts"
+import type { Context } from "./Context.ts"
+import type { AnyFunction, Result } from "./Result.ts"
+import type { AnyDefinition, DefinitionTypes, StateName } from "./Table.ts"
+import type { Targets } from "./Transition.ts"
 
 /** An error message if the function `F` expects something that the context of state `N` lacks, otherwise `never`. */
 export type ParameterProblem<D extends AnyDefinition, N extends StateName<D>, F> = F extends (

@@ -5,7 +5,7 @@
  * An editor links `to.Paid` to the key `Paid` in `.places({ ... })` only if the constraint is a `keyof` type. However,
  * a state declared with `.state("Paid")` has no such key, so the constraints also accept any other string.
  */
-import type { AnyDefinition, DefinitionTypes } from "../Table.ts"
+import type { AnyDefinition, DefinitionTypes } from "./Table.ts"
 
 export type AnyPlaceKey<D extends AnyDefinition> = keyof WithAnyKey<D[typeof DefinitionTypes]["written"]["places"]>
 
