@@ -1,4 +1,5 @@
-/** Decides whether this release may write to tables that a newer release has upgraded. */
+/** Decides whether this release may use tables whose format is not its own. */
+import { Predicate, Schema } from "effect"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /**
@@ -23,4 +24,18 @@ export const checkWritableFormat = (
 export const newerTablesError = (format: number, newestSupported: number): JournalUnavailable =>
   new JournalUnavailable({
     reason: `The journal has table format ${format}, and this release of Sluice supports up to ${newestSupported}: upgrade Sluice`
+  })
+
+/** The tables need an upgrade that this process may not perform. Unlike an outage, that does not end by itself. */
+export class UpgradeNeeded extends JournalUnavailable.extend<UpgradeNeeded>("UpgradeNeeded")({
+  needsUpgrade: Schema.Literal(true)
+}) {}
+
+/** Checks a property rather than the class, because the journal may come from another copy of this package. */
+export const needsUpgrade = (error: unknown): boolean => Predicate.hasProperty(error, "needsUpgrade")
+
+export const olderTablesError = (format: number, latestFormat: number): JournalUnavailable =>
+  new UpgradeNeeded({
+    reason: `Its tables have format ${format}, and this release of Sluice needs format ${latestFormat}. Start a worker of this release, or run \`sluice runs upgrade\`. Both may lock out the processes of older releases, so read the changelog first`,
+    needsUpgrade: true
   })

@@ -7,6 +7,7 @@ export const inertMembers = {
   address: undefined,
   shortcuts: undefined,
   remote: undefined,
+  upgradeTables: Effect.void,
   stamps: () => Effect.succeed(new Map()),
   keepVisits: () => Effect.void,
   inTransaction: Effect.undefined,

@@ -1,7 +1,7 @@
 /** Builds server-sent event responses that proxies with default settings will neither buffer nor time out. */
 import { Effect, Schedule, Stream } from "effect"
 import { HttpServerResponse } from "effect/http"
-import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
+import { isOutage } from "../../durable/journal/retryWhileUnavailable.ts"
 import { StreamShutdown } from "./StreamShutdown.ts"
 
 const headers = {
@@ -30,7 +30,7 @@ const ignoreErrorsOnShutdown = <E>(chunks: Stream.Stream<string, E>): Stream.Str
 
 /** Retries every second for as long as the database is unavailable. */
 export const whileUnavailable = Schedule.spaced("1 second").pipe(
-  Schedule.while(({ input }: { readonly input: unknown }) => input instanceof JournalUnavailable)
+  Schedule.while(({ input }: { readonly input: unknown }) => isOutage(input))
 )
 
 export const sseResponse = <E>(chunks: Stream.Stream<string, E>): HttpServerResponse.HttpServerResponse =>

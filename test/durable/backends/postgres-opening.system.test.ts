@@ -157,7 +157,7 @@ describe("a PostgreSQL role without the `CREATE` privilege", () => {
         `alter default privileges in schema ${schema} grant select, insert, update, delete on tables to ${role}`
       )
       expect((yield* Effect.flip(openIn(url, { schema: name }))).reason).toBe(
-        `The role needs the right to use the tables in schema '${name}', and to create them if they are missing or of an older version: permission denied for schema ${name}`
+        `The role needs the right to use the tables in schema '${name}', and to create them if they are missing or of an older version: permission denied for schema ${name}. To create or upgrade them with another role, run \`sluice runs upgrade\``
       )
       yield* Effect.scoped(openWith(client, { schema: name }))
       const journal = yield* openIn(url, { schema: name })

@@ -51,6 +51,7 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
   const db = adaptSql(storage)
   const format = readFormat(db)
   checkFormat(db, format)
+  // The object is its own worker, and no older instance of it can still be running.
   if (format < latestFormat) storage.transactionSync(() => upgrade(db))
   const operations = makeOperations(db, () => {}, oversizedParts(db))
   const { ownership, reader, tables } = operations

@@ -18,7 +18,7 @@ import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { tryFileOperation } from "./connection.ts"
 import type { Database } from "./Database.ts"
-import { lastHeartbeatAt, OwnerFile } from "./OwnerFile.ts"
+import { lastHeartbeatAt, OwnerFile, ownerFileName } from "./OwnerFile.ts"
 import type { JournalOperations } from "./shared/index.ts"
 
 const pollIntervalMillis = 100
@@ -64,7 +64,7 @@ export class Owner {
   get hasOwner(): boolean {
     return (
       this.term !== undefined ||
-      Date.now() - lastHeartbeatAt(this.lockFileName(this.operations.tables.epoch())) < this.leaseMillis
+      Date.now() - lastHeartbeatAt(ownerFileName(this.filename, this.operations.tables.epoch())) < this.leaseMillis
     )
   }
 
@@ -185,15 +185,11 @@ export class Owner {
     this.notOwnerLatch.openUnsafe()
   }
 
-  private lockFileName(epoch: number): string {
-    return `${this.filename}-owner${epoch % 2}`
-  }
-
   private withLockFile<A>(
     epoch: number,
     use: (file: OwnerFile) => Effect.Effect<A, JournalUnavailable>
   ): Effect.Effect<A, JournalUnavailable> {
-    const filename = this.lockFileName(epoch)
+    const filename = ownerFileName(this.filename, epoch)
     return Effect.acquireUseRelease(
       tryFileOperation(filename, () => new OwnerFile(filename)),
       use,

@@ -6,6 +6,9 @@ import { statSync, unlinkSync, utimes } from "node:fs"
 import type { DatabaseSync } from "node:sqlite"
 import { isLocked, open } from "./connection.ts"
 
+/** Even and odd epochs use different lock files. */
+export const ownerFileName = (filename: string, epoch: number): string => `${filename}-owner${epoch % 2}`
+
 export class OwnerFile {
   readonly filename: string
   private db: DatabaseSync
