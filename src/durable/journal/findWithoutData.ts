@@ -1,8 +1,7 @@
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { Journal, LoadedRun } from "./Journal.ts"
+import type { Journal, LoadedRun, RunLookup } from "./Journal.ts"
 import { loadInPages } from "./loadInPages.ts"
-import type { RunLookup } from "./shortcuts.ts"
 
 const maxConcurrentLookups = 10
 

@@ -1,9 +1,8 @@
 /** Loads runs by their keys, in pages that take about `maxHeldLength` characters at most. */
 import { Effect, Number } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
-import type { LoadedRun } from "./Journal.ts"
+import type { LoadedRun, Shortcuts } from "./Journal.ts"
 import { dataLengthOf, maxHeldLength, runsPerPage } from "./runSize.ts"
-import type { Shortcuts } from "./shortcuts.ts"
 
 export interface LoadOptions {
   /** Called after each page, to stop early. */

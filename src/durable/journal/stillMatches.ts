@@ -1,5 +1,5 @@
-import type { LoadedRun } from "./Journal.ts"
-import { placesOf, type SharedFilter } from "./shortcuts.ts"
+import type { LoadedRun, SharedFilter } from "./Journal.ts"
+import { placesOf } from "./shortcuts.ts"
 
 /**
  * Checks a run that was loaded after the search that found it. Meanwhile it may have moved on, or a start with `latest`

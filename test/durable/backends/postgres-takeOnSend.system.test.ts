@@ -2,8 +2,7 @@
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Latch } from "effect"
 import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
-import type { LoadedRun, NewMessage } from "../../../src/durable/journal/Journal.ts"
-import type { Taker } from "../../../src/durable/journal/shortcuts.ts"
+import type { LoadedRun, NewMessage, Taker } from "../../../src/durable/journal/Journal.ts"
 import { newRun, standing, to } from "../journal/journal.ts"
 import { connect, forgetfulNetwork, newSchema, openIn, openWith, serverOfTests } from "../postgres.ts"
 

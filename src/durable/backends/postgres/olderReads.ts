@@ -5,8 +5,7 @@
  *     with sluice_part as not materialized (select *, null::text as life from sluice.sluice_part) select ...
  */
 import { Clock, Effect } from "effect"
-import type { Journal, Message } from "../../journal/Journal.ts"
-import type { Shortcuts } from "../../journal/shortcuts.ts"
+import type { Journal, Message, Shortcuts } from "../../journal/Journal.ts"
 import { ClockCheck } from "./ClockCheck.ts"
 import { type Executor, type Pool, runQuery } from "./connection.ts"
 import { runLargeQuery } from "./largeRows.ts"

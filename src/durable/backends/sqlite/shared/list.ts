@@ -1,6 +1,6 @@
 /** Runs the index search from `backends/list.ts` on SQLite, to list the runs that match a filter. */
 import { Effect } from "effect"
-import type { SharedFilter } from "../../../journal/shortcuts.ts"
+import type { SharedFilter } from "../../../journal/Journal.ts"
 import {
   filterCondition,
   findKeys,
