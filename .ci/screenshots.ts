@@ -78,7 +78,11 @@ export const takeScreenshots = async (folder: string): Promise<void> => {
     await Promise.allSettled([orders.wait(id)])
   }
 
-  const server = serve({ fetch: orders.handler({ page: "/runs" }), hostname: "127.0.0.1", port: 0 })
+  const server = serve({
+    fetch: orders.handler({ page: "/runs", authorize: () => true }),
+    hostname: "127.0.0.1",
+    port: 0
+  })
   await once(server, "listening")
   // `address()` returns an `AddressInfo` for any server that is listening on a TCP port.
   const { port } = server.address() as AddressInfo

@@ -71,7 +71,7 @@ const servers = {
   },
   Sluice: (folder: string) =>
     HttpApiBuilder.layer(Orders).pipe(Layer.provide(Http.layer(Orders, Order)), Layer.provide(ordersIn(folder))),
-  page: (folder: string) => Layer.provide(Page.layer({ workflows: [order] }), ordersIn(folder))
+  page: (folder: string) => Layer.provide(Page.layer({ workflows: [order], authorize: () => true }), ordersIn(folder))
 }
 
 type Kind = keyof typeof servers

@@ -14,8 +14,8 @@ class Payout extends Workflow.define("Payout")
   .start("Approve") {}
 
 const api = HttpApi.make("Market").add(
-  Http.group(Payout),
-  Http.group(Payout, { name: "Some", endpoints: ["get", "history", "signalWithdrawal"] }),
+  Http.group(Payout, { endpoints: ["start", "list", "get", "history", "events", "cancel", "retry", "signals"] }),
+  Http.group(Payout, { name: "Some", endpoints: ["get", "history", "signalWithdrawal"], showData: true }),
   Http.group(Payout, { name: "Hidden", endpoints: ["start", "history", "events", "signals"], showData: false })
 )
 type Client = HttpApiClient.ForApi<typeof api>
@@ -43,3 +43,11 @@ expectType<IsEqual<DataIn<Effect.Success<typeof shown>>, "input" | "payload" | "
 expectType<IsEqual<DataIn<Effect.Success<typeof started>>, never>>(true)
 expectType<IsEqual<DataIn<Effect.Success<typeof history>[number]>, never>>(true)
 expectType<IsEqual<DataIn<Stream.Success<Effect.Success<typeof events>>["data"]>, never>>(true)
+
+// By default, a run has its outcome and progress, and its steps have no data.
+const published = client.Payout.get({ params })
+const steps = client.Payout.history({ params, query: {} })
+declare const run: Effect.Success<typeof published>
+expectType<IsEqual<DataIn<typeof run>, "outcome" | "events">>(true)
+expectType<number | undefined>(run.outcome?.payload)
+expectType<IsEqual<DataIn<Effect.Success<typeof steps>[number]>, never>>(true)

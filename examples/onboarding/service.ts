@@ -26,9 +26,9 @@ const staff = (password: string) =>
         : Effect.fail(new HttpApiError.Unauthorized())
   })
 
-/** The dashboard, protected by the same staff password through HTTP Basic authentication. */
+/** The dashboard, behind the same password. A middleware checks it, because only a 401 makes a browser ask for it. */
 const dashboard = (password: string) =>
-  Page.layer({ path: "/runs", workflows: [onboarding] }).pipe(
+  Page.layer({ path: "/runs", workflows: [onboarding], authorize: () => true }).pipe(
     Layer.provide(
       HttpRouter.middleware((response) =>
         Effect.flatMap(HttpApiBuilder.securityDecode(HttpApiSecurity.basic), (credential) =>

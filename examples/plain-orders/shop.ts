@@ -9,10 +9,11 @@ import { makeOrder } from "./order.ts"
 const [filename = "orders.db", bank = "http://127.0.0.1:8080"] = process.argv.slice(2)
 
 const orders = await open(makeOrder(bankAt(bank)), { journal: SqliteJournal.layer({ filename }) })
-const handler = orders.handler({ api: "/orders", endpoints: ["start", "get", "signals"], page: "/runs" })
+const api = orders.handler({ api: "/orders", endpoints: ["start", "get", "signals"] })
+// The demo listens only on this machine. A real shop would check the login of its staff in `authorize`.
+const dashboard = orders.handler({ page: "/runs", authorize: () => true })
 
-// A real shop would authenticate requests before passing them to the handler.
-const app = new Hono().on("ALL", ["/orders/*", "/runs/*"], (c) => handler(c.req.raw))
+const app = new Hono().all("/orders/*", (c) => api(c.req.raw)).all("/runs/*", (c) => dashboard(c.req.raw))
 
 const server = serve({ fetch: app.fetch, hostname: "127.0.0.1", port: 0 }, ({ port }) => {
   const url = `http://127.0.0.1:${port}`

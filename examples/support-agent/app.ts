@@ -30,14 +30,11 @@ export const openApp = async (
   const chat = makeChat(model, (claim, id) => refunds.start(claim, { id }))
   const chats = await open(chat, { journal })
 
-  const handler = chats.handler({
-    api: "/chats",
-    endpoints: ["get", "stream", "signalStop"],
-    page: "/runs",
-    workflows: [refunds]
-  })
+  // The demo listens only on this machine. In `authorize`, a real service would check that a chat belongs to its
+  // customer, and that only staff open the dashboard. The page reads the lines from the store, so it needs `showData`.
+  const api = chats.handler({ api: "/chats", endpoints: ["get", "stream", "signalStop"], showData: true })
+  const dashboard = chats.handler({ page: "/runs", workflows: [refunds], authorize: () => true })
 
-  // A real service would check here that a chat belongs to its customer, and that only staff can open /runs.
   const app = new Hono()
     .get("/", async (c) => c.html(await file("page.html")))
     .get("/page.js", async (c) => c.body(await file("page.js"), 200, { "content-type": "text/javascript" }))
@@ -47,7 +44,8 @@ export const openApp = async (
       await chats.signal(c.req.param("id"), { signal: "Message", payload: data.text, id: data.id, start })
       return c.body(null, 202)
     })
-    .on("ALL", ["/chats/*", "/runs/*"], (c) => handler(c.req.raw))
+    .all("/chats/*", (c) => api(c.req.raw))
+    .all("/runs/*", (c) => dashboard(c.req.raw))
 
   const close = async (): Promise<void> => {
     for (const runs of [chats, refunds, toChats]) await runs.close()

@@ -144,7 +144,7 @@ export const throwing: Cases<unknown> = {
   "observer.of": (o) => Observer.of(Order, undo, { ...o }),
   "http.group": (o) => Http.group(Order, { endpoints: ["get"], ...o }),
   "http.layer": (o) => Http.layer(api, Order, { ...o }),
-  "page.layer": (o) => Page.layer({ workflows: [Order], ...o }),
+  "page.layer": (o) => Page.layer({ authorize: () => true, workflows: [Order], ...o }),
   "diagram.mermaid": (o) => Diagram.mermaid(Order, { ...o }),
   "diagram.dot": (o) => Diagram.dot(Order, { ...o }),
   "timeline.text": (o) => Timeline.text([], { ...o }),

@@ -19,7 +19,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { open, toPromise } from "sluice/promise"
 open(job, { journal: SqliteJournal.layer({ filename: "jobs.db" }), logger: false }).then(async (jobs) => {
   const outcome = await jobs.wait(await jobs.start("a", { id: "a" }))
-  const page = await jobs.handler({ page: "/runs" })(new Request("http://localhost/runs/Job/a"))
+  const page = await jobs.handler({ page: "/runs", authorize: () => true })(new Request("http://localhost/runs/Job/a"))
   const error = await toPromise(Diagram.svg(job)).catch((error) => error)
   console.log([outcome._tag, page.status, error._tag].join())
   await jobs.close()

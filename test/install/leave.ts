@@ -65,7 +65,7 @@ const inPostgres = Effect.gen(function* () {
   )
 )
 
-class LeaveHttp extends Http.group(Leave, { path: "/leaves", endpoints: ["start", "signals"] }) {}
+class LeaveHttp extends Http.group(Leave, { path: "/leaves", endpoints: ["start", "signals"], showData: true }) {}
 class Api extends HttpApi.make("Office").add(LeaveHttp) {}
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Leave)),

@@ -16,7 +16,7 @@ import { runHere } from "./cli/project.ts"
 import { send, served } from "./http/shop.ts"
 
 class Api extends HttpApi.make("Shop").add(
-  Http.group(Order, { path: "/orders", endpoints: ["start", "get", "retry", "cancel"] })
+  Http.group(Order, { path: "/orders", endpoints: ["start", "get", "retry", "cancel"], showData: true })
 ) {}
 
 const page = Effect.flatMap(HttpClient.get("/runs/Order/o"), ({ text }) => text)
@@ -31,7 +31,7 @@ it.live("an operator can skip a signal whose failing handler has blocked the run
       Effect.promise(() => runHere(dirname(filename), ["runs", name, "o", "--db", filename]))
     const routes = Layer.merge(
       Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Order)),
-      Page.layer({ workflows: [order] })
+      Page.layer({ workflows: [order], authorize: () => true })
     )
     const runs = Layer.provide(Durable.layer(order), SqliteJournal.layer({ filename }))
     yield* Effect.gen(function* () {

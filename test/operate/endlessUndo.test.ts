@@ -10,6 +10,7 @@ import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { Bank } from "../durable/Bank.ts"
 import { until } from "../durable/postgres.ts"
+import { everything } from "../support/endpoints.ts"
 import { send, served } from "./http/shop.ts"
 
 class Order extends Workflow.define("Order")
@@ -47,7 +48,7 @@ const terminateThenResume = <E, R>(
   })
 
 class Api extends HttpApi.make("Shop").add(
-  Http.group(Order, { path: "/orders" }),
+  Http.group(Order, { ...everything, path: "/orders" }),
   Http.group(Order, { name: "Staff", path: "/staff", endpoints: ["terminate", "undoAgain"] })
 ) {}
 
@@ -83,7 +84,7 @@ it.live(
           HttpClientRequest.bodyUrlParams(HttpClientRequest.post(path), UrlParams.fromInput({ do: button }))
         )
       })
-    const site = Layer.provideMerge(served(Page.layer({ workflows: [Order] })), ordersOf(bank))
+    const site = Layer.provideMerge(served(Page.layer({ workflows: [Order], authorize: () => true })), ordersOf(bank))
     return Effect.provide(terminateThenResume(bank, press("terminate"), press("undo")), site)
   }
 )

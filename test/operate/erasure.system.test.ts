@@ -263,7 +263,10 @@ it("a deletion from the dashboard lists the descendants that remain, also of wor
   const { orders, surveyId } = await setUp("SQLite")
   const body = new URLSearchParams({ do: "delete", until: `${Number.MAX_SAFE_INTEGER}` })
   const request = new Request("http://localhost/runs?search=customer:c-7", { method: "POST", body })
-  const text = (await (await orders.handler({ page: "/runs" })(request)).text()).replace(/(<[^>]*>)+/g, " ")
+  const text = (await (await orders.handler({ page: "/runs", authorize: () => true })(request)).text()).replace(
+    /(<[^>]*>)+/g,
+    " "
+  )
   expect(text).toContain("1 run deleted. The journal still has 4 related runs:")
   expect(text).toContain(`Survey ${surveyId}: ${child}`)
 })

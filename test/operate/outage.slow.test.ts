@@ -24,7 +24,13 @@ const setUp = async (moreTasks = 0) => {
   await expect.poll(() => parcels.counts(), patiently).toEqual({ running: 1, waiting: 2 + moreTasks })
   await expect.poll(async () => (await parcels.get("guarded")).retrying, patiently).toBeDefined()
   const runs = (line: string) => runHere(folder, ["runs", ...line.split(" "), "--db", filename])
-  const handler = parcels.handler({ api: "/parcels", endpoints: ["get", "list", "retry"], page: "/runs" })
+  const handler = parcels.handler({
+    api: "/parcels",
+    endpoints: ["get", "list", "retry"],
+    page: "/runs",
+    showData: true,
+    authorize: () => true
+  })
   const request = (path: string, init?: RequestInit) => handler(new Request(`http://localhost${path}`, init))
   return {
     parcels,

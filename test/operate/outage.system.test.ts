@@ -55,7 +55,7 @@ it("an operator goes from the workflow's page to the failing runs, tells them ap
     { url: server().url },
     ids.map((id) => [id, "guarded"])
   )
-  const web = serve({ fetch: client.handler({ page: "/runs" }), hostname: "127.0.0.1", port: 0 })
+  const web = serve({ fetch: client.handler({ page: "/runs", authorize: () => true }), hostname: "127.0.0.1", port: 0 })
   onTestFinished(() => void web.close())
   await once(web, "listening")
   // The cast is sound because a server that listens on a TCP port always has an `AddressInfo`.

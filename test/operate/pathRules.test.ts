@@ -186,7 +186,9 @@ describe("`sluice runs retry --from`", () => {
 describe("a workflow's `.never` rules in the dashboard", () => {
   it("a workflow's page lists its rules as English sentences", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
-    const page = await (await orders.handler({ page: "/runs" })(new Request("http://localhost/runs/Order"))).text()
+    const page = await (
+      await orders.handler({ page: "/runs", authorize: () => true })(new Request("http://localhost/runs/Order"))
+    ).text()
     expect([...page.matchAll(/<li>(.*?)<\/li>/g)].map(([, item]) => item!.replaceAll(/<\/?b>/g, ""))).toEqual([
       "A run never reaches Shipped without first going from Approve to Ship.",
       "After entering Refund, a run never reaches Refund again.",
@@ -198,7 +200,11 @@ describe("a workflow's `.never` rules in the dashboard", () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
       await expect(orders.wait(await orders.start(state, { id: state }))).rejects.toThrow()
-      return (await orders.handler({ page: "/runs" })(new Request(`http://localhost/runs/Order/${state}`))).text()
+      return (
+        await orders.handler({ page: "/runs", authorize: () => true })(
+          new Request(`http://localhost/runs/Order/${state}`)
+        )
+      ).text()
     }
     expect(await pageOf("Refund")).toContain("may break a rule")
     expect(await pageOf("Ship")).toMatch(/^(?!.*may break a rule).*Retry with this</s)

@@ -43,7 +43,9 @@ it("the dashboard and CLI say which states a retry will repeat and which signals
     await orders.start(false, { id: "free" })
     for (const [id, text] of Object.entries({ paid, free })) {
       await expect(orders.wait(id)).rejects.toThrow("503")
-      const page = await orders.handler({ page: "/runs" })(new Request(`http://localhost/runs/Order/${id}`))
+      const page = await orders.handler({ page: "/runs", authorize: () => true })(
+        new Request(`http://localhost/runs/Order/${id}`)
+      )
       expect((await page.text()).replaceAll("&#39;", "'")).toContain(`>${text}<`)
     }
   }

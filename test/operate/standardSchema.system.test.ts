@@ -21,6 +21,7 @@ import { loadPublishedCode } from "../../src/operate/cli/publishedFile.ts"
 import { compareDefinition } from "../../src/operate/deploy/compareDefinition.ts"
 import { toPublished, writeDefinitions } from "../../src/operate/deploy/publishedDefinitions.ts"
 import { parsePayloadForm, prefillForm, toCurrentPayload } from "../../src/operate/page/payloadFields.ts"
+import { everything } from "../support/endpoints.ts"
 import { makeShop, removeShops } from "./deploy/shop.ts"
 import { send, served } from "./http/shop.ts"
 
@@ -61,7 +62,7 @@ describe("the HTTP API", () => {
         .state("A", schema, ["B"])
         .exit("B", schema)
         .start("A")
-      const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w" }))
+      const Api = HttpApi.make("Api").add(Http.group(W, { ...everything, path: "/w" }))
       const w = W.implement({ A: ({ payload, to }) => to.B(payload) })
       const runs = Layer.provide(Durable.layer(w, { tags: () => ({ shop: 5, code: "1.0" }) }), MemoryJournal.layer)
       const routes = HttpApiBuilder.layer(Api).pipe(Layer.provide(Http.layer(Api, W)), Layer.provide(runs))
@@ -81,7 +82,9 @@ describe("the HTTP API", () => {
   it.each([...carts, ...trees])(
     "the OpenAPI document includes every schema that it refers to (kind of schema: %s)",
     (_, schema) => {
-      const document = OpenApi.fromApi(HttpApi.make("Api").add(Http.group(definitionOf(schema), { path: "/w" })))
+      const document = OpenApi.fromApi(
+        HttpApi.make("Api").add(Http.group(definitionOf(schema), { ...everything, path: "/w" }))
+      )
       const text = JSON.stringify(document)
       expect(text).toMatch(
         /"cents":\{"type":"integer"|"name":\{"type":"string"\},"children"|"children":\{"type":"array"/

@@ -10,6 +10,7 @@ import { make } from "../../src/durable/backends/memory/MemoryJournal.ts"
 import { readUnconsumedSignals } from "../../src/durable/client/unconsumedSignals.ts"
 import { formatUnconsumedSignals } from "../../src/operate/cli/describeRun.ts"
 import { loadStoredGraph } from "../../src/operate/cli/storedGraphs.ts"
+import { everything } from "../support/endpoints.ts"
 import { invoices, sendJson } from "../support/invoices.ts"
 import { send, served } from "./http/shop.ts"
 
@@ -17,11 +18,11 @@ const { Invoice, client, worker, workflow } = invoices(10)
 
 it.live("the HTTP API, the dashboard and the CLI show a run's unconsumed signals, with secrets redacted", () =>
   Effect.gen(function* () {
-    class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
+    class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { ...everything, path: "/invoices" })) {}
     const journal = make()
     const routes = Layer.merge(
       Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
-      Page.layer({ workflows: [workflow] })
+      Page.layer({ workflows: [workflow], authorize: () => true })
     )
     yield* Effect.provide(Durable.start(Invoice, [], { id: "i" }), client(journal))
     yield* sendJson(journal, "Close", null)

@@ -19,6 +19,7 @@ import { formatUnconsumedSignals } from "../../src/operate/cli/describeRun.ts"
 import { loadStoredGraph } from "../../src/operate/cli/storedGraphs.ts"
 import { parsePayloadForm } from "../../src/operate/page/payloadFields.ts"
 import { until } from "../durable/postgres.ts"
+import { everything } from "../support/endpoints.ts"
 import { invoices, sendJson } from "../support/invoices.ts"
 import { send, served } from "./http/shop.ts"
 
@@ -26,11 +27,11 @@ const { Invoice, client, worker, workflow } = invoices(10)
 const card = { number: "4242 4242", until: "31.12.2026" }
 
 it.live("the HTTP API, the dashboard and the CLI show stored signals that could not be decoded", () => {
-  class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { path: "/invoices" })) {}
+  class Api extends HttpApi.make("Invoices").add(Http.group(Invoice, { ...everything, path: "/invoices" })) {}
   const journal = make()
   const routes = Layer.merge(
     Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Invoice)),
-    Page.layer({ workflows: [workflow] })
+    Page.layer({ workflows: [workflow], authorize: () => true })
   )
   const runs = worker(journal)
   return Effect.gen(function* () {

@@ -71,7 +71,7 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
       await orders.signal(cancelled, approval)
       await orders.wait(cancelled)
 
-      const handler = orders.handler({ api: "/orders", endpoints: ["start"] })
+      const handler = orders.handler({ api: "/orders", endpoints: ["start"], showData: true })
       const body = JSON.stringify({ id: "posted", input: "gold" })
       const headers = { "content-type": "application/json" }
       await handler(new Request("http://localhost/orders", { method: "POST", headers, body }))

@@ -79,7 +79,13 @@ it("`close` ends SSE responses cleanly, after delivering the events of the step 
     Rest: ({ to }) => to.Done()
   })
   const chats = await open(chat, { journal, shutdownTimeout: "1 minute" })
-  const handler = chats.handler({ api: "/chats", endpoints: ["stream", "events"], page: "/runs" })
+  const handler = chats.handler({
+    api: "/chats",
+    endpoints: ["stream", "events"],
+    page: "/runs",
+    showData: true,
+    authorize: () => true
+  })
   await chats.start(undefined, { id: "c" })
   await Effect.runPromise(begun.await)
   const headers = { accept: "text/event-stream", host: "localhost" }
@@ -120,7 +126,7 @@ it("closing a workflow's client ends a just-opened HTTP stream of a run's events
 // The request goes to that object's HTTP handler, which rejects ordinary requests once it is closed.
 it("an EventSource request gets an empty stream after the object that `open.client` returned is closed", async () => {
   const mails = await open.client(Mail, { journal })
-  const handler = mails.handler({ api: "/mails", endpoints: ["get"] })
+  const handler = mails.handler({ api: "/mails", endpoints: ["get"], showData: true })
   await mails.close()
   const url = "http://localhost/mails/m/stream"
   const response = await handler(new Request(url, { headers: { accept: "text/event-stream" } }))

@@ -3,6 +3,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import { z } from "zod"
+import { everything } from "../support/endpoints.ts"
 
 class Invoice extends Workflow.define("Invoice").state("Send", z.int(), ["Sent"]).exit("Sent").start("Send") {}
 class Year extends Workflow.define("Year").state("Bill", z.int(), ["Bill", "Over"]).exit("Over").start("Bill") {}
@@ -19,7 +20,7 @@ it("one dashboard shows several workflows, and links each parent step to its chi
   await using invoices = await open(invoice, { journal })
   await using years = await open(year, { journal, provide: [invoices.layer] })
   await years.wait(await years.start(1, { id: "2027" }))
-  const handler = years.handler({ page: "/runs", workflows: [invoices] })
+  const handler = years.handler({ page: "/runs", workflows: [invoices], authorize: () => true })
   const read = async (path: string) => (await handler(new Request(`http://localhost${path}`))).text()
 
   const steps = (await read("/runs/Year/2027")).split("</table>")[0]!.split("<tr").slice(2).reverse()
@@ -32,7 +33,9 @@ it("one dashboard shows several workflows, and links each parent step to its chi
 
 it("creating an HTTP handler throws if `workflows` is given without the `page` option or lists an unopened workflow", async () => {
   await using invoices = await open(invoice, { journal })
-  expect(() => invoices.handler({ api: "/api", workflows: [invoices] })).toThrow("give `page` a path")
+  expect(() => invoices.handler({ ...everything, api: "/api", workflows: [invoices] })).toThrow("give `page` a path")
   // @ts-expect-error A workflow is not open runs.
-  expect(() => invoices.handler({ page: "/runs", workflows: [year] })).toThrow("the results of `await open(...)`")
+  expect(() => invoices.handler({ page: "/runs", workflows: [year], authorize: () => true })).toThrow(
+    "the results of `await open(...)`"
+  )
 })

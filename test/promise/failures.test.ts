@@ -52,7 +52,13 @@ const opened = async (level: "Error" | undefined) => {
   })
   const provide = [Logger.layer([logger]), Layer.succeed(References.UnhandledLogLevel, level)]
   const orders = await open(order, { journal: MemoryJournal.layer, provide })
-  const handler = orders.handler({ api: "/api", endpoints: ["get", "list", "events"], page: "/runs" })
+  const handler = orders.handler({
+    api: "/api",
+    endpoints: ["get", "list", "events"],
+    page: "/runs",
+    showData: true,
+    authorize: () => true
+  })
   const ask = async (path: string) =>
     (await handler(new Request(`http://localhost${path}`, { headers: { host: "localhost" } }))).text()
   const end = async (id: string) => orders.wait(await orders.start(id, { id })).catch(() => {})

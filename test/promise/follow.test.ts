@@ -50,7 +50,7 @@ describe("stopping `follow` on a waiting run", () => {
   // The `events` endpoint streams what `follow` yields.
   it("an HTTP client stops waiting for a run's next event when it cancels the event stream", async () => {
     const { id, orders } = await following(0)
-    const handler = orders.handler({ api: "/orders", endpoints: ["events"] })
+    const handler = orders.handler({ api: "/orders", endpoints: ["events"], showData: true })
     const response = await handler(new Request(`http://localhost/orders/${id}/events`))
     const reader = response.body!.getReader()
     while (!new TextDecoder().decode((await reader.read()).value ?? expect.fail()).includes("Approve"));

@@ -36,7 +36,13 @@ describe("unusual run ids", () => {
 
   it("a run whose id is very long or has special characters is reachable through the HTTP API and the dashboard", async () => {
     await using tickets = await open(ticket, { journal })
-    const handler = tickets.handler({ api: "/api", page: "/ops", endpoints: ["get", "signalClose"] })
+    const handler = tickets.handler({
+      api: "/api",
+      page: "/ops",
+      endpoints: ["get", "signalClose"],
+      showData: true,
+      authorize: () => true
+    })
     const ask = (path: string, method = "GET") => handler(new Request(`http://localhost${path}`, { method }))
     for (const id of ids) {
       await tickets.start("help", { id })

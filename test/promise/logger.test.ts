@@ -1,5 +1,4 @@
-import { Effect, Layer, Schema } from "effect"
-import { Workflow } from "sluice"
+import { Effect, Layer } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise, work } from "sluice/promise"
 import { afterEach, beforeEach, expect, it, vi } from "vitest"
@@ -41,21 +40,19 @@ it("`open.client` sends the logs of its Layers and its HTTP handler to the given
   const logger = makeLogger()
   const talking = (name: string) =>
     Layer.effectDiscard(Effect.acquireRelease(Effect.log(`+${name}`), () => Effect.log(`-${name}`)))
-  // Use a new definition, because the warning is logged once per definition and other test files in this process serve
-  // `Order`.
-  class Logged extends Workflow.define("Logged").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
-  const orders = await open.client(Logged, {
+  const orders = await open.client(Order, {
     journal: Layer.merge(journal, talking("journal")),
     provide: [talking("provide")],
     alongside: [talking("alongside")],
     logger
   })
-  await orders.handler({ api: "/orders" })(new Request("http://localhost/orders/openapi.json"))
+  const authorize = () => Promise.reject(new Error("The sessions are down"))
+  await orders.handler({ metrics: "/metrics", authorize })(new Request("http://localhost/metrics"))
   await orders.close()
   expect(logger.info.mock.calls.map(([message]) => message).join(" ")).toBe(
     "+journal +provide +alongside -alongside -provide -journal"
   )
-  expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining("`endpoints`"), expect.anything())
+  expect(logger.warn).toHaveBeenCalledWith(expect.stringContaining("`authorize`"), expect.anything())
 })
 
 it("a pino-style logger receives log annotations through its `child` method", async () => {

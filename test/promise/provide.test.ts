@@ -11,6 +11,7 @@ import * as Observer from "sluice/observer"
 import { open, toPromise } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
+import { everything } from "../support/endpoints.ts"
 import { approval, Declined, declining, makeOrder, Order, Payment } from "./shop.ts"
 
 const journal = MemoryJournal.layer
@@ -87,7 +88,8 @@ describe("serving a workflow over HTTP", () => {
       showData: false,
       page: "/runs",
       metrics: "/metrics",
-      operator: (request) => request.headers.get("x-user") ?? undefined
+      operator: (request) => request.headers.get("x-user") ?? undefined,
+      authorize: () => true
     })
     const textOf = async (path: string) => (await handler(get(path))).text()
     expect((await handler(post("/orders", { id: "o-1", input: "lamp" }, { "x-user": "Bo" }))).ok).toBe(true)
@@ -110,16 +112,17 @@ describe("serving a workflow over HTTP", () => {
     await expect(handler(get("/runs"))).rejects.toThrow("are closed")
   })
 
-  it("creating an HTTP handler throws if an option is invalid, and warns if the `endpoints` option is missing", async () => {
-    const lines = logged()
+  it("creating an HTTP handler throws if an option is invalid", async () => {
     await using orders = await open.client(Order, { journal })
-    expect((await orders.handler({ api: "/orders" })(get("/orders"))).status).toBe(200)
-    expect(lines).toEqual([expect.stringContaining("or `handler` the option `endpoints`")])
     expect(() => orders.handler({})).toThrow("nothing is served")
-    expect(() => orders.handler({ api: "/orders/" })).toThrow("without a slash at its end")
-    expect(() => orders.handler({ api: "/a", page: "/a" })).toThrow("have the same path")
-    expect(() => orders.handler({ api: "/a", readOnly: true })).toThrow("limit `api` by `endpoints`")
-    expect(() => orders.handler({ page: "/a", showData: false })).toThrow("the page shows the data")
+    expect(() => orders.handler({ ...everything, api: "/orders/" })).toThrow("without a slash at its end")
+    expect(() => orders.handler({ ...everything, authorize: () => true, api: "/a", page: "/a" })).toThrow(
+      "have the same path"
+    )
+    expect(() => orders.handler({ ...everything, api: "/a", readOnly: true })).toThrow("limit `api` by `endpoints`")
+    expect(() => orders.handler({ page: "/a", showData: false, authorize: () => true })).toThrow(
+      "the page shows the data"
+    )
     // @ts-expect-error
     expect(() => orders.handler({ api: "/a", endpoints: ["stop"] })).toThrow("unknown name 'stop'")
   })

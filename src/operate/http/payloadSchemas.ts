@@ -41,11 +41,11 @@ const toResponseSchema = (schema: Schema.Top): Schema.Top => {
 }
 
 /** Returns the response schemas for a run's stored events and its store. */
-export const dataFields = ({ cells, events, name }: Graph) => {
+export const dataFields = Function.memoize(({ cells, events, name }: Graph) => {
   const storedEvents = events.flatMap(({ keep, name, payload }) => (keep ? [[name, payload] as const] : []))
   const store = Object.entries(cells).map(([key, declaration]) => [key, schemaOf(declaration)] as const)
   return { events: makeOptionalStruct(`${name}Events`, storedEvents), store: makeOptionalStruct(`${name}Store`, store) }
-}
+})
 
 /** Builds the schema of a response field whose properties are all optional. */
 const makeOptionalStruct = (name: string, schemas: ReadonlyArray<readonly [name: string, schema: PayloadSchema]>) => {

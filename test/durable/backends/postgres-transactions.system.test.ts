@@ -18,6 +18,7 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { open, type Runs } from "sluice/promise"
 import type { DriverTransaction } from "sluice/types"
 import { execute } from "../../support/children.ts"
+import { everything } from "../../support/endpoints.ts"
 import { isLong, long } from "../../support/long.ts"
 import { talk } from "../client/talk.ts"
 import { startPooler } from "../pooler.ts"
@@ -386,7 +387,7 @@ describe("the `transaction` option", () => {
       // @ts-expect-error
       await expect(Array.fromAsync(within.follow(id))).rejects.toThrow("`transaction` is not for `follow`")
       // @ts-expect-error
-      expect(() => within.handler({ api: "/sales" })).toThrow("`transaction` is not for `handler`")
+      expect(() => within.handler({ ...everything, api: "/sales" })).toThrow("`transaction` is not for `handler`")
       const options = { id, transaction }
       const others: ReadonlyArray<Effect.Effect<unknown, unknown, Layer.Success<typeof runs.layer>>> = [
         Sale.run("lamp", options),

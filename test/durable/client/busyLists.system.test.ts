@@ -61,7 +61,7 @@ it("lists of busy runs have each run that stays in the filter, and no other", as
       await new Promise((resolve) => setTimeout(resolve, 20 + 7 * n))
     }
   })
-  const dashboard = tickets.handler({ page: "/runs" })
+  const dashboard = tickets.handler({ page: "/runs", authorize: () => true })
   const newestFirst = [...staying, ...flipping].reverse()
   try {
     for (let round = 0; round < 30; round++) {

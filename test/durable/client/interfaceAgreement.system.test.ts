@@ -132,7 +132,9 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
       return { text, notice: notice + logged.join() }
     }
     const fetchFrom = (runs: JobRuns, path: string) =>
-      runs.handler({ api: "/jobs", endpoints: ["list", "get"], page: "/runs" })(new Request(`http://localhost${path}`))
+      runs.handler({ api: "/jobs", endpoints: ["list", "get"], page: "/runs", showData: true, authorize: () => true })(
+        new Request(`http://localhost${path}`)
+      )
     const describeRun = (run: { state?: string | undefined; payload?: unknown }): Answer => ({
       text: `${run.state} ${run.payload}`,
       notice: run.state ? "" : "raw data"

@@ -38,9 +38,11 @@ afterAll(() => chats.close())
 await chats.start(undefined, { id: "c" })
 
 const page = (path: string) => async () =>
-  expect(await (await chats.handler({ page: "/runs" })(new Request(`http://localhost/runs${path}`))).text()).toContain(
-    "Listen"
-  )
+  expect(
+    await (
+      await chats.handler({ page: "/runs", authorize: () => true })(new Request(`http://localhost/runs${path}`))
+    ).text()
+  ).toContain("Listen")
 
 // The number in each row is how many times the operation should load the list.
 it.each<[string, number, () => Promise<unknown>]>([

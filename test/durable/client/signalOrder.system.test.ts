@@ -101,7 +101,7 @@ describe("`dropInTurn` signals from an operator, while no worker runs,", () => {
   it("are handled in order if the dashboard sends them", async () => {
     const { journal } = await leaveDialing()
     await using web = await open.client(Call, { journal })
-    const handler = web.handler({ page: "/runs" })
+    const handler = web.handler({ page: "/runs", authorize: () => true })
     for (const signal of ["Answer", "Bye"]) {
       const body = new URLSearchParams({ do: "signal", signal })
       expect((await handler(new Request("http://localhost/runs/Call/c", { method: "POST", body }))).status).toBe(303)

@@ -171,7 +171,12 @@ describe.each(kinds)("older tables in %s", (_, databaseWith) => {
         const warn = vi.fn()
         const logger = { debug: vi.fn(), info: vi.fn(), warn, error: vi.fn() }
         await using pings = await open.client(Ping, { journal, logger })
-        const handler = pings.handler({ api: "/pings", endpoints: ["list", "events"], page: "/page" })
+        const handler = pings.handler({
+          api: "/pings",
+          endpoints: ["list", "events"],
+          page: "/page",
+          authorize: () => true
+        })
         const get = (path: string) => handler(new Request(`http://localhost${path}`))
         const [listed, page, events, error] = await Promise.all([
           get("/pings"),

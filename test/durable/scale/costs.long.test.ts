@@ -244,7 +244,7 @@ it("the dashboard loads one page of runs for 50 workflows, and its pages show ea
   const [hidden, web, ...workflows] = await openClient(db.journal(), 51)
   for (const i of range(120)) await [web!, ...workflows][i % 50]!.start("ship", { id: `shown-${i}` })
   await Promise.all(range(300).map(() => hidden!.start("ship")))
-  const handler = web!.handler({ page: "/runs", workflows })
+  const handler = web!.handler({ page: "/runs", workflows, authorize: () => true })
   for (const query of ["", "?status=running", "?search=shown-", "?state=Charge"]) {
     const ids: Array<string> = []
     for (let path: string | undefined = `/runs${query}`; path !== undefined; ) {

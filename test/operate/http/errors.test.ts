@@ -8,6 +8,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { everything } from "../../support/endpoints.ts"
 import { card, client, routes, routesOver, send, served } from "./shop.ts"
 
 const order = { id: "o-1", input: { item: "lamp", card } }
@@ -180,7 +181,7 @@ it.live("clients see the message of a declared failure, but never the message of
     }),
     Charge: Pay.task("Charge", ({ payload, to }) => Effect.as(fail(payload), to.Paid()))
   })
-  class Api extends HttpApi.make("Payments").add(Http.group(Pay)) {}
+  class Api extends HttpApi.make("Payments").add(Http.group(Pay, everything)) {}
   const routes = HttpApiBuilder.layer(Api).pipe(
     Layer.provide(Http.layer(Api, Pay)),
     Layer.provide(Layer.provide(Durable.layer(pay), MemoryJournal.layer))

@@ -7,6 +7,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
 /** How many times the connection is cut. The run takes eleven steps for each cut. */
@@ -24,7 +25,7 @@ const count = Count.implement({
   Step: ({ payload, to }) => (payload % 10 === 9 ? to.Wait(payload + 1) : to.Step(payload + 1))
 })
 
-class Api extends HttpApi.make("Counting").add(Http.group(Count)) {}
+class Api extends HttpApi.make("Counting").add(Http.group(Count, everything)) {}
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Count)),
   Layer.provide(Layer.provide(Durable.layer(count), MemoryJournal.layer))

@@ -8,6 +8,7 @@ import { Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { everything } from "../../support/endpoints.ts"
 import { freePort } from "../../support/ports.ts"
 
 class Charge extends Workflow.durable("Charge", { timeout: "1 day" })
@@ -44,7 +45,9 @@ const serve = async (mount: Mount, isChunked = false) => {
   await runs.start(undefined, { id: "c-1" })
   await vi.waitUntil(async () => (await runs.get("c-1")).status === "blocked", 60_000)
   const port = await freePort()
-  const server = createServer(mount(runs.handler({ api: "/api", page: "/runs" }))).listen(port, "127.0.0.1")
+  const server = createServer(
+    mount(runs.handler({ ...everything, authorize: () => true, api: "/api", page: "/runs" }))
+  ).listen(port, "127.0.0.1")
   onTestFinished(() => server.close().closeAllConnections())
   await once(server, "listening")
   const post = async (path: string, body: string): Promise<string> => {

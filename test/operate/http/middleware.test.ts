@@ -5,6 +5,7 @@ import { HttpApi, HttpApiBuilder, HttpApiError, HttpApiMiddleware, HttpApiSecuri
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { everything } from "../../support/endpoints.ts"
 import { card, Order, ordersIn, send, served } from "./shop.ts"
 
 class SignedIn extends HttpApiMiddleware.Service<SignedIn>()("SignedIn", {
@@ -12,7 +13,9 @@ class SignedIn extends HttpApiMiddleware.Service<SignedIn>()("SignedIn", {
   security: { bearer: HttpApiSecurity.bearer }
 }) {}
 
-class Api extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" }).middleware(SignedIn)) {}
+class Api extends HttpApi.make("Shop").add(
+  Http.group(Order, { ...everything, path: "/orders" }).middleware(SignedIn)
+) {}
 
 const signedIn = Layer.succeed(SignedIn, {
   bearer: (endpoint, { credential }) =>

@@ -6,9 +6,10 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { Import, importing } from "../../durable/importing.ts"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
-class Api extends HttpApi.make("Imports").add(Http.group(Import, { path: "/imports" })) {}
+class Api extends HttpApi.make("Imports").add(Http.group(Import, { ...everything, path: "/imports" })) {}
 
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Import)),

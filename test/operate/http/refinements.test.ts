@@ -8,6 +8,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { z } from "zod"
 import { bookings, day, isOffered, offer } from "../../support/catalogue.ts"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
 it.live.each(bookings)(
@@ -19,7 +20,7 @@ it.live.each(bookings)(
       .state("A", Booking, ["B"])
       .exit("B", Booking)
       .start("A")
-    const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w" }))
+    const Api = HttpApi.make("Api").add(Http.group(W, { ...everything, path: "/w" }))
     const w = W.implement({
       A: W.wait("A", {
         Change: ({ signal, stay }) => {

@@ -6,6 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
 const Welcome = Schema.TaggedStruct("Welcome", { name: Schema.String })
@@ -28,7 +29,7 @@ const onboarding = Onboarding.implement({
   Create: ({ to }) => to.Created.after("1 day")
 })
 
-class Api extends HttpApi.make("Accounts").add(Http.group(Onboarding, { path: "/accounts" })) {}
+class Api extends HttpApi.make("Accounts").add(Http.group(Onboarding, { ...everything, path: "/accounts" })) {}
 
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Onboarding)),

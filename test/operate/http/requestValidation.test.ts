@@ -130,7 +130,7 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
   "the start and signal endpoints accept values that match the schema, and reject the others with 400 (schema: %s)",
   ([, schema, allowed, refused]) => {
     const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
-    const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"] }))
+    const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"], showData: true }))
     const runs = Layer.provide(
       Durable.layer(W.implement({ A: W.wait("A", { S: ({ to }) => to.B() }) })),
       MemoryJournal.layer

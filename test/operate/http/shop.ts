@@ -8,6 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { everything } from "../../support/endpoints.ts"
 
 export class Order extends Workflow.define("Order")
   .failure(Schema.String)
@@ -37,7 +38,7 @@ const order = Order.implement({
   })
 })
 
-class OrderHttp extends Http.group(Order, { path: "/orders" }) {}
+class OrderHttp extends Http.group(Order, { ...everything, path: "/orders" }) {}
 export class Api extends HttpApi.make("Shop").add(OrderHttp) {}
 
 /** The runs of the shop, in a journal. */

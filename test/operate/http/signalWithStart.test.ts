@@ -29,7 +29,6 @@ it("a signal with `?start=` creates the run only if the parameter is valid and `
 it.each([
   [["start", "get", "signals"], 400],
   [["start", "signalSay"], 400],
-  [undefined, 400],
   [["startBySignal", "signalKnock"], 404],
   [["startBySignal", "signalSay"], 202]
 ] as const)(

@@ -7,10 +7,11 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
+import { everything } from "../../support/endpoints.ts"
 import { Parcel, parcel } from "../../support/parcel.ts"
 import { send, served } from "./shop.ts"
 
-class Api extends HttpApi.make("Parcels").add(Http.group(Parcel, { path: "/parcels" })) {}
+class Api extends HttpApi.make("Parcels").add(Http.group(Parcel, { ...everything, path: "/parcels" })) {}
 
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Parcel)),

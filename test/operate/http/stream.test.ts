@@ -9,6 +9,7 @@ import { open } from "sluice/promise"
 import { afterAll, expect, it } from "vitest"
 import { z } from "zod"
 import { makeShop, Order } from "../../durable/worker/blockedRuns/orders.ts"
+import { everything } from "../../support/endpoints.ts"
 
 class Chat extends Workflow.define("Chat")
   .event("Token", z.string(), { keep: "all" })
@@ -31,7 +32,7 @@ const chat = Chat.implement({
 
 const chats = await open(chat, { journal: MemoryJournal.layer })
 afterAll(() => chats.close())
-const handler = chats.handler({ api: "/chats", endpoints: ["stream"], page: "/ops" })
+const handler = chats.handler({ api: "/chats", endpoints: ["stream"], page: "/ops", authorize: () => true })
 const get = (path: string, headers: Record<string, string> = {}, serve = handler) =>
   serve(new Request(`http://localhost${path}`, { headers }))
 const linesOf = async (response: Response) => (await response.text()).split("\n").filter((line) => /^\w/.test(line))
@@ -80,12 +81,9 @@ it.each([
   }
 )
 
-it("`showData: false` disables the stream endpoint unless `endpoints` lists it explicitly", () => {
-  expect(Object.keys(Http.group(Chat, { path: "/chats" }).endpoints)).toContain("stream")
-  expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false }).endpoints)).not.toContain("stream")
-  expect(Object.keys(Http.group(Chat, { path: "/chats", showData: false, endpoints: ["stream"] }).endpoints)).toEqual([
-    "stream"
-  ])
+it("the stream endpoint is served only if `endpoints` lists it, whatever `showData` is", () => {
+  expect(Object.keys(Http.group(Chat, everything).endpoints)).not.toContain("stream")
+  expect(Object.keys(Http.group(Chat, { showData: false, endpoints: ["stream"] }).endpoints)).toEqual(["stream"])
 })
 
 it("the typed client receives decoded stream entries, and the OpenAPI document describes them", async () => {

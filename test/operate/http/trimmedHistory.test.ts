@@ -16,7 +16,7 @@ it("requesting a step that was trimmed from the history returns 404 rather than 
   await using runs = await open(count, { journal: Layer.succeed(Durable.Journal, journal) })
   for await (const { seq } of runs.follow(await runs.start(0, { id: "c" }))) if (seq === 5) break
   await Effect.runPromise(Effect.flatMap(journal.find("Count", "c"), (run) => journal.trim(run!.key, 4, 100, 0)))
-  const handler = runs.handler({ api: "/api", endpoints: ["history"] })
+  const handler = runs.handler({ api: "/api", endpoints: ["history"], showData: true })
   expect((await handler(new Request("http://localhost/api/c/history/1"))).status).toBe(404)
   expect((await handler(new Request("http://localhost/api/c/history/4"))).status).toBe(200)
 })

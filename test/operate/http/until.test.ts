@@ -6,9 +6,10 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { Order, order } from "../../durable/client/packing.ts"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
-class Api extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" })) {}
+class Api extends HttpApi.make("Shop").add(Http.group(Order, { ...everything, path: "/orders" })) {}
 
 const routes = HttpApiBuilder.layer(Api).pipe(
   Layer.provide(Http.layer(Api, Order)),

@@ -10,6 +10,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
 class Nightly extends Workflow.define("Nightly")
@@ -18,7 +19,7 @@ class Nightly extends Workflow.define("Nightly")
   .start("Report") {}
 
 it.live("a workflow without an input can be started by a request that has no body", () => {
-  class Api extends HttpApi.make("Reports").add(Http.group(Nightly)) {}
+  class Api extends HttpApi.make("Reports").add(Http.group(Nightly, everything)) {}
   const nightly = Durable.layer(Nightly.implement({ Report: ({ to }) => to.Sent("42 pages") }))
   const routes = HttpApiBuilder.layer(Api).pipe(
     Layer.provide(Http.layer(Api, Nightly)),
@@ -42,7 +43,7 @@ it.live(
       .exit("Done", Schema.Void)
       .start("Ask") {}
     class Login extends table.state("Enter", Schema.String, ["Done"]).start("Enter") {}
-    class Api extends HttpApi.make("Logins").add(Http.group(Login, { path: "/logins" })) {}
+    class Api extends HttpApi.make("Logins").add(Http.group(Login, { ...everything, path: "/logins" })) {}
 
     const memory = new MemoryDatabase()
     const journal = Layer.sync(Durable.Journal, () => make(memory))
@@ -85,8 +86,8 @@ it.live("one API can serve two versions of a workflow under different group name
   class Old extends Workflow.define("Pay").state("Ask", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Ask") {}
   class Pay extends Workflow.define("Pay", { version: 2 }).state("Ask", Sum, ["Paid"]).exit("Paid", Sum).start("Ask") {}
   class Api extends HttpApi.make("Payments").add(
-    Http.group(Old, { name: "OldPay", path: "/v1/pay" }),
-    Http.group(Pay, { path: "/v2/pay" })
+    Http.group(Old, { ...everything, name: "OldPay", path: "/v1/pay" }),
+    Http.group(Pay, { ...everything, path: "/v2/pay" })
   ) {}
 
   const memory = new MemoryDatabase()

@@ -135,12 +135,18 @@ describe.each(["SQLite", "PostgreSQL"])("with %s", (kind) => {
     await using docs = await open.client(V1, options)
     const dashboard = (migration: typeof moving) => {
       const { client } = Durable.group().add(v2, { migrations: [migration], tags: options.tags })
-      const page = Page.layer({ workflows: [V2] }).pipe(Layer.provide(client), Layer.provide(options.journal))
+      const page = Page.layer({ workflows: [V2], authorize: () => true }).pipe(
+        Layer.provide(client),
+        Layer.provide(options.journal)
+      )
       const { dispose, handler } = HttpRouter.toWebHandler(page, { disableLogger: true })
       onTestFinished(dispose)
       return handler
     }
-    for (const handler of [docs.handler({ page: "/runs" }), dashboard(Durable.migrate(V1, V2, {}))]) {
+    for (const handler of [
+      docs.handler({ page: "/runs", authorize: () => true }),
+      dashboard(Durable.migrate(V1, V2, {}))
+    ]) {
       for (const [path, text] of Object.entries(pages))
         expect(await measure(async () => expect(await visit(handler, path)).toContain(text)), path).toBeLessThan(
           document.length

@@ -10,7 +10,7 @@ import { Batch, Doc, journalAt, tags } from "./documents.ts"
 
 const [flag = "", location = "", status = "", count = "", target] = process.argv.slice(2)
 const journal = journalAt(flag, location)
-const dashboard = Page.layer({ workflows: [Doc, Batch] }).pipe(
+const dashboard = Page.layer({ workflows: [Doc, Batch], authorize: () => true }).pipe(
   Layer.provide([Durable.client(Doc, { tags }), Durable.client(Batch)]),
   Layer.provide(journal)
 )

@@ -32,7 +32,7 @@ const reaches = (id: string, status: string) =>
 for (const id of ["a", "b", "c", "good"]) await trips.start(id, { id })
 await trips.start("a", { id: "behind" })
 
-const handler = trips.handler({ page: "/runs" })
+const handler = trips.handler({ page: "/runs", authorize: () => true })
 const get = async (path: string) =>
   (await (await handler(new Request(`http://localhost/runs${path}`))).text()).replaceAll("&#39;", "'")
 const wordsOf = (markup: string) => markup.replace(/(<[^>]*>|\s)+/g, " ")

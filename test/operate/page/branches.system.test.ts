@@ -53,7 +53,13 @@ const trip = Trip.implement(
 const folder = mkdtempSync(join(tmpdir(), "sluice-branches-"))
 const filename = join(folder, "trips.db")
 const trips = await open(trip, { journal: SqliteJournal.layer({ filename }), logger: false })
-const handler = trips.handler({ page: "/runs", api: "/trips", endpoints: ["get", "history", "list"], showData: true })
+const handler = trips.handler({
+  page: "/runs",
+  api: "/trips",
+  endpoints: ["get", "history", "list"],
+  showData: true,
+  authorize: () => true
+})
 const server = serve({ fetch: handler, hostname: "127.0.0.1", port: 0 })
 await once(server, "listening")
 const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`

@@ -39,7 +39,10 @@ const openShop = (javaScriptEnabled = true) =>
 
 /** A separate dashboard, for runs that handle signals while a step is executing. */
 const parcelRuns = Layer.provide(Durable.layer(parcel), MemoryJournal.layer)
-const parcels = Layer.provideMerge(served(Layer.provide(Pages.layer({ workflows: [parcel] }), parcelRuns)), parcelRuns)
+const parcels = Layer.provideMerge(
+  served(Layer.provide(Pages.layer({ workflows: [parcel], authorize: () => true }), parcelRuns)),
+  parcelRuns
+)
 
 /** Waits until the run's status line contains `words`. */
 const waitForStatus = (page: Page, words: string) => page.locator("#standing", { hasText: words }).waitFor()

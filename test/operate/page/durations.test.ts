@@ -14,6 +14,8 @@ it("a run's page says below its steps that their durations include waiting", asy
     logger: false
   })
   await backups.wait(await backups.start(undefined, { id: "b" }))
-  const page = await backups.handler({ page: "/runs" })(new Request("http://localhost/runs/Backup/b"))
+  const page = await backups.handler({ page: "/runs", authorize: () => true })(
+    new Request("http://localhost/runs/Backup/b")
+  )
   expect(await page.text()).toMatch(/Duration.*<\/table>.*any time in a queue, a pause or a retry delay/s)
 })

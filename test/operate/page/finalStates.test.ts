@@ -11,7 +11,10 @@ import { served } from "../http/shop.ts"
 
 const workflow = billing(Function.constVoid)
 const runs = Layer.provide(Durable.layer(workflow), MemoryJournal.layer)
-const site = Layer.provideMerge(served(Layer.provide(Page.layer({ workflows: [workflow] }), runs)), runs)
+const site = Layer.provideMerge(
+  served(Layer.provide(Page.layer({ workflows: [workflow], authorize: () => true }), runs)),
+  runs
+)
 
 const textOf = (path: string) => Effect.flatMap(HttpClient.get(path), ({ text }) => text)
 

@@ -48,7 +48,7 @@ it("editing one field in the retry form preserves the payload's other values and
   await using sales = await open(sale, { journal })
   const terms = { vat: 7, isAgreed: true, fee: null, note: "", title: "", capture: "later", coupon: false } as const
   await expect(sales.wait(await sales.start(terms, { id: "s-1" }))).rejects.toThrow("wrong rate")
-  const send = await loadForm(sales.handler({ page: "/runs" }), "Sale/s-1", "retry")
+  const send = await loadForm(sales.handler({ page: "/runs", authorize: () => true }), "Sale/s-1", "retry")
   expect((await send({ "payload.vat": "19" })).status).toBe(303)
   expect((await sales.wait("s-1")).payload).toStrictEqual({ ...terms, vat: 19 })
 })
@@ -70,7 +70,7 @@ it("submitting a dashboard form twice performs its action once", async () => {
   await using accounts = await open(account, { journal })
   await accounts.start([], { id: "a-1" })
   await expect.poll(async () => (await accounts.get("a-1")).waitsFor, { timeout: 600_000 }).toEqual(["Refund"])
-  const handler = accounts.handler({ page: "/runs" })
+  const handler = accounts.handler({ page: "/runs", authorize: () => true })
   const load = (action: string) => loadForm(handler, "Account/a-1", action)
   const [first, second, fork] = await Promise.all([load("signal"), load("signal"), load("fork")])
 
@@ -92,6 +92,6 @@ it.each([
   await using accounts = await open(account, { journal, logger: false })
   await accounts.cancel(await accounts.start([], { id: "a-1" }))
   await expect(accounts.wait("a-1")).rejects.toThrow()
-  const send = await loadForm(accounts.handler({ page: "/runs" }), "Account/a-1", "retry")
+  const send = await loadForm(accounts.handler({ page: "/runs", authorize: () => true }), "Account/a-1", "retry")
   expect(await (await send({ payload })).text()).toContain(message)
 })

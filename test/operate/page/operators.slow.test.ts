@@ -27,7 +27,7 @@ const textsIn = (document: Document, selector: string) =>
   [...document.querySelectorAll(selector)].map(({ textContent }) => textContent)
 
 const site = (options: { readonly fork?: boolean } = {}) =>
-  served(Page.layer({ workflows: [batch, payout], ...options })).pipe(
+  served(Page.layer({ authorize: () => true, workflows: [batch, payout], ...options })).pipe(
     Layer.provideMerge(Durable.layer(batch)),
     Layer.provideMerge(Durable.layer(payout)),
     Layer.provide(MemoryJournal.layer)
@@ -106,12 +106,12 @@ it.live("the run list shows each run once, with child runs grouped under their p
 )
 
 class Api extends HttpApi.make("Payouts").add(
-  Http.group(Payout, { path: "/payouts", endpoints: ["history"] }),
+  Http.group(Payout, { path: "/payouts", endpoints: ["history"], showData: true }),
   Http.group(Payout, { name: "Bare", path: "/bare", endpoints: ["history"], showData: false })
 ) {}
 
 const routes = Layer.merge(
-  Page.layer({ workflows: [payout] }),
+  Page.layer({ workflows: [payout], authorize: () => true }),
   Layer.provide(HttpApiBuilder.layer(Api), [Http.layer(Api, Payout), Http.layer(Api, Payout, { name: "Bare" })])
 )
 

@@ -12,7 +12,10 @@ import { served } from "../http/shop.ts"
 import { Order, order } from "../refunds.ts"
 
 const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
-const site = Layer.provideMerge(served(Layer.provide(Pages.layer({ workflows: [order] }), runs)), runs)
+const site = Layer.provideMerge(
+  served(Layer.provide(Pages.layer({ workflows: [order], authorize: () => true }), runs)),
+  runs
+)
 
 const accessibilityProblems = async (page: Page) =>
   (await new AxeBuilder({ page }).setLegacyMode().analyze()).violations.map(({ help }) => help)

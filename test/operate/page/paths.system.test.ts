@@ -27,7 +27,7 @@ layer(Chrome.layer, { excludeTestServices: true })((it) => {
       const port = yield* Effect.promise(freePort)
       const router = Effect.map(HttpRouter.HttpRouter, (router) => (prefix ? router.prefixed(prefix) : router))
       const routes = Layer.provide(
-        Page.layer({ path, workflows: [order] }),
+        Page.layer({ path, workflows: [order], authorize: () => true }),
         Layer.effect(HttpRouter.HttpRouter, router)
       )
       const shop = yield* HttpRouter.serve(routes, { disableLogger: true, disableListenLog: true }).pipe(

@@ -12,11 +12,12 @@ import * as Http from "sluice/http"
 import * as Page from "sluice/page"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Chrome, open } from "../../support/chrome.ts"
+import { everything } from "../../support/endpoints.ts"
 import { nginx } from "../../support/nginx.ts"
 import { freePort } from "../../support/ports.ts"
 import { Order, order, ordersIn } from "./shop.ts"
 
-class Api extends HttpApi.make("Shop").add(Http.group(Order, { path: "/orders" })) {}
+class Api extends HttpApi.make("Shop").add(Http.group(Order, { ...everything, path: "/orders" })) {}
 
 /** The browser example from the HTTP reference in the manual. */
 const [, follow = ""] = /```js\n(let from.*?)```/s.exec(
@@ -34,7 +35,7 @@ it.live("behind nginx, dashboard forms and live events work, and keep working af
     const port = yield* Effect.promise(freePort)
     const runs = ordersIn(Layer.sync(Durable.Journal, () => make(memory)))
     const routes = Layer.merge(
-      Page.layer({ workflows: [order] }),
+      Page.layer({ workflows: [order], authorize: () => true }),
       Layer.provide(HttpApiBuilder.layer(Api), Http.layer(Api, Order))
     )
     const server = HttpRouter.serve(routes, { disableLogger: true, disableListenLog: true }).pipe(

@@ -35,7 +35,7 @@ it("the pages and bulk actions of a renamed state have each old and new run once
   }
   await using jobs = await open(job, { journal, logger: false, migrations })
   for (const id of ids.slice(60)) await jobs.start(undefined, { id })
-  const handler = jobs.handler({ page: "/runs" })
+  const handler = jobs.handler({ page: "/runs", authorize: () => true })
   const read = async (query: string) => (await handler(new Request(`http://localhost/runs?state=Hold${query}`))).text()
   const pages = (await read("")) + (await read("&after.Job=j-20"))
   expect(pages.match(/after\.Job=[\w-]+(?=">Older)/g)).toEqual(["after.Job=j-20"])
@@ -64,7 +64,7 @@ it.each([
   await newJobs.start()
   await using jobs = await open.client(untyped<typeof Job>(reader), { journal, logger: false })
   await using errands = await open.client(Errand, { journal, logger: false })
-  const handler = jobs.handler({ page: "/runs", workflows: [errands] })
+  const handler = jobs.handler({ page: "/runs", workflows: [errands], authorize: () => true })
   const read = async () => (await handler(new Request(`http://localhost/runs?state=${state}`))).text()
   // A worker records its version in the background.
   await expect.poll(read, patiently).toContain(notice)

@@ -20,7 +20,9 @@ it("a workflow's page reads the runs that wait to retry in small pages", async (
   await Promise.all(Array.from({ length: 201 }, () => parcels.start("task")))
   await expect.poll(() => parcels.counts(), patiently).toEqual({ waiting: 201 })
   pageSizes.length = 0
-  const page = await parcels.handler({ page: "/runs" })(new Request("http://localhost/runs/Parcel"))
+  const page = await parcels.handler({ page: "/runs", authorize: () => true })(
+    new Request("http://localhost/runs/Parcel")
+  )
   expect(await page.text()).toContain("201 × CarrierDown in Task")
   expect(Math.max(...pageSizes)).toBe(51)
 })

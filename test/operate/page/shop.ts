@@ -57,7 +57,11 @@ export const ordersIn = (journal: Layer.Layer<Durable.Journal>) =>
 
 /** The page of the shop, with its runs. */
 export const shop = (options: Partial<Page.PageOptions<typeof order>> = {}, journal = MemoryJournal.layer) => {
-  const page: Layer.Layer<never, never, HttpRouter.HttpRouter | Order> = Page.layer({ workflows: [order], ...options })
+  const page: Layer.Layer<never, never, HttpRouter.HttpRouter | Order> = Page.layer({
+    authorize: () => true,
+    workflows: [order],
+    ...options
+  })
   const orders = ordersIn(journal)
   return Layer.provideMerge(served(Layer.provide(page, orders)), orders)
 }

@@ -26,7 +26,9 @@ const draft = Draft.implement(
 const show = async (path: string, length = 0): Promise<string> => {
   await using drafts = await open(draft, { journal: MemoryJournal.layer, logger: false })
   await drafts.wait(await drafts.start(length, { id: "d" }))
-  return await (await drafts.handler({ page: "/runs" })(new Request(`http://localhost/runs/Draft${path}`))).text()
+  return await (
+    await drafts.handler({ page: "/runs", authorize: () => true })(new Request(`http://localhost/runs/Draft${path}`))
+  ).text()
 }
 
 it("a long store value unfolds, escaped and without its secrets", async () => {
@@ -65,7 +67,8 @@ it.each([5, 100])(
     })
     await using notes = await open(note, { journal: MemoryJournal.layer, logger: false })
     await notes.wait(await notes.start(undefined, { id: "n" }))
-    const get = (path: string) => notes.handler({ page: "/runs" })(new Request(`http://localhost${path}`))
+    const get = (path: string) =>
+      notes.handler({ page: "/runs", authorize: () => true })(new Request(`http://localhost${path}`))
 
     const page = await (await get("/runs/Note/n")).text()
     expect(page).toMatch(/<pre[^<]*img src=x/)

@@ -25,7 +25,7 @@ const orders = await open(Order.implement({ Approve: Order.wait("Approve", { App
 afterAll(() => orders.close())
 for (const index of customers.keys()) await orders.start(index, { id: `o-${index}` })
 
-const handler = orders.handler({ page: "/runs" })
+const handler = orders.handler({ page: "/runs", authorize: () => true })
 const request = async (path: string, init?: RequestInit) =>
   (await handler(new Request(`http://localhost${path}`, init))).text()
 const unescaped = (text: string) => text.replace(/&#(\d+);/g, (_, code) => String.fromCodePoint(Number(code)))

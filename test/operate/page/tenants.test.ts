@@ -73,7 +73,7 @@ const service = async () => {
     await pages.close()
     rmSync(folder, { recursive: true })
   })
-  const handler = documents.handler({ page: "/runs", workflows: [pages] })
+  const handler = documents.handler({ page: "/runs", workflows: [pages], authorize: () => true })
   const request = async (path: string, init?: RequestInit) =>
     (await handler(new Request(`http://localhost/runs${path}`, init))).text()
   const until = (id: string, status: RunStatus) =>
@@ -187,7 +187,9 @@ it("a workflow's dashboard page lists the `Guard.sharedRate` limit and the custo
     )
     .join(Join.all, ({ to }) => to.Read())
   await using pages = await open(Page.implement({ Ask }), { journal: MemoryJournal.layer, logger: false })
-  const response = await pages.handler({ page: "/runs" })(new Request("http://localhost/runs/Page"))
+  const response = await pages.handler({ page: "/runs", authorize: () => true })(
+    new Request("http://localhost/runs/Page")
+  )
   expect(wordsOf(await response.text())).toMatch(
     /Limits State Ask .*the shared rate of \S+model\S+ for each item; a guard for each item/
   )

@@ -15,7 +15,7 @@ const state = empty.state("Pack", fields, ["Done"]).exit("Done") // expect: "pas
 class State extends state.start("Pack") {}
 open(State.implement({ Pack: ({ to }) => to.Done() }), { journal })
 Durable.layer(State.implement({ Pack: ({ to }) => to.Done() }))
-Http.group(State)
+Http.group(State, { endpoints: ["get"] })
 
 const exit = empty.state("Pack", z.void(), ["Done"]).exit("Done", fields) // expect: "pass a schema"
 class Exit extends exit.start("Pack") {}

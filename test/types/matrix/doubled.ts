@@ -267,7 +267,7 @@ const storageChecks: Record<string, (declarations: string) => string> = {
   ".start": (declarations) => order(declarations, "durable"),
   "Durable.layer": (declarations) => `${order(declarations)}${declared}Durable.layer(order)`,
   "Durable.group": (declarations) => `${order(declarations)}${declared}Durable.group().add(order)`,
-  "Http.group": (declarations) => `${order(declarations)}Http.group(Order)`,
+  "Http.group": (declarations) => `${order(declarations)}Http.group(Order, { endpoints: [] })`,
   open: (declarations) => `${order(declarations)}${declared}open(order, { journal })`
 }
 

@@ -30,7 +30,7 @@ export const shop = Durable.group()
 
 export const workers = shop.layer({ shutdownTimeout: "20 seconds" })
 
-export const dashboard = Layer.provide(Page.layer({ workflows: shop.workflows }), shop.client)
+export const dashboard = Layer.provide(Page.layer({ workflows: shop.workflows, authorize: () => true }), shop.client)
 
 // The workers need no other service. They are not started, because a release's snapshot loads this file and waits for it to end.
 Layer.launch(

@@ -4,7 +4,11 @@ import { HttpApi, HttpApiClient } from "effect/http-api"
 import * as Http from "sluice/http"
 import { Parcel } from "./parcels.ts"
 
-export class ParcelHttp extends Http.group(Parcel, { path: "/parcels" }) {}
+export class ParcelHttp extends Http.group(Parcel, {
+  path: "/parcels",
+  endpoints: ["start", "list", "get", "signals"],
+  showData: true
+}) {}
 export class Api extends HttpApi.make("Parcels").add(ParcelHttp) {}
 
 export const served = Http.layer(Api, Parcel, { allowedOrigins: ["https://parcels.test"] })

@@ -30,7 +30,7 @@ export type WarningName =
   | "fork-without-timeout"
   | "grace-expired"
   | "guard-repeats"
-  | "http-unprotected"
+  | "authorize-failed"
   | "items-changed"
   | "items-unnamed"
   | "journal-slow"

@@ -102,8 +102,13 @@ describe("tooling for workflows without terminal states", () => {
   })
 
   it("a workflow that never ends can have HTTP endpoints and a dashboard page", async ({ onTestFinished }) => {
-    const api = HttpApi.make("Home").add(Http.group(Lamp, { path: "/lamps", endpoints: ["start", "get"] }))
-    const routes = Layer.merge(HttpApiBuilder.layer(api), Page.layer({ workflows: [Lamp] })).pipe(
+    const api = HttpApi.make("Home").add(
+      Http.group(Lamp, { path: "/lamps", endpoints: ["start", "get"], showData: true })
+    )
+    const routes = Layer.merge(
+      HttpApiBuilder.layer(api),
+      Page.layer({ workflows: [Lamp], authorize: () => true })
+    ).pipe(
       Layer.provide(Http.layer(api, Lamp)),
       Layer.provide(Durable.layer(lamp)),
       Layer.provide([MemoryJournal.layer, HttpServer.layerServices])

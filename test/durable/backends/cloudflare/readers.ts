@@ -52,7 +52,8 @@ export default {
     const objects = request.headers.has("own") ? env.OWN : env.CHATS
     const chats = await open.client(Chat, { journal: ObjectJournal.layer(objects, "acme") })
     try {
-      if (path === "chats") return await chats.handler({ api: "/chats", endpoints: ["stream", "events"] })(request)
+      if (path === "chats")
+        return await chats.handler({ api: "/chats", endpoints: ["stream", "events"], showData: true })(request)
       if (path === "say") await chats.signal("c", { signal: "Say", payload, start: { input: undefined } })
       if (path === "erase" || path === "reset") await Promise.allSettled([objects.getByName("acme")[path]()])
       return Response.json(counts)

@@ -234,9 +234,13 @@ const serve = async (request: Request, env: Env): Promise<Response> => {
   if (first === "calls") return Response.json(calls)
   if (first === "api" || first === "runs") {
     await using orders = await open.client(Order, { journal })
-    const response = await orders.handler({ api: "/api", endpoints: ["start", "get", "signals"], page: "/runs" })(
-      request
-    )
+    const response = await orders.handler({
+      api: "/api",
+      endpoints: ["start", "get", "signals"],
+      page: "/runs",
+      showData: true,
+      authorize: () => true
+    })(request)
     return new Response(await response.text(), response)
   }
   const given: Array<unknown> = JSON.parse(await request.text(), (_, value) => value ?? undefined)

@@ -122,7 +122,16 @@ export class Others {}
 
 const connect = async (objects: Binding, name: string) => {
   const tasks = await open.client(Task, { journal: ObjectJournal.layer(objects, name) })
-  return { tasks, handler: tasks.handler({ page: `/${name}/runs`, api: `/${name}/api`, endpoints: ["get"] }) }
+  return {
+    tasks,
+    handler: tasks.handler({
+      page: `/${name}/runs`,
+      api: `/${name}/api`,
+      endpoints: ["get"],
+      showData: true,
+      authorize: () => true
+    })
+  }
 }
 
 const kept: Record<string, Awaited<ReturnType<typeof connect>>> = {}

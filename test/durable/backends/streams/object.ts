@@ -16,6 +16,6 @@ let chats: Runs<typeof Chat> | undefined
 export default {
   fetch: async (request: Request, env: Env) => {
     chats ??= await open.client(Chat, { journal: ObjectJournal.layer(env.CHATS, "acme") })
-    return chats.handler({ api: "/chats", endpoints: ["start", "stream"] })(request)
+    return chats.handler({ api: "/chats", endpoints: ["start", "stream"], showData: true })(request)
   }
 }

@@ -94,7 +94,7 @@ describe("run timeouts and their defaults", () => {
   it("a run that is started over HTTP gets the default timeout", async () => {
     const services = await Effect.runPromise(Effect.scoped(Layer.build(MemoryJournal.layer)))
     await using holds = await open.client(Hold, { journal: Layer.succeedContext(services) })
-    const handle = holds.handler({ api: "/api", endpoints: ["start"] })
+    const handle = holds.handler({ api: "/api", endpoints: ["start"], showData: true })
     const request = { method: "POST", headers: { "content-type": "application/json" }, body: '{"id":"h","input":1}' }
     expect((await handle(new Request("http://localhost/api", request))).ok).toBe(true)
     const run = await Effect.runPromise(Context.get(services, Durable.Journal).find("Hold", "h"))
