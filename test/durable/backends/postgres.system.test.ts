@@ -13,7 +13,6 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { vi } from "vitest"
 import { quoteIdentifier, quoteLiteral } from "../../../src/durable/backends/postgres/quoting.ts"
 import { Journal, type LoadedRun } from "../../../src/durable/journal/Journal.ts"
-import { freePort } from "../../support/ports.ts"
 import { newRun, standing, testJournal, to } from "../journal/journal.ts"
 import {
   connect,
@@ -636,12 +635,13 @@ describe("sharing connections with the application", () => {
     })
   )
 
-  it.live("the journal falls back to the application's pool if it cannot open connections of its own", () =>
+  it.live("opening the journal fails if the server has no room for its connections, and says what to do", () =>
     Effect.gen(function* () {
-      const client = yield* connect(server().url)
-      const other = { ...client.config, url: undefined, host: "localhost", port: yield* Effect.promise(freePort) }
-      const journal = yield* openWith(Object.assign(client, { config: other }), { schema: newSchema() })
-      expect(yield* journal.create(newRun("o-1"))).toMatchObject({ isNew: true })
+      yield* (yield* connect(server().url))`create role crowded login connection limit 1`
+      const client = yield* connect(server().url.replace("//postgres", "//crowded"))
+      yield* client`select 1`
+      const { reason } = yield* Effect.flip(openWith(client, { schema: newSchema() }))
+      expect(reason).toMatch(/too many connections.*The journal needs connections of its own/)
     })
   )
 })

@@ -49,8 +49,6 @@ export type WarningName =
   | "postgres-lost-writes"
   | "postgres-no-sessions"
   | "postgres-prepared-statements"
-  | "postgres-shared-pool"
-  | "postgres-unverified"
   | "postgres-upgrade-waiting"
   | "promise-pending"
   | "request-id-used"

@@ -2,9 +2,8 @@
  * A journal's pooled connections to one PostgreSQL server. If the database address starts pointing to a different
  * server, as after a failover, all these connections are abandoned together.
  */
-import type { PgClient } from "@effect/sql-pg/PgClient"
 import type { PgConnection } from "@effect/sql-pg/PgConnection"
-import { type Context, Effect, Exit, Fiber, Function, Scope } from "effect"
+import { type Context, Effect, Exit, Fiber, Scope } from "effect"
 import type { SqlError } from "effect/sql/SqlError"
 import { connectionLost, responseTimeout } from "./connection.ts"
 import type { Pools } from "./Pools.ts"
@@ -28,7 +27,7 @@ export class Connections {
   readonly use: <A>(
     operation: (reserved: ReservedConnection) => Effect.Effect<A, SqlError>
   ) => Effect.Effect<A, SqlError>
-  /** Marks the pool as obsolete, so that later calls to `dedicated` create a new one. */
+  /** Marks the pool as obsolete, so that later calls to `open` create a new one. */
   readonly retire: () => void
   /** Makes each connection discard its cached plans before `use` next executes a statement on it. */
   readonly discardPlans: () => void
@@ -40,9 +39,9 @@ export class Connections {
   private constructor(
     reserve: Connections["reserve"],
     scope: Scope.Closeable,
-    retire: () => void = Function.constVoid,
-    use: Connections["use"] = (operation) => Effect.scoped(Effect.flatMap(reserve, operation)),
-    discardPlans: () => void = Function.constVoid
+    retire: () => void,
+    use: Connections["use"],
+    discardPlans: () => void
   ) {
     this.discardPlans = discardPlans
     this.use = use
@@ -52,7 +51,7 @@ export class Connections {
   }
 
   /** Takes connections from the journal's own pool, which is separate from the application's. */
-  static dedicated(pools: Pools, initializer: ConnectionInitializer): Effect.Effect<Connections, SqlError> {
+  static open(pools: Pools, initializer: ConnectionInitializer): Effect.Effect<Connections, SqlError> {
     return Effect.gen(function* () {
       const scope = Scope.makeUnsafe()
       const { pool, retire } = yield* Scope.provide(pools.current, scope)
@@ -101,21 +100,6 @@ export class Connections {
         replanned = new WeakSet()
       })
     }).pipe(Effect.uninterruptible)
-  }
-
-  /**
-   * Borrows connections from the application's pool, and leaves no settings or prepared statements in their sessions.
-   */
-  static shared(appClient: PgClient): Connections {
-    const reserve = Effect.map(
-      appClient.reserve,
-      (connection): ReservedConnection => ({
-        isNew: true,
-        query: (sql, parameters) => connection.executeUnprepared(sql, parameters.map(normalizeNumberArray), undefined),
-        discard: Effect.void
-      })
-    )
-    return new Connections(reserve, Scope.makeUnsafe())
   }
 
   /**
