@@ -2,7 +2,7 @@
 import { createServer } from "node:http"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Effect, Layer, Redacted, Schema } from "effect"
-import { FetchHttpClient, HttpRouter, HttpServerResponse } from "effect/http"
+import { FetchHttpClient, FindMyWay, HttpRouter, HttpServerResponse } from "effect/http"
 import { HttpApi, HttpApiBuilder, HttpApiError, HttpApiMiddleware, HttpApiSecurity } from "effect/http-api"
 import { Otlp, OtlpSerialization } from "effect/observability"
 import * as Durable from "sluice/durable"
@@ -95,6 +95,7 @@ export interface Options {
 /** Serves the registrations. You can stop or kill the process at any time: the next one continues the runs in the file. */
 export const service = ({ filename, neighbours, password, port }: Options) =>
   HttpRouter.serve(Layer.mergeAll(api, dashboard(password), confirmationPage, confirmation), {
+    routerConfig: FindMyWay.strictConfig,
     disableLogger: true,
     disableListenLog: true
   }).pipe(

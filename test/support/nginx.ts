@@ -1,6 +1,6 @@
 /**
- * Runs nginx as a reverse proxy with its default settings: it buffers responses, rewrites `Host`, and times out after a
- * minute of silence.
+ * Runs nginx as a reverse proxy that forwards `Host`, as the manual asks. Otherwise it has its default settings: it
+ * buffers responses, and times out after a minute of silence.
  */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
@@ -13,7 +13,7 @@ import { script } from "../durable/server.ts"
 import { freePort } from "./ports.ts"
 import { findProgram } from "./programs.ts"
 
-/** Runs a single process that keeps all its files in one folder. All other settings are nginx's defaults. */
+/** Runs a single process that keeps all its files in one folder. */
 const configuration = (port: number, server: number) => `
 daemon off;
 master_process off;
@@ -25,7 +25,7 @@ http {
   ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`).join(" ")}
   server {
     listen 127.0.0.1:${port};
-    location / { proxy_pass http://127.0.0.1:${server}; }
+    location / { proxy_pass http://127.0.0.1:${server}; proxy_set_header Host $http_host; }
   }
 }
 `

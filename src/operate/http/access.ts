@@ -63,5 +63,5 @@ const toEffect = (answer: unknown): Effect.Effect<unknown, unknown> => {
   return Predicate.isPromiseLike(answer) ? Effect.promise(() => answer) : Effect.succeed(answer)
 }
 
-const forbid = (detail: string): Effect.Effect<Response> =>
+export const forbid = (detail: string): Effect.Effect<Response> =>
   Effect.succeed(ProblemDetails.toResponse({ type: ProblemDetails.blankType, status: 403, title: "Forbidden", detail }))

@@ -57,7 +57,9 @@ const hadChunks = ({ headers, source }: Request, wasUsed: boolean): boolean => {
 }
 
 /** On Effect's Node server, the source is the stream. Adapters such as Hono's keep it in a property of their `Request`. */
-const findNodeStream = (source: object): { readonly readableDidRead: unknown } | undefined =>
+export const findNodeStream = (
+  source: object
+): { readonly readableDidRead: unknown; readonly url?: unknown } | undefined =>
   [source, ...Reflect.ownKeys(source).map((key): unknown => Reflect.getOwnPropertyDescriptor(source, key)?.value)].find(
     Predicate.hasProperty("readableDidRead")
   )

@@ -199,9 +199,9 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
     }
   })
 
-  const served = { stop: async () => {}, origin: "" }
+  const served = { stop: async () => {}, baseUrl: "" }
   for (const [view, questions] of Object.entries(
-    dashboardAt(async (path) => (await fetch(served.origin + path)).text())
+    dashboardAt(async (path) => (await fetch(served.baseUrl + path)).text())
   ))
     interfaces.set(`\`runs serve MODULE\`: ${view}`, { lacks: [], ...questions })
 
@@ -222,7 +222,7 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
     const command = ["src/operate/cli/main.ts", "runs", "serve", "test/durable/versions/jobVersions.ts", ...flags()]
     const child = spawn(process.execPath, ["--import", "./test/support/register.mjs", ...command])
     served.stop = async () => kill(child)
-    served.origin = new URL(String((await whileAlive(child, once(child.stdout, "data")))[0]).trim()).origin
+    served.baseUrl = String((await whileAlive(child, once(child.stdout, "data")))[0]).replace(/\/runs\s*$/, "")
   })
   afterAll(async () => {
     await served.stop()

@@ -87,6 +87,38 @@ it("the pages of `sluice runs serve` call no handler", async () => {
   expect(calls).toEqual([])
 })
 
+it("`sluice runs serve` shows runs only at the URL that it prints, whose token changes with each start", async () => {
+  const printed: Array<string> = []
+  const tryWithoutToken = async (url: string) => {
+    const { origin, pathname } = new URL(url)
+    const earlierPaths = printed.map((earlier) => new URL(earlier).pathname)
+    for (const path of [
+      "/",
+      "/runs",
+      `/runs/Shipment/${ids[0]}`,
+      pathname.replace(/.\/runs/, "/runs"),
+      ...earlierPaths
+    ])
+      for (const init of [{}, { method: "POST", body: "do=cancel" }]) {
+        const response = await fetch(origin + path, init)
+        expect([response.status, await response.text()]).toEqual([403, expect.stringContaining("Open the URL")])
+      }
+    expect(await (await fetch(url)).text()).toContain(`href="${pathname}/Shipment/${ids[0]}"`)
+    printed.push(url)
+  }
+  for (const line of ["runs serve --db runs.db", "runs serve shipment.ts --db runs.db"]) {
+    const url = Deferred.makeUnsafe<string>()
+    const log = (line: string) => Deferred.doneUnsafe(url, Effect.succeed(line))
+    const browse = Effect.flatMap(Deferred.await(url), (url) => Effect.promise(() => tryWithoutToken(url)))
+    await cli(line, (args) =>
+      Console.consoleWith((console) =>
+        Effect.raceFirst(Effect.provideService(sluice(args), Console.Console, { ...console, log }), browse)
+      )
+    )
+  }
+  expect(printed).toHaveLength(2)
+})
+
 it("this file tests every command, except those that exist to change a journal", async () => {
   const changing = "start signal cancel terminate pause resume undo-again resolve skip-signal fork upgrade move"
   const subcommandsOf = async (line: string) =>

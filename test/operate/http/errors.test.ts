@@ -55,9 +55,6 @@ const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<
   ["404 RunNotFound", "POST", "/orders/none/signals/Approval", { by: "Ada" }],
   ["404 RunNotFound", "POST", "/orders/none/cancel"],
   ["404 RunNotFound", "POST", "/orders/none/retry"],
-  ["404 Not Found", "POST", "/orders/o-1/signals/Nothing"],
-  ["405 Method Not Allowed", "POST", "/orders/o-1"],
-  ["404 Not Found", "GET", `/orders/${"x".repeat(101)}`],
   ["409 RunIdInUse", "POST", "/orders", { ...order, input: { item: "desk", card } }],
   ["409 RunNotReady", "POST", "/orders/o-2/signals/Approval", { by: "Ada" }],
   ["409 RunNotReady", "POST", "/orders/o-2/cancel"],
@@ -88,13 +85,6 @@ describe("error responses", () => {
         })
     )
   })
-
-  it.live("the error for a run id that is too long for the router suggests raising `maxParamLength`", () =>
-    Effect.gen(function* () {
-      const { body } = yield* send("GET", `/orders/${"x".repeat(101)}`)
-      assert.include(JSON.stringify(body), "raise `maxParamLength` in its `routerConfig`")
-    }).pipe(Effect.provide(served(routes)))
-  )
 
   it.live("a malformed JSON body gets 400, and a body with another content type gets 415", () =>
     Effect.gen(function* () {
