@@ -6,6 +6,7 @@ import { Array, Clock, Effect } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { findByKey } from "../journal/findByKey.ts"
+import { rejectOpenTransaction } from "../journal/foreignTransactions.ts"
 import type { Journal } from "../journal/Journal.ts"
 import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits } from "../journal/tagLimits.ts"
@@ -189,6 +190,7 @@ export const readRateWindowMillis = (journal: Journal, workflow: string): Journa
  */
 const removeAll = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<number> =>
   Effect.gen(function* () {
+    yield* rejectOpenTransaction()
     const keys = runs.map(({ key }) => key)
     let removed = 0
     for (let removedInPass = 1; removedInPass > 0 && removed < keys.length; removed += removedInPass) {

@@ -9,7 +9,7 @@ import { join } from "node:path"
 import { PgClient } from "@effect/sql-pg"
 import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
 import { drizzle } from "drizzle-orm/node-postgres"
-import { Effect, Layer, Schema } from "effect"
+import { Effect, type Layer, Redacted, Schema } from "effect"
 import pg from "pg"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -21,6 +21,7 @@ import { execute } from "../../support/children.ts"
 import { everything } from "../../support/endpoints.ts"
 import { isLong, long } from "../../support/long.ts"
 import { talk } from "../client/talk.ts"
+import { testForeignTransactions } from "../journal/foreignTransactions.ts"
 import { startPooler } from "../pooler.ts"
 import { newSchema, serverOfTests } from "../postgres.ts"
 import { program, query } from "./shop.ts"
@@ -446,20 +447,13 @@ describe("the `transaction` option", () => {
     })
   )
 
-  // The journal has its own connections, so it does not take part in that transaction.
-  it.live("Sluice warns once if runs are started inside a transaction that the journal cannot take part in", () =>
-    Effect.gen(function* () {
-      const { url } = server()
-      const client = Layer.provide(Durable.client(Sale), PostgresJournal.layer({ url, schema }))
-      const { log, run } = yield* program(client, url, { schema })
-      const start = Durable.start(Sale, "stool")
-      const warnings = () => log.filter((line) => line.includes("not part of the transaction"))
-      yield* run(start)
-      expect(warnings()).toEqual([])
-      yield* run(Effect.flatMap(PgClient.PgClient, (sql) => sql.withTransaction(Effect.all([start, start]))))
-      expect(warnings()).toHaveLength(1)
-    })
-  )
+  describe("a journal with a `url` of its own", () =>
+    testForeignTransactions(
+      Effect.sync(() => ({
+        journal: PostgresJournal.layer({ url: server().url, schema: newSchema() }),
+        client: PgClient.layer({ url: Redacted.make(server().url) })
+      }))
+    ))
 })
 
 long.it(

@@ -1,8 +1,9 @@
 /**
- * Tests how `SqliteJournal.sqlClient` binds parameters: each value either ends up in the right column or is rejected.
+ * Tests that `SqliteJournal.sqlClient` drops nothing silently: each value either ends up in the right column or is
+ * rejected, and so is a second statement.
  */
 import { expect, it } from "@effect/vitest"
-import { Effect } from "effect"
+import { Effect, Stream } from "effect"
 import { SqlClient } from "effect/sql"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { newFile } from "../files.ts"
@@ -100,6 +101,39 @@ it.effect("a statement can mix named and positional parameters", () =>
     Effect.gen(function* () {
       yield* sql.unsafe("insert into orders values (:at, $item, ?)", [{ at: new Date(0), item: "lamp" }, true])
       expect(yield* sql`select * from orders`).toEqual([{ a: "1970-01-01T00:00:00.000Z", b: "lamp", c: 1 }])
+    })
+  )
+)
+
+it.effect("a text with several statements fails, however it is executed, and executes none", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      const insert = "insert into orders values ('größer', 2, 3)"
+      for (const separator of [";", ";;\n", "; -- a comment\n", "; /* a */", "; /* -- */", "; -- /*\n"]) {
+        const statement = sql.unsafe(`${insert}${separator}${insert}`)
+        const { raw, stream, unprepared, values } = statement
+        const ways: ReadonlyArray<Effect.Effect<unknown, Error>> = [
+          statement,
+          raw,
+          unprepared,
+          values,
+          Stream.runDrain(stream)
+        ]
+        for (const way of ways) expect((yield* Effect.flip(way)).message).toContain("several statements")
+      }
+      expect(yield* sql`select * from orders`).toEqual([])
+    })
+  )
+)
+
+it.effect("one statement may contain semicolons, and may be followed by semicolons and comments", () =>
+  withTable((sql) =>
+    Effect.gen(function* () {
+      yield* sql`create trigger noted after insert on orders begin update orders set c = '✓; ✓'; select 1; end;`
+      const endings = ["", ";", " ; ;\n", "; -- the end; really", "; /* a;\n b */ ;", "; /* not closed"]
+      for (const ending of endings)
+        yield* sql.unsafe(`/* first; */ insert into orders values ('größer;', 2, 3)${ending}`)
+      expect(yield* sql`select count(*) from orders where c = '✓; ✓'`.values).toEqual([[endings.length]])
     })
   )
 )

@@ -3,13 +3,17 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { assert, it } from "@effect/vitest"
-import { Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { Context, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import * as Scheduler from "sluice/scheduler"
-import { long } from "../../support/long.ts"
+import { remoteJournal } from "../../../src/durable/backends/cloudflare/remoteJournal.ts"
+import { newFile } from "../files.ts"
+import { testForeignTransactions } from "./foreignTransactions.ts"
+import { newRun } from "./journal.ts"
 
 class Order extends Workflow.define("Order")
   .signal("Approval", Schema.Void)
@@ -137,24 +141,63 @@ it.live("`Durable.once` commits a step's SQL once per run, and rolls the SQL bac
   )
 )
 
-// The warning says that the runs are not part of the transaction.
-it.live("`start` warns once if it is called inside a transaction on another database", () =>
-  withFile((filename) => {
-    const log: Array<string> = []
-    const start = Durable.start(Order, "lamp")
-    return Effect.gen(function* () {
-      yield* start
-      assert.deepStrictEqual(log, [])
-      yield* SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.all([start, start])))
-      assert.strictEqual(log.filter((line) => line.includes("not part of the transaction")).length, 1)
-    }).pipe(
-      Effect.provide([
-        Layer.provide(Durable.client(Order), SqliteJournal.layer({ filename })),
-        SqliteJournal.sqlClient({ filename: `${filename}.other` }),
-        Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
-      ])
+testForeignTransactions(
+  Effect.map(newFile, (filename) => ({
+    journal: SqliteJournal.layer({ filename }),
+    client: SqliteJournal.sqlClient({ filename: `${filename}.other` })
+  }))
+)
+
+it.live("a journal in a Durable Object is not called inside a transaction", () =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const journal = remoteJournal(() => assert.fail("the object was called"))
+    const writes: ReadonlyArray<Effect.Effect<unknown, unknown>> = [
+      journal.create(newRun("o")),
+      journal.send({ workflow: "Order", id: "o" }, { kind: "cancel", name: "", payload: "null", at: 0 }),
+      journal.revise({ run: 1, seq: 0 }, ["failed"])
+    ]
+    for (const write of writes) assert.include(String(yield* Effect.exit(sql.withTransaction(write))), "cannot join")
+  }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename: ":memory:" })))
+)
+
+it.live("a journal in memory stands in for one that joins the transaction, as in an application's tests", () =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    yield* sql.withTransaction(Durable.start(Order, "lamp"))
+    assert.lengthOf(yield* Durable.list(Order), 1)
+  }).pipe(
+    Effect.provide([
+      Layer.provide(Durable.client(Order), MemoryJournal.layer),
+      SqliteJournal.sqlClient({ filename: ":memory:" })
+    ])
+  )
+)
+
+it.live("a client does not send its statements to the transaction of another file", () =>
+  Effect.gen(function* () {
+    const [one, other] = yield* Effect.forEach([yield* newFile, yield* newFile], (filename) =>
+      Effect.map(Layer.build(SqliteJournal.sqlClient({ filename })), Context.get(SqlClient.SqlClient))
     )
+    yield* one!.withTransaction(other!`create table notes (text)`)
+    assert.deepStrictEqual(yield* other!`select * from notes`, [])
   })
+)
+
+it.live("a fiber that outlives its transaction does not write into a later one", () =>
+  overFile(
+    Effect.gen(function* () {
+      const sql = yield* SqlClient.SqlClient
+      const isLater = Latch.makeUnsafe()
+      const fiber = yield* sql.withTransaction(
+        Effect.forkDetach(Effect.andThen(isLater.await, Durable.start(Order, "lamp")))
+      )
+      const later = Effect.andThen(isLater.open, Effect.andThen(Effect.sleep(20), Effect.fail("rolled back")))
+      yield* Effect.flip(sql.withTransaction(later))
+      yield* Fiber.join(fiber)
+      assert.lengthOf(yield* Durable.list(Order), 1)
+    })
+  )
 )
 
 it.live("starting a run twice with the same id in one transaction fails only if the two inputs differ", () =>
@@ -173,19 +216,14 @@ it.live("starting a run twice with the same id in one transaction fails only if 
 
 class Jobs extends Scheduler.define("Jobs", { order: Scheduler.job(Order, { input: "lamp" }) }) {}
 
-long.describe("scheduled jobs and SQLite transactions", () => {
-  // Triggering does work from a fiber that `Effect.forkDetach` has forked out of the transaction.
-  it.live("a job cannot be triggered, paused or cancelled inside a transaction", () =>
-    Effect.gen(function* () {
-      const sql = yield* SqlClient.SqlClient
-      const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
-      const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit, { concurrency: "unbounded" }))
-      for (const exit of exits) assert.include(String(exit), "after the commit")
-      assert.deepStrictEqual(yield* Durable.list(Order), [])
-      yield* Fiber.join(
-        yield* sql.withTransaction(Effect.forkDetach(Jobs.trigger("order"), { startImmediately: true }))
-      )
-      assert.lengthOf(yield* Durable.list(Order), 1)
-    }).pipe(Effect.provide(Jobs.layer()), overFile)
-  )
-})
+it.live("a job cannot be triggered, paused or cancelled even in a transaction on the journal's own file", () =>
+  Effect.gen(function* () {
+    const sql = yield* SqlClient.SqlClient
+    const calls = [Effect.asVoid(Jobs.trigger("order")), Jobs.pause("order"), Jobs.cancel("order")]
+    const exits = yield* sql.withTransaction(Effect.forEach(calls, Effect.exit))
+    for (const exit of exits) assert.include(String(exit), "after the commit")
+    assert.deepStrictEqual(yield* Durable.list(Order), [])
+    yield* sql.withTransaction(sql.afterCommit(Effect.asVoid(Effect.orDie(Jobs.trigger("order")))))
+    assert.lengthOf(yield* Durable.list(Order), 1)
+  }).pipe(Effect.provide(Jobs.layer()), overFile)
+)

@@ -41,7 +41,6 @@ export type WarningName =
   | "once-store-kept"
   | "once-store-overwritten"
   | "once-waiting"
-  | "outside-transaction"
   | "package-loaded-twice"
   | "pause-delayed"
   | "paused-list-not-stored"

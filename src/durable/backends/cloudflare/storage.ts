@@ -8,6 +8,7 @@ import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { interruptAsClosed } from "../../../core/base/selfInterruption.ts"
 import { EndWaiters } from "../../journal/EndWaiters.ts"
 import { type Codecs, encodedJournal } from "../../journal/encodedJournal.ts"
+import { rejectOpenTransaction } from "../../journal/foreignTransactions.ts"
 import type { Counts, Journal } from "../../journal/Journal.ts"
 import { checkFormat, latestFormat, readFormat, upgrade } from "../sqlite/shared/formats.ts"
 import { makeOperations } from "../sqlite/shared/index.ts"
@@ -84,7 +85,7 @@ export const openStorage = (storage: ObjectStorage, codec?: Codecs, subscribers?
   const methods = makeJournalMethods({
     database,
     endWaiters,
-    inCallerTransaction: (_, otherwise) => otherwise,
+    inCallerTransaction: (_, otherwise) => Effect.andThen(rejectOpenTransaction(), otherwise),
     operations,
     owner: ownerState
   })
