@@ -18,10 +18,12 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { startAddress } from "../test/durable/address.ts"
 import { startPooler } from "../test/durable/pooler.ts"
 import { startServer } from "../test/durable/server.ts"
+import { atMost } from "./budgets.ts"
 import type { Load } from "./byHand.ts"
 import { measureCapacity } from "./capacity.ts"
 import { now, type Settings, type Task, type WorkerMessage } from "./clusterProcess.ts"
 import { formatSpread } from "./cost.ts"
+import { median } from "./harness.ts"
 import type { peers } from "./peers.ts"
 import { withAsyncFunctions } from "./promises/table.ts"
 import { Walk } from "./workflows.ts"
@@ -346,13 +348,13 @@ const startDelays = (url: string): Promise<Array<number>> =>
     return Effect.runPromise(Effect.provide(Effect.replicateEffect(delay, 10 * rounds), client))
   })
 
-/** Measures workers behind PgBouncer in transaction mode, and shows each result next to its target. */
+/** Measures workers behind PgBouncer in transaction mode, and shows each result next to its budget. */
 const pooled = async (): Promise<Table> => {
   const { end, url } = await startPooler(postgres.url, { default_pool_size: 10 })
-  const row = (what: string, figures: ReadonlyArray<number>, bar: number, digits = 0) => ({
+  const row = (what: string, figures: ReadonlyArray<number>, budget: number, digits = 0) => ({
     what,
     measured: formatSpread(figures, "highest", digits),
-    "bar, at most": bar
+    budget: atMost(budget, median(figures))
   })
   const rows = [row("ms until a start is taken up", await startDelays(url), 500)]
 
@@ -412,11 +414,12 @@ const failover = async (): Promise<Table> => {
         const moved = now()
         const stalledRunsQuery = `select * from promoted except select run, seq from ${schema}.sluice_step`
         while ((await query(stalledRunsQuery, replica.url)).length > 0 && now() - moved < 60_000) await sleep(50)
+        const delayMillis = now() - moved
         rows.push({
           route: isPooled ? "pooler" : "direct",
           "the old primary": primaryCondition,
-          "ms until all runs continue": (now() - moved).toFixed(0),
-          "bar, at most": 2 * lease
+          "ms until all runs continue": delayMillis.toFixed(0),
+          budget: atMost(2 * lease, delayMillis)
         })
       })
       for (const { end } of [address, ...poolers, replica, primary]) await end()

@@ -8,6 +8,7 @@
  *    fewer.
  *
  * Figures are median CPU times. With `--postgres` they are elapsed times, because the server does most of the work.
+ * The command fails if a figure misses its budget.
  */
 import assert from "node:assert/strict"
 import { mkdtempSync, rmSync, statSync } from "node:fs"
@@ -24,6 +25,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { startServer } from "../test/durable/server.ts"
 import { copyRows } from "../test/support/copies.ts"
 import { growingWork } from "../test/support/growingWork.ts"
+import { atMost } from "./budgets.ts"
 import { converse, turns } from "./conversation.ts"
 import { type Cost, costOf, runConcurrently } from "./cost.ts"
 import { median } from "./harness.ts"
@@ -196,11 +198,12 @@ const conversation = Effect.gen(function* () {
     median(pairs.map(([baseline]) => time(baseline))),
     median(pairs.map(([, loaded]) => time(loaded)))
   ]
+  const megabytes = (yield* bytes) / 1e6
   console.table([
     {
       name: `${turns.toLocaleString("en")} turns of 2 kB`,
-      MB: ((yield* bytes) / 1e6).toFixed(1),
-      "at most": 8,
+      MB: megabytes.toFixed(1),
+      budget: atMost(8, megabytes),
       "ms early": early.toFixed(2),
       "ms late": late.toFixed(2),
       ratio: (late / early).toFixed(2)
@@ -226,7 +229,7 @@ const units = Effect.gen(function* () {
       "µs small": small.toFixed(),
       "µs large": large.toFixed(),
       ratio: (large / small).toFixed(2),
-      "at most": 2
+      budget: atMost(2, large / small)
     })
   }
   console.log(`One unit in a run of ${size} and of ${10 * size} units`)
@@ -251,13 +254,16 @@ try {
       // The first round only warms up the JIT compiler.
       if (round >= 0) done.push(costs)
     }
-    const row = (name: string, maxRatio: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => ({
-      name,
-      "ms without": median(pairs.map(([baseline]) => time(baseline))).toFixed(1),
-      "ms with": median(pairs.map(([, loaded]) => time(loaded))).toFixed(1),
-      ratio: median(pairs.map(([baseline, loaded]) => time(loaded) / time(baseline))).toFixed(2),
-      "at most": maxRatio
-    })
+    const row = (name: string, maxRatio: number, pairs: ReadonlyArray<readonly [Cost, Cost]>) => {
+      const ratio = median(pairs.map(([baseline, loaded]) => time(loaded) / time(baseline)))
+      return {
+        name,
+        "ms without": median(pairs.map(([baseline]) => time(baseline))).toFixed(1),
+        "ms with": median(pairs.map(([, loaded]) => time(loaded))).toFixed(1),
+        ratio: ratio.toFixed(2),
+        budget: atMost(maxRatio, ratio)
+      }
+    }
     const names = Object.keys(done[0]!.full.costs) as ReadonlyArray<keyof (typeof done)[0]["full"]["costs"]>
     console.log(`With and without ${rows.toLocaleString("en")} ended runs`)
     console.table(

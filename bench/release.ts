@@ -8,6 +8,7 @@
 import { registerHooks } from "node:module"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
+import { atMost } from "./budgets.ts"
 import { compare } from "./harness.ts"
 import * as ours from "./signals.ts"
 
@@ -37,6 +38,5 @@ const columns = (name: string, ...values: ReadonlyArray<string>) =>
 columns("nanoseconds an operation", "this", "other", "ratio")
 for (const [name, subjectIn] of Object.entries(rows)) {
   const row = await compare(name, 1.05, subjectIn(ours), subjectIn(theirs), rounds)
-  columns(name, row.ours.toFixed(0), row.theirs.toFixed(0), row.ratio.toFixed(2), row.ratio > row.budget ? "over" : "")
-  if (row.ratio > row.budget) process.exitCode = 1
+  columns(name, row.ours.toFixed(0), row.theirs.toFixed(0), row.ratio.toFixed(2), `  ${atMost(row.budget, row.ratio)}`)
 }

@@ -12,6 +12,7 @@ import { spawnSync } from "node:child_process"
 import { Data, Effect, Fiber, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import { createActor, setup } from "xstate"
+import { atMost } from "./budgets.ts"
 import { printHandles, printMachines } from "./drivenMachines/tables.ts"
 import { batchOf, type Delay, delayOf, type Engine, engines } from "./exchange.ts"
 import { guardedSearches, measuredSearches, tracedSearches } from "./guards.ts"
@@ -461,9 +462,8 @@ const measureRow = (name: string): Comparison => {
 
 const printRow = (name: string): void => {
   const { budget, ours, ratio, theirs } = measureRow(name)
-  const figures = [ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2), budget.toFixed(2)]
-  columns(name, ...figures, ...(beside ? [ratioIn(beside, name)] : []), ratio <= budget ? "" : "over")
-  if (ratio > budget) process.exitCode = 1
+  const figures = [ours.toFixed(0), theirs.toFixed(0), ratio.toFixed(2)]
+  columns(name, ...figures, ...(beside ? [ratioIn(beside, name)] : []), `  ${atMost(budget, ratio)}`)
 }
 
 const printDelays = () => {
@@ -482,7 +482,7 @@ if (first === "--row") {
   // The cast is safe because `printDelays` passes a key of `engines`.
   console.log(JSON.stringify(await delayOf(rest[0] as Engine, Number(rest[1]))))
 } else {
-  columns("nanoseconds an operation", "Sluice", "other", "ratio", "budget", ...(beside ? ["beside"] : []))
+  columns("nanoseconds an operation", "Sluice", "other", "ratio", ...(beside ? ["beside"] : []), "budget")
   const words = first === undefined ? [""] : [first, ...rest]
   for (const name of Object.keys(rows)) {
     if (words.some((word) => name.includes(word))) printRow(name)

@@ -12,9 +12,10 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
 import { startServer } from "../test/durable/server.ts"
 import { peakOf } from "../test/support/rates.ts"
+import { atLeast, atMost } from "./budgets.ts"
 import { type Call, Document, limit, Mail } from "./tenantsProcess.ts"
 
-type Row = readonly [name: string, figure: number | string, target: string, isMet: boolean]
+type Row = readonly [name: string, figure: number | string, target: string]
 
 const postgres = await startServer({ safe: true })
 const journal = () => PostgresJournal.layer({ url: postgres.url })
@@ -64,9 +65,9 @@ const backlog = async (): Promise<ReadonlyArray<Row>> => {
   const peak = peakOf(times)
   const used = times.length / ((limit * (Math.max(...times) - Math.min(...times))) / 1000)
   return [
-    ["most calls within a second", peak, "at most 46", peak <= 46],
-    ["share of the limit that is used", `${(100 * used).toFixed(1)}%`, "at least 90%", used >= 0.9],
-    ["calls before the first of a small tenant", waits.join(", "), "at most 30", Math.max(...waits) <= 30]
+    ["most calls within a second", peak, atMost(46, peak)],
+    ["% of the limit that is used", (100 * used).toFixed(1), atLeast(90, 100 * used)],
+    ["calls before the first of a small tenant", waits.join(", "), atMost(30, Math.max(...waits))]
   ]
 }
 
@@ -103,9 +104,9 @@ const tooManyRequests = async (): Promise<ReadonlyArray<Row>> => {
   const rejected = outages.map(({ rejected }) => rejected)
   const delays = outages.map(({ resumedAfter }) => resumedAfter!)
   return [
-    ["processes that sent mails", senders.size, "2", senders.size === 2],
-    ["calls rejected in five seconds of 429", rejected.join(", "), "at most 12", Math.max(...rejected) <= 12],
-    ["ms from the end of that time to the next call", delays.join(", "), "at most 1,500", Math.max(...delays) <= 1500]
+    ["processes that sent mails", senders.size, atLeast(2, senders.size)],
+    ["calls rejected in five seconds of 429", rejected.join(", "), atMost(12, Math.max(...rejected))],
+    ["ms from the end of that time to the next call", delays.join(", "), atMost(1500, Math.max(...delays))]
   ]
 }
 
@@ -117,10 +118,7 @@ try {
     ["429", tooManyRequests]
   ] as const) {
     if (!name.includes(selected)) continue
-    for (const [what, figure, target, isMet] of await scenario()) {
-      console.log(`| ${what} | ${figure} | ${target}${isMet ? "" : ": missed"} |`)
-      if (!isMet) process.exitCode = 1
-    }
+    for (const row of await scenario()) console.log(`| ${row.join(" | ")} |`)
     for (const child of children.splice(0)) child.kill("SIGKILL")
   }
 } finally {

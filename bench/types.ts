@@ -9,6 +9,7 @@ import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { atMost } from "./budgets.ts"
 import { machineSource, type Variant } from "./machines.ts"
 
 const root = join(import.meta.dirname, "..")
@@ -88,8 +89,7 @@ const beforeRules = { "5.9": 78_630, "6.0": 78_630, "7.1": 78_679 }
 
 const checkBudget = (subject: string, count: number, baseline: number, maxPercent: number): void => {
   const percent = (count / baseline - 1) * 100
-  console.log(`${subject}: ${percent.toFixed(2)} % more instantiations, of at most ${maxPercent} %`)
-  if (percent > maxPercent) process.exitCode = 1
+  console.log(`${subject}: ${percent.toFixed(2)} % more instantiations, ${atMost(maxPercent, percent)}`)
 }
 
 for (const [version, baseline] of Object.entries(beforeRules)) {

@@ -4,6 +4,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { join } from "node:path"
+import { atMost } from "../budgets.ts"
 import { columns, median } from "../harness.ts"
 import { type Cost, furtherToggleSignals, type WorkloadName } from "./workloads.ts"
 
@@ -56,8 +57,7 @@ const printHeading = (title: string, ...headings: ReadonlyArray<string>): void =
 }
 
 const printBudgeted = (name: string, ratio: number, budget: number, before: Array<string>, after: Array<string>) => {
-  columns(name, ...before, ratio.toFixed(2), budget.toFixed(2), ...after, ratio <= budget ? "" : "over")
-  if (ratio > budget) process.exitCode = 1
+  columns(name, ...before, ratio.toFixed(2), ...after, `  ${atMost(budget, ratio)}`)
 }
 
 /** Compares Sluice with plain Effect and XState, and with the build in the folder `beside`. */
@@ -80,8 +80,8 @@ export const printMachines = (beside: string | undefined): void => {
     "XState",
     "÷ XState",
     "÷ Effect",
-    "budget",
-    ...builds.flatMap(() => ["beside", "÷ beside"])
+    ...builds.flatMap(() => ["beside", "÷ beside"]),
+    "budget"
   )
   for (const { budgets, name, ours, peers } of rows)
     for (const [figure, label] of labels) {

@@ -1,7 +1,7 @@
 /**
  * Compares workflows of async functions in Sluice, in DBOS and with hand-written SQL. Each has its own process and
  * database, and they take turns. `BENCH_SCALE` multiplies the work per round. To measure another build too, such as the
- * last release, set `BENCH_BESIDE` to its folder. The command fails if a ratio misses its bar.
+ * last release, set `BENCH_BESIDE` to its folder. The command fails if a ratio misses its budget.
  */
 import { fork } from "node:child_process"
 import { once } from "node:events"
@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { join, resolve } from "node:path"
 import pg from "pg"
+import { atLeast, atMost } from "../budgets.ts"
 import { formatSpread } from "../cost.ts"
 import { median } from "../harness.ts"
 import type { Measured, Task } from "./process.ts"
@@ -91,7 +92,7 @@ const sample = async (
 /** Measures the engines in turn, after one warm-up round that is not counted. */
 const compare = async (
   what: string,
-  [bound, bar]: readonly ["at least" | "at most", number],
+  [bound, budget]: readonly [typeof atMost, number],
   rounds: number,
   measure: (engine: Engine) => Promise<Sample>,
   compared: ReadonlyArray<Engine> = engines
@@ -103,16 +104,14 @@ const compare = async (
       if (round >= 0) all[engine].push(result)
     }
   const show = (figures: ReadonlyArray<number>) =>
-    formatSpread(figures, bound === "at least" ? "lowest" : "highest", median(figures) < 100 ? 2 : 0)
+    formatSpread(figures, bound === atLeast ? "lowest" : "highest", median(figures) < 100 ? 2 : 0)
   const figuresOf = (engine: Engine) => all[engine].map(({ figure }) => figure)
   const ratios = figuresOf("sluice").map((figure, round) => figure / all.dbos[round]!.figure)
-  const isMet = bound === "at least" ? median(ratios) >= bar : median(ratios) <= bar
-  if (!isMet) process.exitCode = 1
   return {
     what,
     ...Object.fromEntries(compared.map((engine) => [titles[engine], show(figuresOf(engine))])),
     "ratio to DBOS": show(ratios),
-    bar: `${bound} ${bar}${isMet ? "" : ": missed"}`,
+    budget: bound(budget, median(ratios)),
     "commits until the end of a run": compared
       .map((engine) => median(all[engine].map(({ commits }) => commits)).toFixed(1))
       .join(" / ")
@@ -142,7 +141,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
   const fromAnotherProcess = async (what: string, moreWorkflows: number): Promise<Row> => {
     const compared = engines.filter((engine) => engine !== "byHand")
     for (const engine of compared) await perform(engine, "addWorkflows", moreWorkflows)
-    return compare(what, ["at most", 2], signalRounds, signals("signalFromAnotherProcess"), compared)
+    return compare(what, [atMost, 2], signalRounds, signals("signalFromAnotherProcess"), compared)
   }
   try {
     for (const engine of engines) await server.query(`create database "${engine}"`)
@@ -150,7 +149,7 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
     const cold = await compare(
       "start of the process to first result: ms",
       // A guard against regression: loading Zod and Effect alone takes twice as long as DBOS's whole start.
-      ["at most", 4],
+      [atMost, 4],
       scaled(3 * rounds),
       async (engine) => {
         const result = await sample(server, () => start(engine))
@@ -161,21 +160,21 @@ export const withAsyncFunctions = async (url: string, rounds: number): Promise<R
     for (const engine of engines) await start(engine)
     return [
       // These two bars allow for the variation between runs, most of which is in the speed of DBOS.
-      await compare("five steps, 100 at once: runs a second", ["at least", 6], rounds, (engine) =>
+      await compare("five steps, 100 at once: runs a second", [atLeast, 6], rounds, (engine) =>
         sample(
           server,
           () => perform(engine, "together", scaled(4000)),
           ({ millis, runs }) => (runs * 1000) / millis[0]!
         )
       ),
-      await compare("five steps, one run at a time: ms", ["at most", 0.7], rounds, (engine) =>
+      await compare("five steps, one run at a time: ms", [atMost, 0.7], rounds, (engine) =>
         sample(server, () => perform(engine, "alone", scaled(2000)))
       ),
       // Guards against regression: DBOS keeps a waiting workflow in memory, whereas Sluice has to load it.
-      await compare("signal to next step: ms", ["at most", 1.4], signalRounds, signals("signal")),
+      await compare("signal to next step: ms", [atMost, 1.4], signalRounds, signals("signal")),
       await compare(
         "the slowest of 100 signals: ms",
-        ["at most", 3],
+        [atMost, 3],
         signalRounds,
         signals("signal", ({ millis }) => Math.max(...millis))
       ),

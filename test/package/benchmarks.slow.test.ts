@@ -19,3 +19,25 @@ it("`npm run bench` fails on an unknown name, and lists exactly the benchmarks t
   expect(new Set(listed)).toEqual(new Set(mentioned))
   expect(listed.filter((name) => !existsSync(join(root, `bench/${name}.ts`)))).toEqual([])
 })
+
+it.each([
+  ["atMost(2, 2), atLeast(2, 2)", 0, "at most 2 at least 2"],
+  ["atMost(2, 2.01), atMost(2, 1)", 1, "at most 2: missed at most 2"],
+  ["atLeast(2, 1.99)", 1, "at least 2: missed"],
+  ["atMost(2, NaN)", 1, "at most 2: missed"]
+])("a benchmark fails if any figure misses its budget (%s)", (calls, code, output) => {
+  const program = `import { atLeast, atMost } from "./bench/budgets.ts"; console.log(${calls})`
+  const args = ["--input-type=module", "--eval", program]
+  const { status, stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" })
+  expect([status, stdout.trim()]).toEqual([code, output])
+})
+
+it("no benchmark prints a budget, or sets its exit code, by itself", () => {
+  const files = globSync("bench/**/*.ts", { cwd: root }).filter((file) => !/[\\/](budgets|main)\.ts$/.test(file))
+  const linesOfCode = files.flatMap((file) =>
+    readFileSync(join(root, file), "utf8")
+      .split("\n")
+      .filter((line) => !/^\s*(\/\/|\/?\*)/.test(line))
+  )
+  expect(linesOfCode.filter((line) => /at (most|least)|exitCode|process\.exit\(\w/.test(line))).toEqual([])
+})
