@@ -408,7 +408,7 @@ layer(Chrome.layer, { excludeTestServices: true })("in a real browser", (it) => 
     Effect.gen(function* () {
       const script = yield* Effect.promise(() => bundleForBrowser(fileURLToPath(new URL("tab.ts", import.meta.url))))
       assert.deepStrictEqual(script.imports, [])
-      const page = yield* open("http://form.test")
+      const page = yield* open("https://form.test")
       yield* Effect.promise(async () => {
         await page.route("**/*", (route) =>
           route.fulfill({ contentType: "text/html", body: `<script type="module">${script.code}</script>` })

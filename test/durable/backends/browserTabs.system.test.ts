@@ -75,23 +75,19 @@ const addSideBySide = (tabs: number, times: number) =>
     for (const tab of all) await tab.shows("tab.total()", tabs * times)
   })
 
-const takeOver = (leave: (tab: Tab) => Promise<unknown>, host = "localhost") =>
-  withTabs(
-    async (newTab) => {
-      const first = await newTab()
-      await beginJob(first)
-      const second = await newTab()
-      await second.run("tab.start('b')")
-      await first.shows("tab.begun", ["a", "b"])
-      expect(await second.run("tab.begun")).toEqual([])
-      await leave(first)
-      await second.shows("tab.begun.toSorted()", ["a", "b"])
-      await second.run("tab.finish()")
-      await second.shows("Promise.all(['a', 'b'].map(tab.status))", ["done", "done"])
-      expect(String(await second.run("tab.logged")).includes("no Web Locks")).toBe(host !== "localhost")
-    },
-    { host }
-  )
+const takeOver = (leave: (tab: Tab) => Promise<unknown>) =>
+  withTabs(async (newTab) => {
+    const first = await newTab()
+    await beginJob(first)
+    const second = await newTab()
+    await second.run("tab.start('b')")
+    await first.shows("tab.begun", ["a", "b"])
+    expect(await second.run("tab.begun")).toEqual([])
+    await leave(first)
+    await second.shows("tab.begun.toSorted()", ["a", "b"])
+    await second.run("tab.finish()")
+    await second.shows("Promise.all(['a', 'b'].map(tab.status))", ["done", "done"])
+  })
 
 const goBack = (options: { host?: string; query?: string }, isCached = true) =>
   withTabs(async (newTab) => {
@@ -135,8 +131,22 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
     "a window opened with a copy of `sessionStorage` does not repeat the original window's running step",
     () => openWindow("localhost", "void window.open(location.href)")
   )
-  longOf(it).effect("without Web Locks, tabs log a warning, and one tab still takes over when the other closes", () =>
-    takeOver(({ page }) => page.close(), "tabs.test")
+  it.effect("over plain HTTP, `localStorage` is rejected, but keeps its runs for a wrapper to open", () =>
+    withTabs(
+      async (newTab) => {
+        const tab = await newTab()
+        await tab.run("tab.count().then(() => tab.add(2))")
+        await tab.shows("tab.total()", 2)
+        const stored = await tab.run("localStorage.runs")
+        await tab.page.goto("/")
+        await tab.shows("globalThis.refusal", expect.stringMatching(/over HTTPS, or use `sessionStorage`/))
+        const runsIn = (item: unknown) => JSON.parse(String(item)).runs
+        expect(runsIn(await tab.run("localStorage.runs"))).toEqual(runsIn(stored))
+        await tab.page.goto("/?wrapped")
+        await tab.shows("globalThis.tab?.total()", 2)
+      },
+      { host: "tabs.test", query: "?wrapped" }
+    )
   )
 
   if (!isLong) return
@@ -155,8 +165,8 @@ layer(Chrome.withPageCache, { excludeTestServices: true })("in Chromium", (it) =
     goBack({ query: "?session" })
   )
   // The browser restores the page from its back/forward cache.
-  it.effect("a page restored by the Back button sees the latest run data in a browser without Web Locks", () =>
-    goBack({ host: "tabs.test" })
+  it.effect("a page restored by the Back button sees the latest run data in a custom storage", () =>
+    goBack({ host: "tabs.test", query: "?wrapped" })
   )
   it.effect("runs continue with their latest data when the Back button causes a full page reload", () =>
     goBack({}, false)

@@ -16,7 +16,12 @@ const job = jobWith((id) =>
     finished.await
   )
 )
-const storage = location.search.includes("session") ? sessionStorage : localStorage
+const wrapper: MemoryJournal.TextStorage = {
+  getItem: (key) => localStorage.getItem(key),
+  setItem: (key, text) => localStorage.setItem(key, text)
+}
+const local = location.search.includes("wrapped") ? wrapper : localStorage
+const storage = location.search.includes("session") ? sessionStorage : local
 const runtime = ManagedRuntime.make(
   Layer.mergeAll(Durable.layer(counter), Durable.layer(job)).pipe(
     Layer.provide(MemoryJournal.inStorage(storage, "runs")),
@@ -49,4 +54,7 @@ const tab = {
 addEventListener("pageshow", ({ persisted }) => {
   tab.isRestored = persisted
 })
-void runtime.runPromise(Effect.sync(() => Object.assign(globalThis, { tab })))
+runtime.runPromise(Effect.void).then(
+  () => Object.assign(globalThis, { tab }),
+  (error) => Object.assign(globalThis, { refusal: String(error) })
+)

@@ -36,7 +36,6 @@ export type WarningName =
   | "journal-slow"
   | "journal-unavailable"
   | "late-branches-repeated"
-  | "no-web-locks"
   | "once-not-written"
   | "once-store-kept"
   | "once-store-overwritten"

@@ -49,9 +49,10 @@ export const layer: Layer.Layer<Journal> = Layer.effect(
  * all tabs: one tab executes them, and any tab can start, signal and read them. With `sessionStorage`, each tab has its
  * own runs.
  *
- * Fails with `JournalUnavailable` if the item does not contain valid runs, and leaves the item unchanged. If the
- * storage is full, runs wait until a run is cancelled or an ended run expires (see the `keep` option). Meanwhile,
- * starting a run or sending a signal fails with `JournalUnavailable`.
+ * Fails with `JournalUnavailable`, and leaves the item unchanged, if the item does not contain valid runs, or if a page
+ * uses `localStorage` without HTTPS or `localhost`. If the storage is full, runs wait until a run is cancelled or an
+ * ended run expires (see the `keep` option). Meanwhile, starting a run or sending a signal fails with
+ * `JournalUnavailable`.
  *
  * ```ts
  * import { Layer, Schema } from "effect"
