@@ -112,10 +112,7 @@ const childrenOf = (spans: ReadonlyArray<Span>, spanId: string) =>
     .filter(({ parentSpanId }) => parentSpanId === spanId)
     .toSorted((a, b) => (BigInt(a.startTimeUnixNano) < BigInt(b.startTimeUnixNano) ? -1 : 1))
 
-/**
- * Span statuses, indexed by status code. Effect 4.1 exports a success as 1, and later versions export it as 0
- * ("unset").
- */
+/** Span statuses, indexed by status code. Effect exports a success as 0 ("unset"). */
 const statuses = ["ok", "ok", "error"]
 
 /** Formats a span as one line, with its name, status and main attributes. */

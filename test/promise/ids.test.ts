@@ -1,4 +1,3 @@
-import effect from "effect/package.json" with { type: "json" }
 import { Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
@@ -27,8 +26,7 @@ describe("unusual run ids", () => {
     "...",
     "/",
     "../a",
-    // Effect 4.1's router misreads "İ", and there is no workaround.
-    effect.version.startsWith("4.1.") ? "😀" : "İ😀",
+    "İ😀",
     "a\nb",
     "a\\b",
     "a+b@c"
