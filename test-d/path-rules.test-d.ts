@@ -24,3 +24,8 @@ expectNever({} as Workflow.BrokenRule<typeof Order, { reach: "any exit"; without
 // If the rule is broken, `BrokenRule` is a message with a path that breaks it.
 declare const broken: Workflow.BrokenRule<typeof Order, { reach: "Shipped"; without: "Approve" }>
 expectType<"rule broken: 'Shipped' can be reached without 'Approve': Check → Express → Shipped">(broken)
+
+// Each rule of a list is checked by itself. Merged into one rule, these two would hold.
+type Rules = [{ reach: "Shipped"; without: "Approve" }, { reach: "Shipped"; without: "Check" }]
+declare const ofList: Workflow.BrokenRule<typeof Order, Rules[number]>
+expectType<"rule broken: 'Shipped' can be reached without 'Approve': Check → Express → Shipped">(ofList)
