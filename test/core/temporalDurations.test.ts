@@ -94,7 +94,9 @@ it.effect("a durable job's stored interval still yields its missed ticks after t
       })
       const live = (every: Duration.Input) => {
         const input = ({ time }: Scheduler.Tick) => (DateTime.toEpochMillis(time) - began) / 60_000
-        const Jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Bill, { every, input, missed: "all" }) })
+        const Jobs = Scheduler.define("Jobs", {
+          bill: Scheduler.job(Bill, { every, input, missed: "all", overlap: "skip" })
+        })
         return Layer.provide(Jobs.layer(), Durable.layer(bill))
       }
       yield* Effect.provide(Effect.sleep("1 minute"), live(every))

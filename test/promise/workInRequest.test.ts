@@ -36,7 +36,7 @@ it("the `work()` function hides its caller's AsyncLocalStorage values from sched
     .exit("Done")
     .start("New") {}
   class Jobs extends Scheduler.define("Jobs", {
-    report: Scheduler.job(V2, { every: "100 millis", input: () => note("job") })
+    report: Scheduler.job(V2, { every: "100 millis", input: () => note("job"), missed: "last", overlap: "skip" })
   }) {}
   const report = V2.implement({ New: ({ to }) => to.Done() })
   const fromV1 = migrate(V1, V2, { states: { Old: ({ to }) => to.New(note("migration")) } })

@@ -40,7 +40,14 @@ const runs = Effect.map(Durable.list(Report), (runs) =>
 
 describe("a scheduler over durable workflows", () => {
   class Jobs extends Scheduler.define("Jobs", {
-    report: Scheduler.job(Report, { cron: midnight, input: day, trip: 2, backoff: Schedule.spaced("2 days") })
+    report: Scheduler.job(Report, {
+      cron: midnight,
+      input: day,
+      missed: "last",
+      overlap: "skip",
+      trip: 2,
+      backoff: Schedule.spaced("2 days")
+    })
   }) {}
 
   const process = (memory: MemoryDatabase, workflow: ReturnType<typeof report>) =>
@@ -83,7 +90,7 @@ describe("a scheduler over durable workflows", () => {
     })
   )
 
-  it.effect("after downtime, only the most recent missed tick runs by default", () =>
+  it.effect('after downtime, only the most recent missed tick runs with `missed: "last"`', () =>
     Effect.gen(function* () {
       const memory = new MemoryDatabase()
       yield* TestClock.adjust("25 hours").pipe(process(memory, report("1 minute")))
@@ -96,7 +103,7 @@ describe("a scheduler over durable workflows", () => {
   it.effect("changing the cron expression does not run the new schedule's past ticks", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.job(Report, { cron: "0 12 * * *", input: day })
+        report: Scheduler.job(Report, { cron: "0 12 * * *", input: day, missed: "last", overlap: "skip" })
       }) {}
       const memory = new MemoryDatabase()
       yield* TestClock.adjust("37 hours").pipe(process(memory, report("1 minute")))
@@ -172,7 +179,12 @@ describe("a scheduler in two processes", () => {
   it.effect("each tick starts only one run, which both processes show in their history", () =>
     Effect.gen(function* () {
       class Jobs extends Scheduler.define("Jobs", {
-        report: Scheduler.job(Report, { every: "1 hour", input: ({ time }) => DateTime.formatIso(time) })
+        report: Scheduler.job(Report, {
+          every: "1 hour",
+          input: ({ time }) => DateTime.formatIso(time),
+          missed: "last",
+          overlap: "skip"
+        })
       }) {}
       const { endFirst, inFirst, inSecond } = yield* twice(Jobs.layer(), report("1 minute"))
       yield* TestClock.adjust("3 hours")
@@ -189,7 +201,14 @@ describe("a scheduler in two processes", () => {
   )
 
   class Jobs extends Scheduler.define("Jobs", {
-    report: Scheduler.job(Report, { cron: midnight, input: day, trip: 2, backoff: Schedule.exponential("1 hour") })
+    report: Scheduler.job(Report, {
+      cron: midnight,
+      input: day,
+      missed: "last",
+      overlap: "skip",
+      trip: 2,
+      backoff: Schedule.exponential("1 hour")
+    })
   }) {}
 
   // This holds for both manual triggers and scheduled runs.

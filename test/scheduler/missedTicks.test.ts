@@ -46,6 +46,8 @@ const setUp = (takes: Duration.Input, fails: (tick: number) => boolean = () => f
     class Jobs extends Scheduler.define("Jobs", {
       bill: Scheduler.job(Bill, {
         every: "10 minutes",
+        missed: "last",
+        overlap: "skip",
         ...options,
         input: ({ time }) => DateTime.toEpochMillis(time) / minute
       })

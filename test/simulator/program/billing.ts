@@ -37,8 +37,8 @@ export const billing = ({ business, process }: Program, { missed, overlap, slow 
     bill: Scheduler.job(Bill, {
       cron: "10,30,50 0-2 0 1 1 *",
       input: ({ time }) => time.epochMilliseconds,
-      ...(missed && { missed }),
-      ...(overlap && { overlap })
+      missed: missed ?? "last",
+      overlap: overlap ?? "skip"
     })
   }) {}
   const { grace } = world.life

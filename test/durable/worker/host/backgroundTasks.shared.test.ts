@@ -236,7 +236,7 @@ local.describe.each(spans)("a logger that throws %s", (_, times) => {
       }
       const backoff = Schedule.tap(Schedule.forever, () => Effect.die("no delay"))
       class Broken extends Scheduler.define("Broken", {
-        tick: Scheduler.job(Job, { every: "20 seconds", input, backoff })
+        tick: Scheduler.job(Job, { every: "20 seconds", input, backoff, missed: "last", overlap: "skip" })
       }) {}
       yield* withBrokenLog(Layer.provide(Broken.layer(), worker))
       expect(ticks).toBe(6)

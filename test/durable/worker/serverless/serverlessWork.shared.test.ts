@@ -273,7 +273,7 @@ describe.each(
   ) => {
     const input = ({ time }: { readonly time: DateTime.DateTime }) => DateTime.toEpochMillis(time) / minute
     class Jobs extends Scheduler.define("Jobs", {
-      task: Scheduler.job(Task, { every: "10 minutes", input, ...options })
+      task: Scheduler.job(Task, { every: "10 minutes", input, missed: "last", overlap: "skip", ...options })
     }) {}
     return Layer.provide(Jobs.layer(), Durable.layer(workflow, forEver))
   }
