@@ -50,7 +50,7 @@ interface ListFilter<D extends AnyDefinition> {
 export interface RunPage<D extends AnyDefinition> {
   /** The runs on this page, newest first. */
   readonly runs: ReadonlyArray<ListedRun<D>>
-  /** Pass this as `after` to get the next page. Absent on the last page. */
+  /** An opaque string. Pass it as `after` to get the next page. Absent on the last page. */
   readonly next?: string
 }
 

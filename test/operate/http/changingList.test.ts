@@ -26,7 +26,7 @@ it.live("a page stays full and keeps its `next` if a run stops matching while th
     const listing = Effect.flatMap(client, (orders) => orders.list({ query: { state: "Charge", limit: 40 } }))
     const page = yield* Effect.provide(listing, served(routes))
 
-    expect(page.next).toBe("20")
+    expect(page.next).toBe("key-20")
     expect(page.runs.map(({ id }) => id)).toEqual(
       Array.from({ length: 41 }, (_, n) => `${60 - n}`).filter((id) => id !== "25")
     )

@@ -48,7 +48,7 @@ const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<
   ["400 payload.payload.receipt", "POST", "/orders/o-1/retry", { state: "Approve", payload: { receipt: 1 } }],
   ["400 query.skipSignal", "POST", "/orders/o-1/retry?skipSignal=true", { state: "Shipped", payload: { by: "Ada" } }],
   ["404 RunNotFound", "GET", "/orders/none"],
-  ["404 RunNotFound", "GET", "/orders?after=none"],
+  ["400 query.after", "GET", "/orders?after=o-1"],
   ["404 RunNotFound", "GET", "/orders/none/history"],
   ["404 RunNotFound", "GET", "/orders/none/events"],
   ["404 VisitNotFound", "GET", "/orders/o-1/history/7"],

@@ -116,7 +116,7 @@ const filled = async (kind: string) => {
 
 const pages = {
   "": "waiting-5",
-  "?after.Doc=blocked-3": "done-0",
+  "?after.Doc=key-10": "done-0",
   "?state=Parse": "blocked-0",
   "?search=team:a": "done-0",
   "?reason=TypeError": "blocked-0",
