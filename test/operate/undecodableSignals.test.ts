@@ -127,6 +127,8 @@ it.effect.each<readonly [string, Schema.Codec<unknown, unknown>]>([
 it.effect("a signal's dashboard form shows an error on the field with an invalid date", () =>
   Effect.map(storedSignal(Schema.Struct({ until: Schema.Date })), (signal) => {
     const read = parsePayloadForm(signal, new URLSearchParams({ "payload.until": typo }))
-    expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([["until", "Expected a valid Date"]])
+    expect(Result.isFailure(read) && [...read.failure.issues]).toEqual([
+      ["until", expect.stringMatching(/^Expected a day, or a date and a time/)]
+    ])
   })
 )

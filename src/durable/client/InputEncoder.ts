@@ -9,6 +9,7 @@ import { Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import type { EncodeMode } from "../encoding/codecs.ts"
 import type { ValidatedValues } from "../encoding/ValidatedValues.ts"
+import { type IndexedStrings, lengthProblems } from "../journal/keyLengths.ts"
 
 export class InputEncoder {
   /** Values that the parent run has already validated, if the input comes from a parent. */
@@ -45,6 +46,12 @@ export class InputEncoder {
       this.rejection ??= {
         error: invalid("`id` is empty, and cannot be part of a URL: leave it out, or give it a prefix")
       }
+  }
+
+  /** Too long a string is reported by `continueIfValid`, because the journal may have it from an earlier release. */
+  checkLengths(of: "a run" | "a signal", strings: IndexedStrings, queue?: string): void {
+    const problems = lengthProblems(strings, queue)
+    if (problems.length > 0) this.rejection ??= { error: new InvalidOptions({ of, problems }) }
   }
 
   continueIfValid<A, E, E2>(

@@ -1,17 +1,19 @@
 /** Finds the errors that a schema's refinements would report for a stored value if they were checked now. */
 
-import { Function, Predicate, Result, Schema, SchemaIssue } from "effect"
+import { Function, Predicate, Result, Schema, type SchemaAST, SchemaIssue } from "effect"
 import { identityOf } from "../../core/base/valueIdentity.ts"
 import { parseStored } from "../journal/encodedText.ts"
 
 /** Decodes JSON with all refinements enforced. Properties that the schema would drop are errors too. */
-export const decodeExactly = (schema: Schema.Top, json: unknown): Result.Result<unknown, Schema.SchemaError> =>
-  decoderOf(schema)(json)
+export const decodeExactly = (
+  schema: Schema.Top,
+  json: unknown,
+  options?: Pick<SchemaAST.ParseOptions, "errors">
+): Result.Result<unknown, Schema.SchemaError> => decoderOf(schema)(json, options)
 
 const decoderOf = Function.memoize((schema: Schema.Top) =>
   // The cast is safe because `Durable.layer` only accepts schemas that need no services.
   Schema.decodeUnknownResult(Schema.toCodecJson(schema as Schema.Codec<unknown>), {
-    errors: "all",
     onExcessProperty: "error"
   })
 )
@@ -22,7 +24,7 @@ const decoderOf = Function.memoize((schema: Schema.Top) =>
  */
 export const refinementErrors = (schema: Schema.Top, text: string): ReadonlyArray<string> => {
   const json: unknown = parseStored(text)
-  const read = Result.try(() => decodeExactly(schema, JSON.parse(text)))
+  const read = Result.try(() => decodeExactly(schema, JSON.parse(text), { errors: "all" }))
   // A refinement that throws gives no path, so blame the whole value.
   if (Result.isFailure(read)) return [identityOf(json)]
   if (Result.isSuccess(read.success)) return []

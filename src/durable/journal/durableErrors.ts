@@ -4,6 +4,7 @@
  */
 import { Data, Schema } from "effect"
 import { printAsText } from "../../core/base/formatError.ts"
+import { shortenId } from "../../core/base/idLength.ts"
 import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /** The durable run has no step with the number `visit`. */
@@ -93,7 +94,7 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
 }> {
   override get message(): string {
     const { limit, runId, size, workflow } = this
-    return `${this.subject} has ${size} bytes, and the limit is ${limit} (run ${runId} of workflow '${workflow}'). Store it elsewhere, or raise \`payloadLimit\``
+    return `${this.subject} has ${size} bytes, and the limit is ${limit} (run ${shortenId(runId)} of workflow '${workflow}'). Store it elsewhere, or raise \`payloadLimit\``
   }
 
   private get subject(): string {

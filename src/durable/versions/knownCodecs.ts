@@ -3,6 +3,8 @@
  * CLI may not have the workflow's definition, so it needs this record to reject a string that is not a date.
  */
 import { Predicate, Record, Schema, type SchemaAST } from "effect"
+import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
+import { coercesToDate, converts, getMarkedJsonSchema } from "../../core/graph/standardSchema/strictRequests.ts"
 
 /**
  * Effect's built-in transformations, by the names under which journals store them. Each name also covers other schemas
@@ -48,7 +50,11 @@ export type Outline =
 
 /** Describes where a payload uses Effect's built-in transformations, or returns `undefined` if it uses none. */
 export const outlineOf = (schema: Schema.Top): Outline | undefined => {
-  const outline = toOutline(Schema.toCodecJson(schema).ast)
+  const source = getSourceSchema(schema)
+  const outline =
+    source?.["~standard"].vendor === "zod"
+      ? toZodOutline(getMarkedJsonSchema(source))
+      : toOutline(Schema.toCodecJson(schema).ast)
   return JSON.stringify(outline).includes('{"codec":"') ? outline : undefined
 }
 
@@ -83,6 +89,21 @@ const toOutline = (ast: SchemaAST.AST): Outline => {
     default:
       return null
   }
+}
+
+/** Describes the JSON Schema of a Zod schema. `z.coerce.date()` reads the same strings as Effect's `Date`. */
+const toZodOutline = (node: unknown): Outline => {
+  if (!Predicate.isObject(node) || converts(node)) return null
+  if (coercesToDate(node)) return { codec: "Date" }
+  const { additionalProperties, const: literal, items, prefixItems, properties, type } = node
+  const members = node.anyOf ?? node.oneOf
+  if (Array.isArray(members)) return { anyOf: members.map(toZodOutline) }
+  if (type === "null") return { literal: null }
+  if (Predicate.isString(literal)) return { literal }
+  if (Array.isArray(prefixItems)) return Predicate.isObject(items) ? null : { elements: prefixItems.map(toZodOutline) }
+  if (type === "array") return { items: toZodOutline(items) }
+  if (Predicate.isObject(properties)) return { fields: Record.map(properties, toZodOutline) }
+  return type === "object" ? { values: toZodOutline(additionalProperties) } : null
 }
 
 /**

@@ -3,6 +3,7 @@ import { Function, Schema, SchemaTransformation } from "effect"
 import { ProblemDetails } from "effect/http"
 import { HttpApiSchema } from "effect/http-api"
 import * as Errors from "../../core/base/Errors.ts"
+import { shortenId } from "../../core/base/idLength.ts"
 import { JournalUnavailable as Unavailable } from "../../core/base/JournalUnavailable.ts"
 import * as durable from "../../durable/journal/durableErrors.ts"
 
@@ -33,7 +34,9 @@ const asProblem = <E extends Error>(
   )
 }
 
-export const RunNotFound = asProblem(Errors.RunNotFound, 404, "The run does not exist")
+export const RunNotFound = asProblem(Errors.RunNotFound, 404, "The run does not exist", (error) =>
+  shortenId(error.runId) === error.runId ? error : new Errors.RunNotFound({ ...error, runId: shortenId(error.runId) })
+)
 export const VisitNotFound = asProblem(durable.VisitNotFound, 404, "The run has no step with this number")
 export const RunIdInUse = asProblem(Errors.RunIdInUse, 409, "A run with this id already exists, with a different input")
 export const RunNotReady = asProblem(durable.RunNotReady, 409, "The status of the run does not allow this")

@@ -3,12 +3,14 @@
  * the signal's payload.
  */
 import { Effect, Result, Schema, SchemaAST } from "effect"
-import { HttpApiError } from "effect/http-api"
+import { maxFullyCheckedLength } from "../../core/base/boundedIssues.ts"
 import { priorities } from "../../core/base/status.ts"
 import type { Graph, GraphSignal } from "../../core/graph/Graph.ts"
-import { strictCoercion } from "../../core/graph/standardSchema/strictRequests.ts"
 import { findStartProblem, type SignalStart } from "../../durable/client/signalWithStart.ts"
+import { withIsoDates } from "../input/isoDates.ts"
+import { findNestingIssue } from "../input/nesting.ts"
 import { type Exposure, exposedEndpoints } from "./exposure.ts"
+import { payloadParsing, rejectRequest } from "./requestLimits.ts"
 import { hasLatestTag, NewRunId } from "./requestSchemas.ts"
 
 /** Explains why this signal's endpoint cannot start runs, or returns `undefined` if it can. */
@@ -35,20 +37,19 @@ export const makeStartParser = (
     priority: Schema.optionalKey(Schema.Literals(priorities))
   })
   const text = Schema.String.check(Schema.makeFilter(() => unavailableReason))
-  const start = text.pipe(Schema.decodeTo(Schema.fromJsonString(Schema.toCodecJson(options))))
-  const decode = Schema.decodeUnknownResult(Schema.Struct({ id: NewRunId, start }), {
-    ...strictCoercion,
-    errors: "all",
-    onExcessProperty: "error"
-  })
+  const json = Schema.Unknown.check(Schema.makeFilter(findNestingIssue))
+  const start = text.pipe(
+    Schema.decodeTo(Schema.fromJsonString(json)),
+    Schema.decodeTo(withIsoDates(Schema.toCodecJson(options)))
+  )
+  const decode = Schema.decodeUnknownResult(Schema.Struct({ id: NewRunId, start }), payloadParsing)
   return (id, url) => {
     const parameter = new URL(url, "http://localhost").searchParams.get("start")
     if (!parameter?.trimStart().startsWith("{")) return Effect.undefined
-    return Result.match(decode({ id, start: parameter }), {
+    const errors = parameter.length <= maxFullyCheckedLength ? "all" : "first"
+    return Result.match(decode({ id, start: parameter }, { errors }), {
       onSuccess: ({ start }) => Effect.succeed(start),
-      // The cast is safe because the server handles validation errors itself, so endpoints need not declare them.
-      onFailure: (cause) =>
-        Effect.fail(new HttpApiError.HttpApiSchemaError({ kind: "Query", cause })) as Effect.Effect<never>
+      onFailure: ({ issue }) => rejectRequest("Query", issue)
     })
   }
 }

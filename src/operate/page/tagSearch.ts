@@ -8,6 +8,7 @@
 import { Option, Predicate, Schema } from "effect"
 import { tryOr } from "../../core/base/tryOr.ts"
 import type { Graph, GraphTag } from "../../core/graph/Graph.ts"
+import { withIsoDates } from "../input/isoDates.ts"
 
 // The cast is safe because the definition has checked that its tags can be encoded as strings.
 const codecOf = ({ schema }: GraphTag) => Schema.toCodecStringTree(schema as Schema.Codec<unknown>)
@@ -47,7 +48,7 @@ export const readTagSearch = (
     .toSorted((a, b) => b.name.length - a.name.length)
   if (tag === undefined) return undefined
   const text = trimmed.slice(tag.name.length + 1)
-  const decode = Schema.decodeUnknownOption(codecOf(tag))
+  const decode = Schema.decodeUnknownOption(withIsoDates(codecOf(tag)))
   // Tolerate trailing spaces after non-string values such as numbers, where they cannot change the meaning.
   const withoutSpace = () => Option.filter(decode(text.trimEnd()), (value) => !Predicate.isString(value))
   return { name: tag.name, value: Option.orElse(decode(unquote(text)), withoutSpace) }

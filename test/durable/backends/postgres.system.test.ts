@@ -375,7 +375,7 @@ it.live(
       )
       expect(started.map(({ _tag }) => _tag)).toEqual(started.map((_, n) => (n === 4 ? "Failure" : "Success")))
       expect(String(started[4])).toMatch(
-        /InvalidOptions.*tag 'note' has 12000 bytes, and the limit in PostgreSQL is 2500: shorten it/s
+        /InvalidOptions.*tag 'note' has 12000 bytes, and the limit is 2500: shorten it/s
       )
     })
 )

@@ -8,8 +8,7 @@ import * as v from "valibot"
 import { expect, it } from "vitest"
 import * as z from "zod"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { textCodec } from "../../../src/durable/encoding/codecs.ts"
-import { formatSchemaError } from "../../../src/operate/cli/jsonArguments.ts"
+import { decodeArgument, formatSchemaError } from "../../../src/operate/cli/jsonArguments.ts"
 import { loadStoredGraph } from "../../../src/operate/cli/storedGraphs.ts"
 
 /** Returns a function that gives the CLI's objection to a value of `schema`, if it has one. */
@@ -26,7 +25,7 @@ const describedInJournal = async (schema: unknown) => {
   const graph = await Effect.runPromise(loadStoredGraph(journal, "Visit", 1))
   return (value: unknown) => {
     try {
-      textCodec(graph!.signals[0]!.payload).decodeStrict(JSON.stringify(value))
+      decodeArgument(graph!.signals[0]!.payload, JSON.stringify(value))
       return undefined
     } catch (error) {
       return formatSchemaError(error)
@@ -81,7 +80,7 @@ it.each([
       .e164(),
     "+49 30 123456"
   ],
-  ["coercion", z.coerce.date(), "March 4, 2027"],
+  ["coercion", z.coerce.date(), "2027-03-04"],
   ["`catch`", z.iso.date().catch("2027-01-01"), "soon"],
   ["a format that is only metadata", z.string().meta({ format: "duration" }), "5 minutes"],
   ["a custom `duration`", z.stringFormat("duration", (text) => /^\d+[mh]$/.test(text)), "30m"],

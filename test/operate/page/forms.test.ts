@@ -84,9 +84,9 @@ it("submitting a dashboard form twice performs its action once", async () => {
 })
 
 it.each([
-  ["[1,]", "The JSON has a mistake at position 3"],
-  ["[“1”]", "The JSON has a mistake at position 1"],
-  ["[1", "The JSON ends too early at position 2"],
+  ["[1,]", "This is not JSON, so it was read as text: Unexpected token"],
+  ["[“1”]", "This is not JSON, so it was read as text: Unexpected token"],
+  ["[1", "in JSON at position 2"],
   ['"1"', '">Invalid input: expected array']
 ])("a form says whether %s has a mistake in its syntax or in its type", async (payload, message) => {
   await using accounts = await open(account, { journal, logger: false })

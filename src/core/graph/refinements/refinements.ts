@@ -7,6 +7,7 @@
 import { Function, Predicate, Schema, SchemaAST } from "effect"
 import { someReachable } from "../../base/graphSearch.ts"
 import { withChanges } from "../../base/withChanges.ts"
+import { childSchemas, mapMembers } from "../schemaTraversal.ts"
 import { getRelaxedVariant } from "../standardSchema/convert.ts"
 
 type AST = SchemaAST.AST
@@ -73,28 +74,7 @@ const isRefinement = (check: Check): boolean => {
   return check._tag === "Filter" || check.checks.some(isRefinement)
 }
 
-const nestedSchemas = (ast: AST): ReadonlyArray<AST> =>
-  getRelaxedVariant(ast) === undefined ? [...(ast.encoding ?? []).map(({ to }) => to), ...childrenOf(ast)] : []
-
-const childrenOf = (ast: AST): ReadonlyArray<AST> => {
-  switch (ast._tag) {
-    case "Declaration":
-      return ast.typeParameters
-    case "Arrays":
-      return [...ast.elements, ...ast.rest]
-    case "Objects":
-      return [
-        ...ast.propertySignatures.map(({ type }) => type),
-        ...ast.indexSignatures.flatMap(({ parameter, type }) => [parameter, type])
-      ]
-    case "Union":
-      return ast.types
-    case "Suspend":
-      return [ast.thunk()]
-    default:
-      return []
-  }
-}
+const nestedSchemas = (ast: AST): ReadonlyArray<AST> => (getRelaxedVariant(ast) === undefined ? childSchemas(ast) : [])
 
 const relax: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
   if (!containsRefinement(ast)) return ast
@@ -103,37 +83,13 @@ const relax: (ast: AST) => AST = Function.memoize((ast: AST): AST => {
   if (standard !== undefined)
     return withChanges(standard, { annotations: ast.annotations, checks: disableRefinements(checks), context })
   const links = encoding?.map(({ to, transformation }) => new SchemaAST.Link(relax(to), transformation))
-  return withChanges(withRelaxedChildren(ast), {
+  return withChanges(mapMembers(ast, relax), {
     checks: disableRefinements(checks),
     // The cast is safe because `map` keeps the list non-empty.
     encoding: links as SchemaAST.Encoding | undefined,
     ...("encodingChecks" in ast && { encodingChecks: disableRefinements(ast.encodingChecks) })
   })
 })
-
-const withRelaxedChildren = (ast: AST): AST => {
-  switch (ast._tag) {
-    case "Declaration":
-      return withChanges(ast, { typeParameters: ast.typeParameters.map(relax) })
-    case "Arrays":
-      return withChanges(ast, { elements: ast.elements.map(relax), rest: ast.rest.map(relax) })
-    case "Objects":
-      return withChanges(ast, {
-        propertySignatures: ast.propertySignatures.map((property) =>
-          withChanges(property, { type: relax(property.type) })
-        ),
-        indexSignatures: ast.indexSignatures.map(
-          ({ parameter, type }) => new SchemaAST.IndexSignature(relax(parameter), relax(type))
-        )
-      })
-    case "Union":
-      return withChanges(ast, { types: ast.types.map(relax) })
-    case "Suspend":
-      return withChanges(ast, { thunk: () => relax(ast.thunk()) })
-    default:
-      return ast
-  }
-}
 
 /**
  * Replaces each refinement with a check that always passes. Removing the refinements could lose the schema's

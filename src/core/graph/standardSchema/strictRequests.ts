@@ -1,8 +1,9 @@
 /**
- * Rejects HTTP requests that a Zod schema accepts through coercion, but that its published JSON Schema forbids. For
+ * Rejects outside input that a Zod schema accepts through coercion, but that its published JSON Schema forbids. For
  * example, `z.coerce.date()` would read `null` as 1 January 1970.
  */
 import { Function, Predicate, Result, type SchemaAST, type SchemaIssue } from "effect"
+import { isIsoDate, isoDateDescription } from "../../base/isoDate.ts"
 import { type ForeignSchema, makeIssue, validate } from "./safeCalls.ts"
 import { decodeJson } from "./storedJson.ts"
 import { bigintPattern, describeZod, withoutReferences, type ZodOverrideContext } from "./toJsonSchema.ts"
@@ -46,9 +47,12 @@ const override = (zodNode: ZodOverrideContext): void => {
   if (Predicate.hasProperty(def, "coerce") && def.coerce) zodNode.jsonSchema[coercesKey] = def.type
 }
 
-const getMarkedJsonSchema = Function.memoize((schema: ForeignSchema) => withoutReferences(schema, { override }))
+export const getMarkedJsonSchema = Function.memoize((schema: ForeignSchema) => withoutReferences(schema, { override }))
 
-const converts = (node: unknown): boolean =>
+/** Whether a node of `getMarkedJsonSchema` is a `z.coerce.date()`. */
+export const coercesToDate = (node: Node): boolean => node[coercesKey] === "date"
+
+export const converts = (node: unknown): boolean =>
   Predicate.isObject(node) && (convertsKey in node || listOf(node.anyOf ?? node.oneOf).some(converts))
 
 /**
@@ -141,8 +145,6 @@ const checkType = (node: Node, json: unknown): string | undefined => {
   return isWrongLiteral ? literals.map((literal) => JSON.stringify(literal)).join(" or ") : undefined
 }
 
-const dateTime = /^(\d{4}-\d\d-\d\d)([T ]([01]\d|2[0-3]):\d\d(:\d\d(\.\d+)?)? ?(Z|UTC|[+-]\d\d(:?\d\d)?))?$/i
-
 /**
  * Checks a string that represents a Date or a bigint. We skip a date-time schema that has a `pattern`, because it is a
  * Zod string format, which Zod checks itself.
@@ -151,8 +153,5 @@ const checkString = ({ format, pattern }: Node, json: unknown): string | undefin
   if (!Predicate.isString(json)) return undefined
   if (pattern === bigintPattern) return new RegExp(bigintPattern).test(json) ? undefined : "digits"
   if (format !== "date-time" || pattern !== undefined) return undefined
-  const day = dateTime.exec(json)?.[1]
-  // Round-trip the date, because `Date` would silently turn 30 February into a day in March.
-  const isDay = day !== undefined && new Date(day).toJSON()?.startsWith(day)
-  return isDay ? undefined : "a day, or a date and a time with a zone, such as 2099-03-04T09:00:00Z"
+  return isIsoDate(json) ? undefined : isoDateDescription
 }

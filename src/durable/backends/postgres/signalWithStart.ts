@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto"
 import { InvalidOptions } from "../../../core/base/Errors.ts"
 import type { NewRun } from "../../journal/Journal.ts"
-import { assertStorable, indexedStringsOf, lengthProblems } from "./quoting.ts"
+import { indexedStringsOf, lengthProblems } from "../../journal/keyLengths.ts"
+import { assertStorable } from "./quoting.ts"
 import { fromNewRun } from "./rows.ts"
 
 /**
