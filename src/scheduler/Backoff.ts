@@ -1,6 +1,7 @@
 /** Computes how long a job waits after consecutive failures, by advancing a schedule once per failure. */
 import { Cause, Duration, Effect, Exit, Predicate, Schedule } from "effect"
 import { logSafely } from "../core/base/BackgroundTask.ts"
+import { log } from "../core/base/log.ts"
 import { unknownOptionProblems } from "../core/base/unknownOptions.ts"
 import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 
@@ -71,9 +72,7 @@ export class Backoff {
     return Effect.exit(stepping).pipe(
       Effect.tap((exit) =>
         Exit.isFailure(exit) && Cause.hasDies(exit.cause)
-          ? logSafely(
-              Effect.logError("The schedule in `backoff` failed. The job uses its last delay again", exit.cause)
-            )
+          ? logSafely(log("Error", "The schedule in `backoff` failed. The job uses its last delay again", exit.cause))
           : Effect.void
       ),
       Effect.map(() => this.lastDelayMillis)

@@ -8,7 +8,9 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import * as Observer from "sluice/observer"
 import { open, toPromise } from "sluice/promise"
+import * as Scheduler from "sluice/scheduler"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { newSchema, serverOfTests } from "../durable/postgres.ts"
 import { approval, Declined, makeOrder, Order } from "./shop.ts"
@@ -45,7 +47,7 @@ class Busy extends Workflow.define("Busy")
 
 describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (journal: %s)", (_, journal) => {
   // It makes no difference which request starts or resumes the run.
-  it("handlers execute in the async context in which `open` was called", async () => {
+  it("handlers see neither the context of `open` nor that of any later call", async () => {
     const { note, seen } = makeRecorder()
     await using orders = await tenant.run("open", () => open(makeOrder(note), { journal: journal() }))
     const waiting = async () => {
@@ -78,7 +80,7 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
       await expect(orders.wait("posted")).rejects.toBeInstanceOf(Declined)
       expect(tenant.getStore()).toBe("request")
     })
-    expect([...seen].sort()).toEqual(["approve open", "charge open", "refund open", "ship open"])
+    expect([...seen].sort()).toEqual(["approve undefined", "charge undefined", "refund undefined", "ship undefined"])
   })
 
   // One step is interrupted by a signal, and another by a cancellation.
@@ -106,19 +108,35 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
       await runs.cancel(cancelled)
       await Promise.allSettled([runs.wait(stopped), runs.wait(cancelled)])
     })
-    expect([...seen].sort()).toEqual(["abort open", "late open", "signal open"])
+    expect([...seen].sort()).toEqual(["abort undefined", "late undefined", "signal undefined"])
   })
 
-  it("with `Durable.layer`, handlers see the async context in which the Layer was built, not the caller's context", async () => {
+  it("with `Durable.layer`, handlers see neither the context in which the Layer was built nor the caller's", async () => {
     const { note, seen } = makeRecorder()
     await using runtime = ManagedRuntime.make(Layer.provide(Durable.layer(makeOrder(note)), journal()))
     await tenant.run("layer", () => runtime.context())
     await tenant.run("request", () => runtime.runPromiseExit(Order.run("gold")))
-    expect([...seen]).toEqual(["charge layer"])
+    expect([...seen]).toEqual(["charge undefined"])
   })
 })
 
 describe("async context", () => {
+  it("a job or an observer that `open` starts during a request does not keep that request's context", async () => {
+    class Report extends Workflow.define("Report").state("Write", Schema.Void, ["Done"]).exit("Done").start("Write") {}
+    class Jobs extends Scheduler.define("Jobs", { report: Scheduler.job(Report, { every: "1 millis" }) }) {}
+    const { note, seen } = makeRecorder()
+    const Write = Report.task("Write", ({ to }) => {
+      note("job")
+      return to.Done()
+    })
+    const provide = [Observer.layer(() => note("observer")), Workflow.layer(Report.implement({ Write }))] as const
+    await using _orders = await tenant.run("request", () =>
+      open(makeOrder(), { journal: MemoryJournal.layer, provide, alongside: [Jobs.layer()] })
+    )
+    await vi.waitUntil(() => seen.size >= 2, { timeout: 60_000, interval: 1 })
+    expect([...seen].sort()).toEqual(["job undefined", "observer undefined"])
+  })
+
   it("an in-memory run keeps its caller's async context after receiving a signal from another context", async () => {
     const { note, seen } = makeRecorder()
     const order = makeOrder(note)

@@ -3,7 +3,7 @@
  * such as a codec, would otherwise end it for good and without a trace.
  */
 import { Cause, Effect, type Fiber, type Latch, type Scope } from "effect"
-import { toLoggableCause } from "./formatError.ts"
+import { log } from "./log.ts"
 import { dieOnSelfInterruption } from "./selfInterruption.ts"
 
 const minRestartDelayMillis = 100
@@ -13,7 +13,8 @@ export const maxRestartDelayMillis = 5000
 const logIntervalMillis = 60_000
 
 /** The logger is user code too. If it throws, there is nowhere left to report that. */
-export const logSafely = (log: Effect.Effect<void>): Effect.Effect<void> => Effect.catchDefect(log, () => Effect.void)
+export const logSafely = (logging: Effect.Effect<void>): Effect.Effect<void> =>
+  Effect.catchDefect(logging, () => Effect.void)
 
 /** Any number of fibers may run the same task. Together, they log at most once a minute. */
 export class BackgroundTask {
@@ -70,14 +71,14 @@ export class BackgroundTask {
 
   /** Logs a defect that the caller recovers from by itself. */
   report(cause: Cause.Cause<unknown>): Effect.Effect<void> {
-    const log = Effect.clockWith((clock) => {
+    const logging = Effect.clockWith((clock) => {
       const now = clock.currentTimeMillisUnsafe()
       if (Math.abs(now - this.lastLoggedAt) < logIntervalMillis) return Effect.void
       const message = `Sluice could not ${this.purpose}${this.stopped?.isOpen() ? "" : ", and will try again"}`
-      return Effect.map(Effect.logError(message, toLoggableCause(cause)), () => {
+      return Effect.map(log("Error", message, cause), () => {
         this.lastLoggedAt = now
       })
     })
-    return logSafely(log)
+    return logSafely(logging)
   }
 }

@@ -4,6 +4,7 @@
  */
 import { Context, Duration, Effect, Option } from "effect"
 import { count } from "../../core/base/displayText.ts"
+import { log } from "../../core/base/log.ts"
 import type { ActiveRuns } from "./ActiveRuns.ts"
 import type { OwnershipTransfers } from "./claiming/OwnershipTransfers.ts"
 import type { Poller } from "./claiming/Poller.ts"
@@ -94,7 +95,8 @@ export class Shutdown {
       yield* awaitStragglers(active, allReleased, invocation)
       const { name } = worker.code.graph
       if (size > 0)
-        yield* Effect.logInfo(
+        yield* log(
+          "Info",
           `Workflow '${name}' stopped with ${count(size, "run")} in progress. The next process restarts the current step of each`
         )
     })

@@ -4,6 +4,7 @@
  */
 import { type Context, Effect } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
+import { log } from "../../core/base/log.ts"
 import { type AnyLayers, chainLayers } from "../../core/builder/provideLayers.ts"
 import type { ObjectCall, ObjectResponse } from "../../durable/backends/cloudflare/protocol.ts"
 import { handleCall } from "../../durable/backends/cloudflare/rpcServer.ts"
@@ -49,7 +50,7 @@ export class Tenant {
         this.isDeleted()
           ? Effect.undefined
           : Effect.as(
-              Effect.logError("The Durable Object cannot execute its runs, and tries again in a minute", cause),
+              log("Error", "The Durable Object cannot execute its runs, and tries again in a minute", cause),
               Date.now() + retryDelayMillis
             )
     })

@@ -4,7 +4,6 @@
  */
 import { Cause, Effect, Predicate } from "effect"
 import { HttpServerRequest, type HttpServerResponse, ProblemDetails } from "effect/http"
-import { toLoggableCause } from "../../core/base/formatError.ts"
 import { logWarning } from "../../core/engine/logging/logWarning.ts"
 
 type Request = HttpServerRequest.HttpServerRequest
@@ -46,12 +45,7 @@ const isAuthorized = (authorize: (request: Request) => unknown, request: Request
       Cause.hasInterruptsOnly(cause)
         ? Effect.interrupt
         : Effect.as(
-            logWarning(
-              "authorize-failed",
-              undefined,
-              "`authorize` failed, so the request got 403",
-              toLoggableCause(cause)
-            ),
+            logWarning("authorize-failed", undefined, "`authorize` failed, so the request got 403", cause),
             false
           )
     )

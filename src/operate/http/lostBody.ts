@@ -5,6 +5,7 @@
 import { Effect, Predicate, SchemaAST } from "effect"
 import type { HttpServerRequest } from "effect/http"
 import type { HttpApiEndpoint } from "effect/http-api"
+import { log } from "../../core/base/log.ts"
 
 type Request = HttpServerRequest.HttpServerRequest
 
@@ -28,7 +29,7 @@ export const detectLostBody = (request: Request, minBytes: number = 1): Effect.E
         return Number.isNaN(sentBytes) ? hadChunks(request, wasUsed) : sentBytes >= minBytes
       }
     })
-  }).pipe(Effect.tap((isLost) => (isLost ? Effect.logError(lostBodyMessage) : Effect.void)))
+  }).pipe(Effect.tap((isLost) => (isLost ? log("Error", lostBodyMessage) : Effect.void)))
 
 /** The size of `{"id":"a"}`. An optional body that is shorter, such as `{}` or `null`, cannot set any option. */
 const minOptionBytes: number = 10

@@ -2,7 +2,8 @@
  * The one function that logs Sluice's warnings. It gives each a name, so that alerts need not match English. It also adds
  * the fields of the run, because many warnings are logged outside the run's fiber, or in the fiber of its parent.
  */
-import { Effect, References } from "effect"
+import { type Cause, Effect, References } from "effect"
+import { log } from "../../base/log.ts"
 import { attribute } from "./attributeNames.ts"
 import type { WarningName } from "./WarningName.ts"
 
@@ -21,11 +22,11 @@ export const logWarning = (
   name: WarningName,
   run: WarnedRun | undefined,
   message: string,
-  ...details: ReadonlyArray<unknown>
+  cause?: Cause.Cause<unknown>
 ): Effect.Effect<void> => {
   // Read the state now, because the run may have moved on when a forked warning is logged.
   const location = run && { id: run.id, workflow: run.workflow, state: run.state ?? run.visit?.place }
-  return Effect.updateService(Effect.logWarning(message, ...details), References.CurrentLogAnnotations, (fields) => ({
+  return Effect.updateService(log("Warn", message, cause), References.CurrentLogAnnotations, (fields) => ({
     ...(location === undefined ? fields : withRun(fields, location)),
     [attribute.warning]: name
   }))

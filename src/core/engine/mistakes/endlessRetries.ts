@@ -5,7 +5,6 @@
  */
 import { Cause, Duration, Effect, Schedule } from "effect"
 import { getErrorKind } from "../../base/errorKind.ts"
-import { toLoggableCause } from "../../base/formatError.ts"
 import type { RetryOptions } from "../../graph/HandlerSpec.ts"
 import { scheduleWithConditions } from "../../graph/retryConditions.ts"
 import { logWarning } from "../logging/logWarning.ts"
@@ -79,6 +78,6 @@ const warn = (
       "still-retrying",
       run,
       `${work} of run '${run.id}' of workflow '${run.workflow}' has failed ${failuresBeforeWarning} times, and is still being retried`,
-      toLoggableCause(Cause.fail(error))
+      Cause.fail(error)
     )
   })

@@ -4,6 +4,7 @@
  */
 import { Effect, Latch, Option, type Scope } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
+import { log } from "../../../core/base/log.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { holdLock, listenToPage, randomId, webLocks } from "./browserApis.ts"
 import type { MemoryDatabase } from "./MemoryDatabase.ts"
@@ -73,7 +74,8 @@ export const separateFromCopies = (
         Effect.sync(() => detachCopiedRuns(memory)),
         "upkeep"
       )
-      yield* Effect.logInfo(
+      yield* log(
+        "Info",
         `'${name}' is a copy of the \`sessionStorage\` of another tab, where its runs continue. In this tab, they wait for a signal or for \`resume\``
       )
     }

@@ -1,7 +1,7 @@
 /** The background tasks of one worker, by purpose. */
 import { Cause, Effect, Exit, Latch } from "effect"
 import { BackgroundTask } from "../../../core/base/BackgroundTask.ts"
-import { toLoggableCause } from "../../../core/base/formatError.ts"
+import { log } from "../../../core/base/log.ts"
 
 export class WorkerTasks {
   private readonly workflow: string
@@ -32,7 +32,7 @@ export class WorkerTasks {
   /** Logs the defect, if any, of a short-lived fiber whose work cannot simply be repeated. */
   reportExit(exit: Exit.Exit<unknown>): Effect.Effect<void> | undefined {
     return Exit.isFailure(exit) && Cause.hasDies(exit.cause) && !this.stopped.isOpen()
-      ? Effect.logError(`A background operation of workflow '${this.workflow}' has failed`, toLoggableCause(exit.cause))
+      ? log("Error", `A background operation of workflow '${this.workflow}' has failed`, exit.cause)
       : undefined
   }
 }

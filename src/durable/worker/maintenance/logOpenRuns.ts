@@ -3,6 +3,7 @@
  * counted.
  */
 import { Effect } from "effect"
+import { log } from "../../../core/base/log.ts"
 import { openStatuses } from "../../../core/base/status.ts"
 import { forEachRun } from "../../journal/forEachPage.ts"
 import type { LoadedRun } from "../../journal/Journal.ts"
@@ -48,5 +49,5 @@ export const logOpenRuns = ({ code, journal }: WorkerHost, last: number): Journa
       .filter(([, count = 0]) => count > 0)
       .map(([status, count]) => `${count} ${status}`)
     if (found.length > 0)
-      yield* Effect.logInfo(`Workflow '${workflow}' started with runs in its journal: ${found.join(", ")}`)
+      yield* log("Info", `Workflow '${workflow}' started with runs in its journal: ${found.join(", ")}`)
   })

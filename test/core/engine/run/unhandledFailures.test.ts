@@ -91,7 +91,7 @@ describe("logging the failure of a forked run", () => {
             })
           )
           expect(lines.map(summarize)).toEqual([unawaited])
-          expect(Cause.squash(lines[0]!.cause)).toBe(boom)
+          expect(Cause.pretty(lines[0]!.cause)).toMatch(/^Boom.*id: "bad"/s)
         }
       }
     })
@@ -108,7 +108,7 @@ describe("logging the failure of a forked run", () => {
         })
       )
       expect(lines.map(summarize)).toEqual([unawaited])
-      expect(Cause.squash(lines[0]!.cause)).toBeInstanceOf(CompensationFailed)
+      expect(Cause.squash(lines[0]!.cause)).toMatchObject({ name: "CompensationFailed" })
     })
   )
 
@@ -132,7 +132,7 @@ describe("logging the failure of a forked run", () => {
       for (const input of [0, 10]) {
         const lines = yield* loggedInScope(input, watch)
         expect(lines.map(summarize)).toEqual([unawaited])
-        expect(Cause.squash(lines[0]!.cause)).toBe(boom)
+        expect(Cause.pretty(lines[0]!.cause)).toMatch(/^Boom.*id: "bad"/s)
       }
     })
   )
@@ -332,9 +332,7 @@ describe("logging for interrupted runs", () => {
       for (const effect of interrupted) {
         const lines = yield* logged(settle(effect))
         expect(lines.map(summarize)).toEqual([notUndone])
-        const failure = Cause.squash(lines[0]!.cause)
-        expect(failure).toBeInstanceOf(CompensationFailed)
-        expect((failure as CompensationFailed).message).toContain("'Charge': Error: no refund")
+        expect(Cause.pretty(lines[0]!.cause)).toMatch(/^CompensationFailed: .*'Charge': Error: no refund/s)
       }
     })
   )
