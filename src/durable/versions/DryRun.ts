@@ -7,9 +7,9 @@ import { Effect } from "effect"
 import { detectFormat } from "../../core/engine/idempotency/RunFormat.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import type { HandlerSpec } from "../../core/graph/HandlerSpec.ts"
-import { readSignal } from "../encoding/acceptedSignals.ts"
 import { type Codecs, codecsOf } from "../encoding/codecs.ts"
-import type { LoadedRun, Part, Step, Visit } from "../journal/Journal.ts"
+import type { Journal, LoadedRun, Part, Step, Visit } from "../journal/Journal.ts"
+import type { JournalEffect } from "../records/declareRecord.ts"
 import { CompatibilityCheck, readExit } from "./CompatibilityCheck.ts"
 import { type ChildControl, CompletedParts } from "./completedParts.ts"
 import type { AnyMigration } from "./Migration.ts"
@@ -70,6 +70,7 @@ export const supportsVersion = ({ graph, migrations }: DeployedWorkflow, version
 export class DryRun {
   private readonly graph: Graph
   private readonly codecs: Codecs
+  private readonly migrations: Migrations
   private readonly reader: CompatibilityCheck
   private readonly parts: CompletedParts | undefined
 
@@ -77,8 +78,14 @@ export class DryRun {
     this.graph = graph
     this.codecs = codecsOf(graph)
     const migrations = new Migrations(graph, migrationList, this.codecs, specs)
+    this.migrations = migrations
     this.reader = new CompatibilityCheck(graph, this.codecs, migrations)
     this.parts = specs && new CompletedParts(specs, this.codecs, migrations, () => noEnding)
+  }
+
+  /** Makes this check see the fields that were renamed within a version, as a starting worker would. */
+  loadRenames(journal: Journal): JournalEffect<unknown> {
+    return this.migrations.renames.load(journal, this.graph)
   }
 
   /**
@@ -96,7 +103,7 @@ export class DryRun {
       to = "rollback"
       for (const { step, visit } of steps) this.parts?.check(step, visit, detectFormat(loaded.origin))
       to = "signal"
-      for (const { kind, name, payload } of inbox) if (kind === "signal") readSignal(this.codecs.signal(name), payload)
+      for (const message of inbox) if (message.kind === "signal") this.migrations.decodeSignal(message)
       const lost = this.parts && taken.find((candidate) => this.wouldLoseSignal(candidate, currentVisit, loaded))
       return lost && { to, error: new LostSignal(lost) }
     } catch (error) {
@@ -117,7 +124,7 @@ export class DryRun {
   /** Returns the problem that a parent would have in reading the outcome of a child that ended with `visit`. */
   findObstacleForParent(visit: Visit): Obstacle | undefined {
     try {
-      if (readExit(this.graph, this.codecs, visit) !== undefined) return undefined
+      if (readExit(this.graph, this.codecs, this.migrations, visit) !== undefined) return undefined
       return { to: "continue", error: new Error(`The exit '${visit.place}' no longer exists`) }
     } catch (error) {
       return { to: "continue", error }

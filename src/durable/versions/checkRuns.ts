@@ -52,6 +52,7 @@ export const checkRuns = (
 ): Effect.Effect<RunCheckResult, JournalUnavailable> =>
   Effect.gen(function* () {
     const check = new RunsCheck(journal, served)
+    yield* check.loadRenames
     let inFlight = 0
     yield* forEachPage(
       journal,
@@ -95,6 +96,10 @@ class RunsCheck {
   constructor(journal: Journal, served: ReadonlyArray<DeployedWorkflow>) {
     this.journal = journal
     this.served = served.map((workflow) => ({ ...workflow, dryRun: new DryRun(workflow) }))
+  }
+
+  get loadRenames(): Effect.Effect<void, JournalUnavailable> {
+    return Effect.forEach(this.served, ({ dryRun }) => dryRun.loadRenames(this.journal), { discard: true })
   }
 
   add(run: LoadedRun): Effect.Effect<void, JournalUnavailable> {

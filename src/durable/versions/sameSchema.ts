@@ -72,6 +72,56 @@ const fitsKeyword = (old: Node, key: string, limit: unknown, fits: (a: unknown, 
   return /^(exclusiveM|m)in/.test(key) ? had >= limit : /^(exclusiveM|m)ax/.test(key) ? had <= limit : had === limit
 }
 
+export interface NameChanges {
+  readonly lost: ReadonlyArray<string>
+  readonly gained: ReadonlyArray<string>
+}
+
+/**
+ * Returns the names of the fields, at any depth, that only one of two JSON Schema documents has at some position. The
+ * members of a union have no identity, so there a name is lost if fewer members have it than before.
+ */
+export const compareFieldNames = (before: unknown, now: unknown): NameChanges => {
+  const [lost, gained] = [new Set<string>(), new Set<string>()]
+  if (!Predicate.isObject(before) || !Predicate.isObject(now)) return { lost: [], gained: [] }
+  const [normalizeBefore, normalizeNow] = [makeNormalizer(before.definitions), makeNormalizer(now.definitions)]
+  const visited = new Set<string>()
+  const compare = (left: ReadonlyArray<unknown>, right: ReadonlyArray<unknown>): void => {
+    // A recursive schema leads back to the same references.
+    const pair = JSON.stringify([left, right].map((nodes) => Array.dedupe(nodes.map((node) => JSON.stringify(node)))))
+    if (visited.has(pair)) return
+    visited.add(pair)
+    const [old, current] = [childrenOf(left, normalizeBefore), childrenOf(right, normalizeNow)]
+    for (const name of new Set([...old.fields.keys(), ...current.fields.keys()])) {
+      const [oldFields = [], newFields = []] = [old.fields.get(name), current.fields.get(name)]
+      if (oldFields.length > newFields.length) lost.add(name)
+      if (oldFields.length < newFields.length) gained.add(name)
+      if (oldFields.length > 0 && newFields.length > 0) compare(oldFields, newFields)
+    }
+    if (old.items.length > 0 && current.items.length > 0) compare(old.items, current.items)
+  }
+  compare([before.schema], [now.schema])
+  return { lost: [...lost], gained: [...gained] }
+}
+
+/** Collects the schemas inside `nodes` and their union members. `items` are those without a name, as in a list. */
+const childrenOf = (nodes: ReadonlyArray<unknown>, normalize: (node: unknown) => Node) => {
+  const fields = new Map<string, ReadonlyArray<unknown>>()
+  const items: Array<unknown> = []
+  const collect = (node: unknown): void => {
+    const { additionalProperties, allOf, anyOf, contentSchema, oneOf, prefixItems, ...rest } = normalize(node)
+    for (const [name, field] of Object.entries(Object(rest.properties)))
+      fields.set(name, [...(fields.get(name) ?? []), field])
+    const patternValues = Object.values(Object(rest.patternProperties))
+    items.push(
+      ...[rest.items, prefixItems, additionalProperties, contentSchema, patternValues].flat().filter(Predicate.isObject)
+    )
+    for (const member of [allOf, anyOf, oneOf].flat().filter(Predicate.isObject)) collect(member)
+  }
+  nodes.forEach(collect)
+  return { fields, items }
+}
+
 const sameEntries = (
   left: Node,
   right: Node,

@@ -22,11 +22,6 @@ export interface CountOptions {
    * journal. Those are the most likely to have an older or a newer version.
    */
   readonly isSample?: boolean | undefined
-  /**
-   * Lets a sample load the newest run only if the versions or fingerprints call for a count. It then misses a deploy that
-   * has skipped a version's number.
-   */
-  readonly trustsFingerprints?: boolean | undefined
 }
 
 export const servesAllOlder = ({ version }: WorkflowVersion, served: ReadonlyArray<number>): boolean =>
@@ -41,14 +36,13 @@ export const countUnserved = (
 ): JournalEffect<ReadonlyArray<readonly [version: number, runs: number]>> =>
   Effect.gen(function* () {
     const { name, version: currentVersion } = workflow
-    const { isSample = false, statuses = openStatuses, trustsFingerprints = false } = options
+    const { isSample = false, statuses = openStatuses } = options
     if (statuses.length === 0) return []
     // Counting runs by version is expensive, so skip it if all older versions are served and there is no sign of a newer
     // version. A sign would be a stored fingerprint for the next version, or a higher version on the newest run.
     const mustCount =
       !servesAllOlder(workflow, served) ||
       (yield* fingerprintNote(journal, name, currentVersion + 1).text) !== undefined
-    if (isSample && trustsFingerprints && !mustCount) return []
     // Without shortcuts, the newest run comes with all its data, which is too much for a sample.
     const needsNewest = isSample ? journal.shortcuts !== undefined : !mustCount
     const newest = needsNewest ? yield* readNewestVersion(journal, name, statuses) : undefined

@@ -17,13 +17,9 @@ export const readUnmigratedNotices = (
       const filter = Option.getOrUndefined(parseFilter(workflow, query))
       return filter?.state === undefined ? [] : { workflow, statuses: filter.status && Array.ensure(filter.status) }
     })
-    // An open list repeats its sample twice a second, so it must not search and load the runs of every workflow.
-    const trustsFingerprints = selections.length > 1
     const notices: Array<string> = []
     for (const { statuses, workflow } of selections) {
-      const notice = yield* withClient(workflow, ({ unmigrated }) =>
-        unmigrated.describe({ statuses, trustsFingerprints, ...options })
-      )
+      const notice = yield* withClient(workflow, ({ unmigrated }) => unmigrated.describe({ statuses, ...options }))
       if (notice !== undefined) notices.push(notice)
     }
     return notices

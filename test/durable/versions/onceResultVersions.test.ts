@@ -184,3 +184,37 @@ it.effect(
       expect([booked, toUndo]).toEqual([[-1200], []])
     }).pipe(database)
 )
+
+it.effect("a result whose field has been renamed within its version blocks the run, and is used after a revert", () =>
+  Effect.gen(function* () {
+    const [office, sql, paid] = [new Office(), yield* SqlClient.SqlClient, [] as Array<unknown>]
+    const process = (field: string, act: "crash" | "wait" | "retry") => {
+      class Bill extends Workflow.define("Bill")
+        .state("Price", Schema.Void, ["Pay"])
+        .state("Pay", Schema.Struct({ [field]: Schema.optional(Schema.Int) }), ["Done"])
+        .exit("Done")
+        .start("Price") {}
+      const bill = Bill.implement({
+        Price: (context) => {
+          const price = Durable.once(({ to }: typeof context) => Effect.succeed(to.Pay({ [field]: 40 })))
+          return Effect.tap(Effect.orDie(price(context)), act === "crash" ? Effect.never : Effect.void)
+        },
+        Pay: ({ payload, to }) =>
+          Effect.as(
+            Effect.sync(() => paid.push(payload)),
+            to.Done()
+          )
+      })
+      const acting = Effect.gen(function* () {
+        yield* act === "retry" ? Durable.retry(Bill, "b") : Durable.start(Bill, undefined, { id: "b" })
+        return yield* Effect.andThen(minute, Durable.get(Bill, "b"))
+      })
+      const layer = Layer.provide(Durable.layer(bill, options), Layer.succeed(SqlClient.SqlClient, sql))
+      return office.process(layer, acting, act === "crash" ? "crash" : "stop")
+    }
+    yield* process("discount", "crash")
+    expect((yield* process("discountCents", "wait")).reason).toContain("would lose the field 'discount'")
+    yield* process("discount", "retry")
+    expect(paid).toEqual([{ discount: 40 }])
+  }).pipe(database)
+)

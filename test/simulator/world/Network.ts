@@ -7,6 +7,7 @@ import { Deferred, Effect, Exit, Fiber, Latch, Layer, Record, Schedule, Scope, S
 import * as Durable from "sluice/durable"
 import { inertMembers } from "../../../src/durable/journal/inertMembers.ts"
 import type { Created, Delivery, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
+import { payloadLimitNoteName } from "../../../src/durable/journal/storedNames.ts"
 import { isQuery } from "../../support/journalMembers.ts"
 import { Stalls } from "./Stalls.ts"
 import { clientSlot, type Journal, type Storage } from "./Storage.ts"
@@ -36,6 +37,20 @@ export const endedStatuses: ReadonlySet<string> = new Set(["done", "undone", "fa
 
 /** How long a process can be unreachable before the others take over its runs, in milliseconds. */
 const leaseMillis = 10_000
+
+/**
+ * Recognizes the reads with which a starting worker looks for renamed fields: its first of each fingerprint, before it
+ * records its payload limit. No scenario renames a field, so they take no time, and use none of a seed's numbers.
+ */
+const makeRenameCheckDetector = (): ((note: string) => boolean) => {
+  const seen = new Set<string>()
+  return (note) => {
+    const [, workflow] = /^version \d+ of (.*)/.exec(note) ?? []
+    const isFirst = !seen.has(note)
+    seen.add(note)
+    return workflow !== undefined && isFirst && !seen.has(payloadLimitNoteName(workflow))
+  }
+}
 
 export class Network {
   private readonly world: World
@@ -80,6 +95,7 @@ export class Network {
   connect(process?: Process): Layer.Layer<Journal> {
     const real = this.storage.journals[process?.slot ?? clientSlot]!
     const members = { ...real, address: undefined, shortcuts: undefined, inTransaction: inertMembers.inTransaction }
+    const isRenameCheck = makeRenameCheckDetector()
     const wrap = (member: unknown, name: string): unknown => {
       if (!isQuery(member)) return member
       if (Effect.isEffect(member)) return this.read(process, member as Effect.Effect<unknown>)
@@ -94,6 +110,7 @@ export class Network {
         })
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
+        if (name === "note" && isRenameCheck(String(args[0]))) return this.turn.withPermit(call)
         return writes.has(name)
           ? this.write(process, name, args[0], call)
           : this.read(process, call, this.holdsUpStop(name, args[0]))

@@ -8,6 +8,8 @@ export interface KnownResults {
   readonly row: StoredResult | undefined
   /** The version to which a row must be migrated. `undefined` for an in-memory run, or if that is already done. */
   readonly version: number | undefined
+  /** Whether a deploy has renamed fields, so that even a row of that version may not fit. */
+  readonly hasRenames?: boolean | undefined
 }
 
 type OnceVerdict =
@@ -15,11 +17,14 @@ type OnceVerdict =
   | { readonly _tag: "replayRow" | "migrateRow"; readonly stored: StoredResult }
   | { readonly _tag: "askOperator" | "call" }
 
-export const judgeOnceCall = ({ recorded, row, version }: KnownResults): OnceVerdict => {
+export const judgeOnceCall = ({ hasRenames, recorded, row, version }: KnownResults): OnceVerdict => {
   if (recorded !== "unknown" && recorded?.stored !== undefined)
     return { _tag: "replayRecord", stored: recorded.stored, before: recorded.before }
   if (row !== undefined)
-    return { _tag: version === undefined || row.version === version ? "replayRow" : "migrateRow", stored: row }
+    return {
+      _tag: version === undefined || (row.version === version && !hasRenames) ? "replayRow" : "migrateRow",
+      stored: row
+    }
   return { _tag: recorded === "unknown" ? "askOperator" : "call" }
 }
 
