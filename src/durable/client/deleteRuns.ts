@@ -18,8 +18,8 @@ import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendan
 interface DeletionOptions {
   /** Only predicts the result. */
   readonly isDry?: boolean | undefined
-  /** Deletes the selected runs, but no descendant, in spite of steps to undo or a rate limit. */
-  readonly isForced?: boolean | undefined
+  /** Deletes the selected runs, but no descendant, even if they still count towards a rate limit. */
+  readonly ignoresRate?: boolean | undefined
   /** Also deletes the descendants that ended before this time. */
   readonly descendantsEndedBefore?: number | undefined
 }
@@ -35,22 +35,21 @@ export interface DeletionResult {
 export const deleteRuns = (
   journal: Journal,
   selected: ReadonlyArray<RunHeader>,
-  { descendantsEndedBefore, isDry = false, isForced = false }: DeletionOptions = {}
+  { descendantsEndedBefore, isDry = false, ignoresRate = false }: DeletionOptions = {}
 ): JournalEffect<DeletionResult> =>
   Effect.gen(function* () {
     const deletion = new Deletion(journal, isDry)
-    if (!isForced) yield* deletion.keepNeeded(selected)
+    yield* deletion.keepUnfinishedRollbacks(selected)
+    if (!ignoresRate) yield* deletion.keepRateLimited(selected)
     const roots = selected.filter(({ key }) => !deletion.remaining.has(key))
     // Search before deleting. If the slow search were interrupted afterwards, nothing would lead to the children.
     const candidates = yield* findAllDescendants(journal, roots)
-    const unrefunded = descendantsEndedBefore === undefined ? [] : yield* findUnrefunded(journal, roots, candidates)
     yield* deletion.remove(roots)
     const deletedOrigins = new Set([...deletion.deleted.values()].map(({ id, origin = id }) => origin))
     const descendants = candidates.filter(
       (run) => !deletion.deleted.has(run.key) && descendsFromAny(run, deletedOrigins)
     )
-    if (descendantsEndedBefore !== undefined)
-      yield* deletion.removeDescendants(descendants, descendantsEndedBefore, unrefunded)
+    if (descendantsEndedBefore !== undefined) yield* deletion.removeDescendants(descendants, descendantsEndedBefore)
     else for (const run of descendants) deletion.keep(run, `it is a child of a deleted run, and is ${run.status}`)
     const deleted = [...deletion.deleted.values()]
     yield* Effect.forEach(deleted, (run) => deletion.forgetRelatives(run), { concurrency: batchSize, discard: true })
@@ -64,36 +63,13 @@ export const deleteRuns = (
 
 const parentExists = "its parent still exists"
 
-const hasStepsToUndo = "it has steps to undo"
+export const hasStepsToUndo = "it has steps to undo"
 
 const hasFailed = ({ status }: RunHeader): boolean => status === "failed"
 
 const withStepsToUndo = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<ReadonlyArray<RunHeader>> =>
   Effect.filter(runs, ({ key }) => Effect.map(journal.toUndo(key, undefined, 1), ({ length }) => length > 0), {
     concurrency: batchSize
-  })
-
-/** Returns the children that a failed parent's rollback did not reach. Their own status does not show that. */
-const findUnrefunded = (
-  journal: Journal,
-  parents: ReadonlyArray<RunHeader>,
-  descendants: ReadonlyArray<RunHeader>
-): JournalEffect<ReadonlyArray<RunHeader>> =>
-  Effect.gen(function* () {
-    const parentKeys = new Set(descendants.map(({ caller }) => caller))
-    const calledIds = yield* Effect.forEach(
-      parents.filter((run) => hasFailed(run) && parentKeys.has(run.key)),
-      ({ key }) =>
-        Effect.map(journal.toUndo(key, undefined, Number.MAX_SAFE_INTEGER), (steps) =>
-          steps.flatMap(({ kind, name }) => (kind === "run" ? name : []))
-        ),
-      { concurrency: batchSize }
-    )
-    const childIds = new Set(calledIds.flat())
-    return yield* withStepsToUndo(
-      journal,
-      descendants.filter(({ id }) => childIds.has(id))
-    )
   })
 
 /** Tracks, by run key, what one operation has deleted and what it has left. */
@@ -113,14 +89,20 @@ class Deletion {
     if (!this.deleted.has(key) && !this.remaining.has(key)) this.remaining.set(key, { workflow, id, why })
   }
 
-  /** Keeps the runs that are the only record of steps to undo, or that may still count towards a rate limit. */
-  keepNeeded(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
+  /** Keeps the failed runs that are the only record of steps to undo. */
+  keepUnfinishedRollbacks(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
+    return Effect.map(withStepsToUndo(this.journal, runs.filter(hasFailed)), (needed) => {
+      for (const run of needed) this.keep(run, hasStepsToUndo)
+    })
+  }
+
+  /** Keeps the runs that may still count towards a rate limit. */
+  keepRateLimited(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
     return Effect.gen({ self: this }, function* () {
       const now = yield* Clock.currentTimeMillis
       const windows = new Map<string, number>()
       for (const { workflow } of runs)
         if (!windows.has(workflow)) windows.set(workflow, yield* readRateWindowMillis(this.journal, workflow))
-      for (const run of yield* withStepsToUndo(this.journal, runs.filter(hasFailed))) this.keep(run, hasStepsToUndo)
       for (const run of runs)
         if (run.since > now - windows.get(run.workflow)!) this.keep(run, "it still counts towards a rate limit")
     })
@@ -138,11 +120,7 @@ class Deletion {
     })
   }
 
-  removeDescendants(
-    runs: ReadonlyArray<RunHeader>,
-    endedBefore: number,
-    unrefunded: ReadonlyArray<RunHeader>
-  ): JournalEffect<void> {
+  removeDescendants(runs: ReadonlyArray<RunHeader>, endedBefore: number): JournalEffect<void> {
     return Effect.gen({ self: this }, function* () {
       for (const run of runs) {
         // A selected grandchild was kept because of its parent, which may be deleted now.
@@ -150,8 +128,8 @@ class Deletion {
         if (!isEnded(run.status)) this.keep(run, `it is ${run.status}`)
         else if (run.since >= endedBefore) this.keep(run, "it ended too recently")
       }
-      for (const run of unrefunded) if (this.deleted.has(run.caller!)) this.keep(run, hasStepsToUndo)
-      yield* this.keepNeeded(runs)
+      yield* this.keepUnfinishedRollbacks(runs)
+      yield* this.keepRateLimited(runs)
       // The journal protects only called children. But a run that remains may repeat a step, which would then start a
       // deleted run a second time.
       const keptOrigins = new Set(runs.flatMap(({ id, key, origin = id }) => (this.remaining.has(key) ? origin : [])))

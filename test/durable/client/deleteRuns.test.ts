@@ -31,16 +31,16 @@ const addEndedRun = Effect.fnUntraced(function* (
 
 const listIds = (journal: Journal) => Effect.map(journal.list({}, undefined, 10), (runs) => runs.map(({ id }) => id))
 
-it.effect("a descendant remains if it has steps to undo or ended too recently, even if its parent is forced", () =>
+it.effect("a descendant remains if it has steps to undo or ended too recently", () =>
   Effect.gen(function* () {
     const journal = make(new MemoryDatabase())
     yield* TestClock.adjust(10)
     const parts = [{ seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true }] as const
-    const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts })
+    const root = yield* addEndedRun(journal, "o", { origin: "o/x" })
     yield* addEndedRun(journal, "o/x/0/1", { caller: root.key, parts })
     yield* addEndedRun(journal, "o/x/1", { since: 7 })
     yield* addEndedRun(journal, "o/x/2")
-    const { leftBehind } = yield* deleteRuns(journal, [root], { isForced: true, descendantsEndedBefore: 5 })
+    const { leftBehind } = yield* deleteRuns(journal, [root], { descendantsEndedBefore: 5 })
     expect(leftBehind.map(({ why }) => why)).toEqual(["it ended too recently", "it has steps to undo"])
     expect(yield* listIds(journal)).toEqual(["o/x/1", "o/x/0/1"])
   })
@@ -60,24 +60,26 @@ it.effect("a run without an origin takes along only the runs that it called, inc
 )
 
 it.effect.each([
-  ["failed", ["o/x/0/1.b", "o/x/0/1.a"]],
+  ["failed", ["o/x/0/1.d", "o/x/0/1.c", "o/x/0/1.b", "o/x/0/1.a", "o"]],
   ["cancelled", []]
-] as const)("the children that a %s parent has not undone remain only if its rollback failed", ([status, remaining]) =>
-  Effect.gen(function* () {
-    const journal = make(new MemoryDatabase())
-    const step = { seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true } as const
-    const calls = [..."abc"].map((name, n) => ({ ...step, n, kind: "run", name: `o/x/0/1.${name}` }) as const)
-    const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts: calls, status })
-    const child = { caller: root.key, parts: [step] }
-    yield* addEndedRun(journal, "o/x/0/1.a", { ...child, status: "cancelled" })
-    yield* addEndedRun(journal, "o/x/0/1.b", { ...child, status: "done" })
-    // One child has nothing to undo, and the steps of another have become permanent.
-    yield* addEndedRun(journal, "o/x/0/1.c", { caller: root.key, status: "cancelled" })
-    yield* addEndedRun(journal, "o/x/0/1.d", { ...child, status: "done" })
-    for (const isDry of [true, false]) {
-      const { leftBehind } = yield* deleteRuns(journal, [root], { isDry, isForced: true, descendantsEndedBefore: 1 })
-      expect(leftBehind.map(({ why }) => why)).toEqual(remaining.map(() => "it has steps to undo"))
-    }
-    expect(yield* listIds(journal)).toEqual(remaining)
-  })
+] as const)(
+  "a %s parent and the children that it has not undone remain only if its rollback failed",
+  ([status, remaining]) =>
+    Effect.gen(function* () {
+      const journal = make(new MemoryDatabase())
+      const step = { seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true } as const
+      const calls = [..."abc"].map((name, n) => ({ ...step, n, kind: "run", name: `o/x/0/1.${name}` }) as const)
+      const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts: calls, status })
+      const child = { caller: root.key, parts: [step] }
+      yield* addEndedRun(journal, "o/x/0/1.a", { ...child, status: "cancelled" })
+      yield* addEndedRun(journal, "o/x/0/1.b", { ...child, status: "done" })
+      // One child has nothing to undo, and the steps of another have become permanent.
+      yield* addEndedRun(journal, "o/x/0/1.c", { caller: root.key, status: "cancelled" })
+      yield* addEndedRun(journal, "o/x/0/1.d", { ...child, status: "done" })
+      for (const isDry of [true, false]) {
+        const { kept } = yield* deleteRuns(journal, [root], { isDry, ignoresRate: true, descendantsEndedBefore: 1 })
+        expect(kept.map(({ why }) => why)).toEqual(status === "failed" ? ["it has steps to undo"] : [])
+      }
+      expect(yield* listIds(journal)).toEqual(remaining)
+    })
 )

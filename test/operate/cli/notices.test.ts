@@ -68,7 +68,7 @@ const bulkCommands = [
   "retry",
   "retry --now",
   "skip-signal",
-  "purge"
+  "purge --keep 30d"
 ].map((name) => `${name} --dry-run`)
 
 it.each(["list", ...bulkCommands])("`%s` warns about two values of a tag, and selects by the last", async (line) => {

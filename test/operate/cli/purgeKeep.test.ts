@@ -34,3 +34,20 @@ it.live.each([
     }
   })
 )
+
+it.live.each([
+  ["--status done", 1, "needs `--keep`"],
+  ["--since 3h --dry-run", 1, "needs `--keep`"],
+  ["o --keep 3h", 1, "ended less than 3h ago"],
+  ["o --keep 1h", 0, "1 run deleted"],
+  ["o", 0, "1 run deleted"]
+] as const)("`purge %s` exits with %i, and says %s", ([line, code, says]) =>
+  Effect.gen(function* () {
+    const filename = yield* newFile
+    yield* Effect.provide(Effect.scoped(endRunTwoHoursAgo), SqliteJournal.layer({ filename }))
+    const runs = (line: string) => Effect.promise(() => runHere(".", ["runs", ...line.split(" "), "--db", filename]))
+    const ended = yield* runs(`purge ${line}`)
+    expect([ended.code, ended.stdout + ended.stderr]).toEqual([code, expect.stringContaining(says)])
+    expect((yield* runs("list")).stdout === "").toBe(code === 0)
+  })
+)

@@ -76,7 +76,7 @@ it("ended runs of an older version count only for a command that would select th
   const { runs } = await deploy({ isCancelled: true })
   for (const line of ["list --state Review", "cancel --dry-run --state Review", "list --status cancelled"])
     expect((await runs(line)).stderr, line).toBe("")
-  for (const command of ["list --status cancelled", "retry --dry-run --status cancelled", "purge --dry-run"])
+  for (const command of ["list --status cancelled", "retry --dry-run --status cancelled", "purge --dry-run --keep 30d"])
     expect((await runs(`${command} --state Review`)).stderr, command).toContain("runs of version 1")
 })
 

@@ -48,7 +48,7 @@ assert.equal((await runs("list --workflow Doc --limit 1000")).split("\n").length
 assert.equal(JSON.parse(await runs("list --limit 1000 --tag team=a --json")).length, Number(count))
 await runs(hasParent ? "show b" : "show 1")
 await runs("check documents.ts")
-if (status === "done") await runs("purge --since 2h --dry-run")
+if (status === "done") await runs("purge --keep 30d --since 2h --dry-run")
 else {
   await runs(`retry --workflow Doc --since 2h${status === "waiting" ? " --now" : ""}`)
   assert.equal(await runs("cancel --workflow Doc --since 2h"), `${count} runs changed`)

@@ -33,6 +33,8 @@ interface JournalObserver {
 }
 
 const writes = new Set(["create", "commit", "revise", "send", "withdraw"])
+/** No scenario has a retention period or a codec. Reading those notes takes no time, so it uses none of a seed's numbers. */
+const unusedSettings = /^(retention|codec) of /
 export const endedStatuses: ReadonlySet<string> = new Set(["done", "undone", "failed", "cancelled"])
 
 /** How long a process can be unreachable before the others take over its runs, in milliseconds. */
@@ -108,6 +110,7 @@ export class Network {
           this.report(name, args, result, process)
           return result
         })
+        if (name === "note" && unusedSettings.test(String(args[0]))) return this.turn.withPermit(call)
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
         if (name === "note" && isRenameCheck(String(args[0]))) return this.turn.withPermit(call)

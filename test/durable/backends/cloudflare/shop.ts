@@ -128,7 +128,7 @@ const reversed = (text: string) => [...text].reverse().join("")
 const Base = ObjectJournal.make(
   (env: Env) => {
     const patience = Number(env.PATIENCE ?? 86_400_000)
-    const keep = env.KEEP === undefined ? {} : { keep: { done: Number(env.KEEP) } }
+    const keep = env.KEEP === undefined ? {} : { keep: { done: { milliseconds: Number(env.KEEP) } } }
     return [
       env.VERSION === "2"
         ? Durable.layer(orderFor(Order2 as never, patience), {

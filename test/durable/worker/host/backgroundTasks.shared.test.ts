@@ -109,7 +109,7 @@ const tasks: Readonly<Record<string, () => Task>> = {
   }),
   retention: () => ({
     method: "purge",
-    live: Durable.layer(job, { keep: { done: 1 } }),
+    live: Durable.layer(job, { keep: { done: "1 milli" } }),
     atStartup: true,
     act: start("now"),
     hasContinued: Effect.map(Effect.delay(doneCount, "1 hour"), (done) => done === 0)

@@ -2,7 +2,10 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, play } from "../../../support/business.ts"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open, work } from "sluice/promise"
+import type { DurableOptions } from "sluice/types"
+import { boot, play, playWith } from "../../../support/business.ts"
 
 class Payout extends Workflow.durable("Payout", { timeout: "7 days" })
   .tag("bank", Schema.String, { rate: { limit: 1, window: "90 minutes" } })
@@ -28,3 +31,66 @@ it.live("a finished run counts towards a tag's rate for the whole window, even i
     expect(bank.statement).toEqual(["+ada", "+bob"])
   })
 )
+
+class Mail extends Workflow.durable("Mail", { timeout: "1 day" })
+  .state("Send", Schema.Void, ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+
+const mail = Mail.implement({ Send: ({ to }) => to.Sent() })
+
+type Keep = DurableOptions["keep"]
+
+const playWithMails = playWith(Durable.client(Mail), "59 days")
+
+const serve = (keep?: Keep) => boot(Durable.layer(mail, { keep }))
+
+const scripts = {
+  "Durable.layer": (keep?: Keep) => Effect.flatMap(serve(keep), Effect.delay("1 second")),
+  "Durable.work": (keep?: Keep) => Effect.asVoid(Durable.work(Durable.layer(mail, { keep })))
+}
+
+const countMails = Effect.map(Durable.list(Mail), ({ length }) => length)
+
+for (const [name, runScript] of Object.entries(scripts))
+  it.live.each<[earlier: ReadonlyArray<Keep>, given: Keep, days: number, left: number]>([
+    [[], undefined, 29, 1],
+    [[], undefined, 31, 0],
+    [[{ done: "40 days" }], undefined, 39, 1],
+    [[{ done: "40 days" }], undefined, 41, 0],
+    [[{ done: Infinity }], { visits: 5 }, 50, 1],
+    [[{ done: "40 days" }, undefined, { cancelled: "1 day" }], undefined, 39, 1],
+    [[{ cancelled: "40 days" }], undefined, 31, 0],
+    [[{ done: 0 }], undefined, 29, 1],
+    [[{ done: "40 days" }], { done: "1 day" }, 2, 0],
+    [[{ done: "40 days" }, { done: "30 days" }], undefined, 31, 0]
+  ])(`after workers with %j, ${name} with %j finds a run of %i days, and leaves %i`, ([earlier, given, days, left]) =>
+    playWithMails(function* () {
+      for (const keep of earlier) yield* runScript(keep)
+      yield* Durable.start(Mail, undefined)
+      yield* runScript()
+      yield* Effect.delay(runScript(given), { days })
+      expect(yield* countMails).toBe(left)
+    })
+  )
+
+it.live("a running service records its period again after a clean-up script has replaced it", () =>
+  playWithMails(function* () {
+    const stopService = yield* serve({ done: "40 days" })
+    yield* Effect.delay(scripts["Durable.layer"]({ done: 0 }), "1 minute")
+    yield* Durable.start(Mail, undefined)
+    yield* Effect.delay(stopService, "61 minutes")
+    yield* Effect.delay(scripts["Durable.layer"](), "39 days")
+    expect(yield* countMails).toBe(1)
+  })
+)
+
+it.each(["done", "undone", "failed", "cancelled"])("`keep.%s` rejects a number without a unit", async (status) => {
+  for (const period of [30, 0.5, 30n]) {
+    const [keep, message] = [{ [status]: period } as Keep, `\`keep.${status}\` needs a unit, as in "${period} days"`]
+    expect(() => Durable.layer(mail, { keep })).toThrow(message)
+    expect(() => Durable.group().add(mail, { keep }).layer()).toThrow(message)
+    await expect(open(mail, { journal: MemoryJournal.layer, keep })).rejects.toThrow(message)
+    await expect(work(mail, { journal: MemoryJournal.layer, keep })).rejects.toThrow(message)
+  }
+})
