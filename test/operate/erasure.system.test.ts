@@ -214,7 +214,7 @@ it("a purge that deletes nothing says why, and leaves the descendants alone", as
   await stop()
   for (const [filters, why] of [
     [["--tag", "customer=c-9", "--keep", "30d"], "No run matches the filters"],
-    [["--workflow", "Ordre", "--status", "done", "--keep", "30d"], "No run that is done matches the filters"],
+    [["--workflow", "Order", "--status", "undone", "--keep", "30d"], "No run that is undone matches the filters"],
     [["--tag", "customer=c-7", "--keep", "30d"], "1 matching run ended less than 30d ago"],
     [["--state", "Wait", "--keep", "30d"], "2 matching runs still in progress"],
     [["--workflow", "Parcel", "--status", "done", "--keep", "0 seconds"], "its parent still exists"]

@@ -1,13 +1,21 @@
 /** The flags that filter runs by tag and time. The CLI applies them while it pages through the journal. */
 import { Clock, Console, Effect, Option, Result } from "effect"
 import { type Command, Flag, Param, Primitive } from "effect/cli"
-import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { LoadedRun } from "../../durable/journal/Journal.ts"
 import { describeTimeRange, isInRange, parseTimeRange } from "../page/timeRange.ts"
 import { cliErrors, type UserError } from "./userErrors.ts"
 
-const timeFlag = (name: string, relation: string): Flag.Flag<Option.Option<string>> =>
+/** An empty value usually comes from a shell variable that is not set. */
+export const filterFlag = (name: string): Flag.Flag<string> =>
   Flag.String(name).pipe(
+    Flag.filter(
+      (value) => value.trim() !== "",
+      () => "Expected a value that is not empty. To match all values, leave the flag out"
+    )
+  )
+
+const timeFlag = (name: string, relation: string): Flag.Flag<Option.Option<string>> =>
+  filterFlag(name).pipe(
     Flag.withMetavar("time"),
     Flag.withDescription(
       `Runs that entered their status at or ${relation} this date, timestamp or age, such as 2h. Default zone: UTC`
@@ -20,7 +28,11 @@ export const scanFlags = {
   tags: Param.makeSingle({ kind: Param.flagKind, name: "tag", primitiveType: Primitive.KeyValuePair }).pipe(
     Flag.withDescription("Runs with this tag, such as customer=c-7"),
     Flag.atLeast(0),
-    Flag.map((pairs) => pairs.flatMap((pair) => Object.entries(pair)))
+    Flag.map((pairs) => pairs.flatMap((pair) => Object.entries(pair))),
+    Flag.filter(
+      (tags) => tags.every(([name, value]) => new Map(tags).get(name) === value),
+      () => "Expected one value for each tag. To select several values, repeat the command"
+    )
   ),
   since: timeFlag("since", "after"),
   until: timeFlag("until", "before")
@@ -42,15 +54,7 @@ export const makeRunMatcher = (filters: ScanFilters): Effect.Effect<(run: Loaded
     )
     if (Result.isFailure(range)) return yield* cliErrors.invalidTime(range.failure)
     if (hasTimeFilter(filters)) yield* Console.error(describeTimeRange(range.success))
-    const lastValues = [...new Map(tags)]
-    for (const [name, value] of lastValues)
-      if (tags.some((tag) => tag[0] === name && tag[1] !== value))
-        yield* Console.error(
-          escapeControlChars(
-            `\`--tag\` has several values for '${name}', and only the last counts: selecting runs with ${name}=${value}`
-          )
-        )
     return (run) =>
       isInRange(range.success, run) &&
-      lastValues.every(([name, value]) => [value, JSON.stringify(value)].includes(run.tags[name] ?? ""))
+      tags.every(([name, value]) => [value, JSON.stringify(value)].includes(run.tags[name] ?? ""))
   })

@@ -14,7 +14,7 @@ export const readUnmigratedNotices = (
 ): JournalEffect<ReadonlyArray<string>> =>
   Effect.gen(function* () {
     const selections = selectWorkflows(site, query).flatMap((workflow) => {
-      const filter = Option.getOrUndefined(parseFilter(workflow, query))
+      const filter = Option.getOrUndefined(parseFilter(workflow, query, selectWorkflows(site, query)))
       return filter?.state === undefined ? [] : { workflow, statuses: filter.status && Array.ensure(filter.status) }
     })
     const notices: Array<string> = []

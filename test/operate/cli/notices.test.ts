@@ -58,35 +58,6 @@ it("`list` fails with a negative limit, rather than finding no runs", async () =
   })
 })
 
-const bulkCommands = [
-  "cancel",
-  "terminate",
-  "pause",
-  "resume",
-  "undo-again",
-  "resolve --why x",
-  "retry",
-  "retry --now",
-  "skip-signal",
-  "purge --keep 30d"
-].map((name) => `${name} --dry-run`)
-
-it.each(["list", ...bulkCommands])("`%s` warns about two values of a tag, and selects by the last", async (line) => {
-  const same = await runs(`${line} --tag kind=bug --tag kind=bug`)
-  expect(same.stderr).not.toContain("--tag")
-  expect(await runs(`${line} --tag kind=idle --tag kind=bug`)).toEqual({
-    ...same,
-    stderr: expect.stringContaining("selecting runs with kind=bug")
-  })
-})
-
-it.each(bulkCommands)("`%s` warns about an empty reason, and selects the runs that have any", async (line) => {
-  expect(await runs(`${line} --reason `)).toEqual({
-    ...(await runs(`${line} --reason bug`)),
-    stderr: expect.stringContaining("`--reason` is empty")
-  })
-})
-
 it("a run is said to end at its timeout, and to continue after a delay", async () => {
   expect((await runs("show j-1")).stdout).toContain("ends at")
   expect((await runs("list --tag kind=idle")).stdout).not.toContain("continues at")

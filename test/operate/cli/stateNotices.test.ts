@@ -81,12 +81,13 @@ it("ended runs of an older version count only for a command that would select th
 })
 
 it.each(["list", "cancel", "list --workflow Job"])(
-  "`%s` says that it knows no state by a phase's name",
+  "`%s` fails for a phase's name, and says what to do",
   async (line) => {
     const { runs } = await deploy({ isCancelled: true })
     expect(await runs(`${line} --state Open`)).toEqual({
-      ...(await runs(`${line} --state Ship`)),
-      stderr: expect.stringMatching(/^No stored definition.* has a state or exit 'Open'. If it is a phase/)
+      code: 1,
+      stdout: "",
+      stderr: expect.stringMatching(/the state or exit 'Open'.*For a phase/)
     })
     expect((await runs(`${line} --state Ship`)).stderr).toBe("")
   }

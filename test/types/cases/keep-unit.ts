@@ -23,6 +23,8 @@ Durable.layer(mail, { keep: { done: "1 day", faild: "1 day" } }) // expect: "'fa
 
 declare const options: Pick<DurableOptions, "keep">
 declare const days: number
+declare const period: Duration.Input
+Durable.layer(mail, { keep: { done: period } })
 Durable.layer(mail, options)
 Durable.layer(mail, { keep: days > 1 ? { done: { days } } : undefined })
 Durable.layer(mail, {
