@@ -10,7 +10,7 @@ import { log } from "../../core/base/log.ts"
 type Request = HttpServerRequest.HttpServerRequest
 
 export const lostBodyMessage: string =
-  "The request's body did not reach Sluice, probably because a body parser read it first: mount Sluice before the parser, or pass on the raw body (see docs/production/frameworks.md)"
+  "The request's body did not reach Sluice, probably because a body parser read it first: mount Sluice before the parser, or pass on the raw body (see docs/production/frameworks.md). In `authorize`, read only `request.clone()`"
 
 /**
  * Returns whether the body was lost, and logs an error if so. Effect caches the body, so the caller can still read it.

@@ -159,6 +159,14 @@ it("`authorize` can check a webhook's body by reading a clone of the request", a
   expect(await (await start("signed")).json()).toMatchObject({ error: { _tag: "RunIdInUse" } })
 })
 
+it("if `authorize` has consumed the body, the request does nothing, and the response names the remedy", async () => {
+  const authorize = async (request: Request) => (await request.text()) !== ""
+  const handler = payouts.handler({ api: "/api", endpoints: ["start"], authorize })
+  const response = await handler(new Request("http://shop.test/api", json({ input: "signed" })))
+  expect(await response.json()).toMatchObject({ status: 500, detail: expect.stringContaining("`request.clone()`") })
+  expect(await payouts.list()).toHaveLength(1)
+})
+
 it("`authorize` of `Page.layer` can be an Effect that reads the request", async () => {
   const Session = Schema.Struct({ session: Schema.String })
   const handler = serveLayer({
