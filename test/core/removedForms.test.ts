@@ -33,6 +33,40 @@ it.for<readonly [string, ReturnType<(typeof dying)[string]>, RegExp]>([
   ["`retry({ state })`", durably(Durable.retry(Order, "o", { state: "Pay", payload: 1 } as never)), /'payload'.*`from`/]
 ])("%s dies", ([, use, message]) => expect(Effect.runPromise(Effect.scoped(use))).rejects.toThrow(message))
 
+it.effect("no `.catch` hides that an async handler has read `run.key`", () => {
+  class Pay extends Workflow.define("Pay")
+    .state("Charge", Schema.Void, ["Paid", "Declined"])
+    .exit("Paid")
+    .exit("Declined")
+    .start("Charge") {}
+  const Charge = Pay.task("Charge", async ({ run, to }) => (Reflect.get(run, "key") ? to.Paid() : to.Declined())).catch(
+    ({ to }) => to.Declined()
+  )
+  return Effect.map(Effect.exit(Pay.implement({ Charge }).run(undefined)), (exit) =>
+    expect(exit._tag === "Failure" && Cause.pretty(exit.cause)).toContain("write `run.idempotencyKey`")
+  )
+})
+
+describe("options in the wrong place", () => {
+  it.for([
+    ["exit", { rollback: true }],
+    ["signal", { early: "drop" }],
+    ["event", { keep: true }]
+  ] as const)("`.%s` rejects them in place of its schema", ([method, options]) => {
+    expect(() => Reflect.apply(begin()[method], undefined, ["Other", options])).toThrow("must be a schema")
+  })
+
+  it("a split rejects the `.policy` of a forEach", () => {
+    const split = Order.split("Pay", { air: () => 1 })
+    expect(() => split.policy((() => {}) as never)).toThrow("a function for each branch")
+  })
+
+  it.for(["Nope", async () => true])("`wait` rejects an `until` that no run can reach (%s)", async (until) => {
+    const waiting = durably(Durable.wait(Order, "o", { until } as never))
+    await expect(Effect.runPromise(Effect.scoped(waiting))).rejects.toThrow("must be the name of a state")
+  })
+})
+
 describe.for([
   ["in memory", Testing.run],
   ["with a journal", Testing.runDurable]

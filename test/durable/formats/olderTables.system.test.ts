@@ -1,5 +1,5 @@
 /** An upgrade may lock an older release out, so only a worker or `runs upgrade` may perform one. */
-import { readdirSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { describe, expect, it } from "@effect/vitest"
@@ -318,6 +318,19 @@ it.live("`runs check` deletes its copy of a SQLite file, and decodes it with the
     const reading = Effect.flatMap(openFile(place, true), (journal) => journal.find("Order", "o-Approve"))
     expect((yield* Effect.scoped(reading))?.input).toMatch(/^\{/)
     expect(readdirSync(folder)).toEqual([])
+  }).pipe(Effect.scoped)
+)
+
+it.live("checking a SQLite file with older tables changes none of its bytes, even if it is a backup without a log", () =>
+  Effect.gen(function* () {
+    const { place } = yield* fileWith(previous)
+    {
+      using db = new DatabaseSync(place)
+      db.exec("pragma journal_mode = delete")
+    }
+    const before = readFileSync(place)
+    yield* Effect.scoped(Effect.flatMap(openFile(place, true), (journal) => journal.find("Order", "o-Approve")))
+    expect(readFileSync(place).equals(before)).toBe(true)
   }).pipe(Effect.scoped)
 )
 

@@ -4,6 +4,9 @@
  */
 import type { RunInfo } from "../../types/Context.ts"
 
+/** This has a class of its own so that it stays a defect in an async function, where a `.catch` would hide it. */
+export class RunKeyRemoved extends TypeError {}
+
 class ContextRun implements RunInfo {
   readonly id: string
   readonly idempotencyKey: string
@@ -17,7 +20,7 @@ class ContextRun implements RunInfo {
   // only for a property that is missing, so it slows nothing down.
   static {
     const get = (target: object, name: PropertyKey, receiver: unknown): unknown => {
-      if (name === "key") throw new TypeError("`run.key` no longer exists: write `run.idempotencyKey`")
+      if (name === "key") throw new RunKeyRemoved("`run.key` no longer exists: write `run.idempotencyKey`")
       return Reflect.get(target, name, receiver)
     }
     Object.setPrototypeOf(ContextRun.prototype, new Proxy({}, { get }))
