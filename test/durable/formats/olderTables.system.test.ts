@@ -321,17 +321,19 @@ it.live("`runs check` deletes its copy of a SQLite file, and decodes it with the
   }).pipe(Effect.scoped)
 )
 
-it.live("checking a SQLite file with older tables changes none of its bytes, even if it is a backup without a log", () =>
-  Effect.gen(function* () {
-    const { place } = yield* fileWith(previous)
-    {
-      using db = new DatabaseSync(place)
-      db.exec("pragma journal_mode = delete")
-    }
-    const before = readFileSync(place)
-    yield* Effect.scoped(Effect.flatMap(openFile(place, true), (journal) => journal.find("Order", "o-Approve")))
-    expect(readFileSync(place).equals(before)).toBe(true)
-  }).pipe(Effect.scoped)
+it.live(
+  "checking a SQLite file with older tables changes none of its bytes, even if it is a backup without a log",
+  () =>
+    Effect.gen(function* () {
+      const { place } = yield* fileWith(previous)
+      {
+        using db = new DatabaseSync(place)
+        db.exec("pragma journal_mode = delete")
+      }
+      const before = readFileSync(place)
+      yield* Effect.scoped(Effect.flatMap(openFile(place, true), (journal) => journal.find("Order", "o-Approve")))
+      expect(readFileSync(place).equals(before)).toBe(true)
+    }).pipe(Effect.scoped)
 )
 
 describe("older tables in PostgreSQL", () => {
