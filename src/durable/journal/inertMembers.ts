@@ -5,6 +5,7 @@ import { needsPostgres } from "./transaction.ts"
 /** The members of `Journal` that have nothing to do in some backends. A backend overrides those that concern it. */
 export const inertMembers = {
   address: undefined,
+  codec: undefined,
   shortcuts: undefined,
   remote: undefined,
   upgradeTables: Effect.void,

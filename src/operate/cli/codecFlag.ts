@@ -13,7 +13,7 @@ import {
   withoutCodec
 } from "../../durable/journal/encodedJournal.ts"
 import type { Journal } from "../../durable/journal/Journal.ts"
-import { warningOfPlainText, withCheckedCodec } from "./codecChecks.ts"
+import { withCheckedCodec } from "./checkedCodec.ts"
 import { defaultLoadTimeout, loadModule } from "./loadModule.ts"
 import { cliErrors, mapToUserError, type UserError } from "./userErrors.ts"
 
@@ -29,7 +29,7 @@ export const CodecFlag = GlobalFlag.Setting("codec")({
 export const applyCodecFlag = (journal: Journal): Effect.Effect<Journal, UserError> =>
   Effect.gen(function* () {
     const file = Option.getOrElse(yield* Effect.serviceOption(CodecFlag), () => "")
-    if (file === "") return yield* warningOfPlainText(journal)
+    if (file === "") return journal
     // A SQLite journal already has a codec if the user's module has made a Layer for the same file.
     return yield* mapToUserError(withCheckedCodec(withoutCodec(journal), yield* loadCodecs(file), file))
   })

@@ -80,7 +80,7 @@ export const testForeignTransactions = (setup: Setup): void => {
         pause: Durable.pause(Sale, "waits"),
         retry: Durable.retry(Sale, "fails"),
         fork: Durable.fork(Sale, "sells", { from: 0 }),
-        deletion: deleteRuns(journal, [sold], { isForced: true }),
+        deletion: deleteRuns(journal, [sold], { ignoresRate: true }),
         "trigger of a job": Jobs.trigger("sale"),
         "pause of a job": Jobs.pause("sale"),
         "cancellation of a job": Jobs.cancel("sale")

@@ -1,7 +1,8 @@
 /** With `--codec`, every command works on an encrypted journal. Without it, each one works or names the flag. */
 import { copyFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { ConfigProvider, Console, Deferred, Effect, Struct } from "effect"
+import { ConfigProvider, Console, Deferred, Effect, Schema, Struct } from "effect"
+import { Workflow } from "sluice"
 import { open } from "sluice/promise"
 import { afterAll, expect, it, onTestFinished } from "vitest"
 import { sluice } from "../../../src/operate/cli/command.ts"
@@ -87,17 +88,17 @@ const commands: ReadonlyArray<Command> = [
   ["done", "show ID --follow", "works", "qq_done"],
   ["hold", "check orders.ts", "fails", "0 would stop"],
   ["block", "cancel --reason 503 --dry-run", "warns", "blocked at Route"],
-  ["done", 'start orders.ts --id new --input "qq_start"', "warns", "new"],
+  ["done", 'start orders.ts --id new --input "qq_start"', "fails", "new"],
   ["done", 'start orders.ts --id ID --input "qq_done"', "fails", ""],
-  ["hold", 'signal ID Tell "qq_signal"', "warns", "", "done"],
-  ["hold", 'signal ID Ask "qq_ask"', "warns", "qq_reply"],
+  ["hold", 'signal ID Tell "qq_signal"', "fails", "", "done"],
+  ["hold", 'signal ID Ask "qq_ask"', "fails", "qq_reply"],
   ["break", "skip-signal ID", "fails", "", "waiting"],
-  ["hold", "cancel ID --by qq_operator", "warns", "", "cancelled"],
-  ["hold", "terminate ID", "warns", "", "cancelled"],
-  ["hold", "pause ID", "warns", "", "paused"],
+  ["hold", "cancel ID --by qq_operator", "works", "", "cancelled"],
+  ["hold", "terminate ID", "works", "", "cancelled"],
+  ["hold", "pause ID", "works", "", "paused"],
   ["paused", "resume ID", "fails", "", "waiting"],
   ["block", "retry ID", "fails", "", "done"],
-  ["later", "retry ID --now", "warns", "", "done"],
+  ["later", "retry ID --now", "works", "", "done"],
   ["block", 'retry ID --module orders.ts --from Done --payload "qq_from"', "fails", "", "done"],
   ["back", "undo-again ID", "fails", "", "undone"],
   ["back", "resolve ID --why qq_why", "fails", "", "undone"],
@@ -156,10 +157,10 @@ it("a process of its own lacks the codec of a SQLite file, and a wrong key is re
     '"x"',
     ...db.flags
   ])
-  expect(ended).toEqual({ code: 0, stdout: "<redacted>\n", stderr: expect.stringMatching(/plain text.*has handled/s) })
+  expect(ended).toEqual({ code: 1, stdout: "", stderr: expect.stringMatching(/plain text.*--codec/s) })
   expect(await cli(`runs cancel 0 ${writeCodec("other", "codecWith(3)")}`)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("cannot read run '0'")
+    stderr: expect.stringContaining("cannot read the data of workflow 'Order'")
   })
 })
 
@@ -233,20 +234,16 @@ it("SLUICE_CODEC names the module, unless the flag does", async () => {
   expect((await cli("runs show 0", withVariable(""))).stdout).toContain("<redacted>")
 })
 
-it("a codec that cannot read the journal writes nothing, even if the newest runs are plain", async () => {
+it("a codec that cannot read the journal writes nothing", async () => {
   const { cli, db, orders } = await service("PostgreSQL", ["hold"])
   await orders.close()
-  {
-    await using plain = await open.client(Order, { journal: db.journal() })
-    await Promise.all(Array.from({ length: 210 }, () => plain.start("plain")))
-  }
   const dump = async () => Struct.pick(await db.dump(), ["sluice_run", "sluice_message"])
   const before = await dump()
   const mistakes = [
-    [writeCodec("wrong", "codecWith(2)"), "cannot read run '0'"],
-    [writeCodec("unauthenticated", "{ encode: btoa, decode: atob }"), "cannot read run '0'"],
+    [writeCodec("wrong", "codecWith(2)"), "cannot read the data"],
+    [writeCodec("unauthenticated", "{ encode: btoa, decode: atob }"), "cannot read the data"],
     [writeCodec("unnamed", "[codecWith(2), codecWith(1)]"), "only the last codec may lack a `key`"],
-    [writeCodec("async", "{ encode: async (text) => text, decode: async (text) => text }"), "must return a string"],
+    [writeCodec("async", "{ encode: async (text) => text, decode: async (text) => text }"), "is async"],
     [writeCodec("throwing", "{ encode() { throw new Error('no key') }, decode: String }"), "no key"],
     [writeCodec("none", "[]"), "exports `codec`"],
     ["--codec orders.ts", "exports `codec`"],
@@ -259,24 +256,39 @@ it("a codec that cannot read the journal writes nothing, even if the newest runs
         stderr: expect.stringContaining(message)
       })
   expect(await dump()).toEqual(before)
-  expect((await cli('runs start orders.ts --input "x"')).stderr).toContain("the payload as plain text")
 })
 
-it("during a rotation, a new key gets a warning, and a list that lacks a key in use is refused", async () => {
+it("during a rotation, a new key gets a warning, and a list that lacks the workers' key is refused", async () => {
   const { cli, db, orders } = await service("PostgreSQL", ["hold"])
   await orders.close()
   const both = writeCodec("both", '[{ key: "new", ...codecWith(2) }, codecWith(1)]')
   expect(await cli(`runs signal 0 Tell "x" ${both}`)).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining("do not use the key")
+    stderr: expect.stringContaining("have not recorded the key")
   })
-  await using rotated = await open.client(Order, { journal: db.journal({ key: "new", ...codecWith(2) }) })
-  await rotated.start("x")
+  await using rotated = await open(order, { journal: db.journal({ key: "new", ...codecWith(2) }), logger: false })
+  await rotated.wait(await rotated.start("qq_done"))
   expect(await cli(`runs signal 0 Tell "x" ${both}`)).toMatchObject({ code: 0, stderr: "" })
-  for (const flag of ["--codec codec.ts", writeCodec("onlyNew", '{ key: "new", ...codecWith(2) }')])
-    expect(await cli(`runs signal 0 Tell "x" ${flag}`)).toMatchObject({
+  expect(await cli('runs signal 0 Tell "x" --codec codec.ts')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("cannot read the data")
+  })
+})
+
+it("in a shared journal, the key of one workflow cannot write to the runs of another", async () => {
+  const { cli, db } = await service("PostgreSQL", ["hold", "block"])
+  const Ping = Workflow.durable("Ping", { timeout: "1 day" })
+    .state("Send", Schema.Void, ["Sent"])
+    .exit("Sent")
+    .start("Send")
+  await using pings = await open(Ping.implement({ Send: ({ to }) => to.Sent() }), { journal: db.journal(codecWith(4)) })
+  await pings.wait(await pings.start())
+  const flag = writeCodec("pings", "codecWith(4)")
+  expect(await cli(`runs list --workflow Ping ${flag}`)).toMatchObject({ code: 0 })
+  for (const line of ['signal 0 Tell "x"', 'start orders.ts --input "x"', "cancel 0", "retry 1"])
+    expect(await cli(`runs ${line} ${flag}`), line).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining("cannot read run")
+      stderr: expect.stringContaining("--codec")
     })
 })
 
@@ -294,13 +306,4 @@ it("a bulk action changes the runs that it can read, names the others, and exits
     stdout: "1 run changed, 1 skipped\n",
     stderr: expect.stringMatching(/Skipped run '0'.*--codec/)
   })
-})
-
-it("a command whose payload is refused does not claim to have stored it", async () => {
-  const { cli, plainText } = await service("PostgreSQL", ["done"])
-  for (const line of ['start orders.ts --id 0 --input "qq_again"', 'signal 0 Tell "qq_late"'])
-    expect
-      .soft(await cli(`runs ${line}`), line)
-      .toMatchObject({ code: 1, stderr: expect.not.stringContaining("has stored") })
-  expect(await plainText()).toEqual([])
 })

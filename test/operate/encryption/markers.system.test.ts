@@ -259,10 +259,8 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
     ["qq_childId", "qq_id"],
     ["qq_name", "qq_ownError", "qq_ownField", "qq_recordKey"]
   ]
-  expect
-    .soft(markersIn(JSON.stringify(dumps.map(({ sluice_once: _, ...tables }) => tables))))
-    .toEqual([...ids, "qq_tag"])
-  expect.soft(markersIn(dumps[0]!.sluice_once!)).toEqual(["qq_id", "qq_onceEvent", "qq_onceResult", "qq_onceStore"])
+  expect.soft(markersIn(JSON.stringify(dumps))).toEqual([...ids, "qq_tag"])
+  expect.soft(markersIn(dumps[0]!.sluice_once!)).toEqual(["qq_id"])
   for (const text of [log, JSON.stringify(receiver.logs)]) expect.soft(markersIn(text)).toEqual([...ids, ...errors])
   expect
     .soft(markersIn(JSON.stringify(receiver.spans)))

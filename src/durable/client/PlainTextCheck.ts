@@ -1,0 +1,36 @@
+/** Keeps a client without a codec from storing data as plain text, if the workflow's workers encode theirs. */
+import { Clock, Effect } from "effect"
+import { CodecNeeded } from "../journal/encodedText.ts"
+import type { Journal } from "../journal/Journal.ts"
+import { readSample } from "../records/codecSample.ts"
+import type { JournalEffect } from "../records/declareRecord.ts"
+
+/** How long a client trusts that the workers have no codec. A deploy may give them one while the client keeps running. */
+const cacheMillis = 10_000
+
+export class PlainTextCheck {
+  private readonly journal: Journal
+  private readonly workflow: string
+  private readonly isExempt: boolean
+  private allowedAt = Number.NEGATIVE_INFINITY
+
+  constructor(journal: Journal, workflow: string, hasWorker: boolean) {
+    this.journal = journal
+    this.workflow = workflow
+    this.isExempt = hasWorker || journal.codec !== undefined || journal.remote !== undefined
+  }
+
+  /** Dies with `CodecNeeded` instead of executing `write`, if its data would be stored as plain text. */
+  guard<A>(write: JournalEffect<A>): JournalEffect<A> {
+    if (this.isExempt) return write
+    return Effect.flatMap(Clock.currentTimeMillis, (now) => {
+      if (Math.abs(now - this.allowedAt) < cacheMillis) return write
+      return Effect.flatMap(readSample(this.journal, this.workflow), (sample) => {
+        if (sample !== undefined)
+          throw new CodecNeeded(`Workflow '${this.workflow}' encodes its data, but this process would store plain text`)
+        this.allowedAt = now
+        return write
+      })
+    })
+  }
+}
