@@ -25,6 +25,7 @@ const defineProbe = (anySchema: unknown) => {
     .tag("day", Schema.DateFromString)
     .tag("customer", Schema.String)
     .signal("Send", schema)
+    .signal("Close")
     .state("Begin", schema, ["Wait"])
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
@@ -34,7 +35,7 @@ const defineProbe = (anySchema: unknown) => {
       if (run.id.startsWith("blocked")) throw new Error("A bug")
       return to.Wait()
     },
-    Wait: Probe.wait("Wait", { Send: ({ stay }) => stay() })
+    Wait: Probe.wait("Wait", { Send: ({ stay }) => stay(), Close: ({ to }) => to.Done() })
   })
 }
 

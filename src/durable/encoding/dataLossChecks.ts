@@ -1,9 +1,9 @@
 /**
  * Stops an Effect schema from silently losing data when a value is stored as JSON. For example, `Schema.Any` would
- * store a Map as `{}`. Only `Any`, records and unions with overlapping members are checked, so other schemas cost
+ * store a Map as `{}`. Only `Any`, records, options and unions with overlapping members are checked, so other schemas cost
  * nothing extra.
  */
-import { Effect, Function, Predicate, Result, Schema, SchemaAST, SchemaParser } from "effect"
+import { Effect, Function, Option, Predicate, Result, Schema, SchemaAST, SchemaParser } from "effect"
 import { localPrototypeOf } from "../../core/base/realms.ts"
 import { withChanges } from "../../core/base/withChanges.ts"
 import {
@@ -59,7 +59,24 @@ const withChecks = (ast: AST, role: Role): AST => {
     return new SchemaAST.Link(isNullish(to) ? withPrecheck(part, nullIfSame(ast, encoding)) : part, transformation)
   })
   const body = withStructureChecks(withChanges(ast, { encoding: undefined }), "converted")
-  return withChanges(body, { encoding: [first!, ...rest], context })
+  const mayBeOption = SchemaAST.isDeclaration(ast) && ast.typeParameters.length === 1
+  const checks: SchemaAST.Checks | undefined = mayBeOption ? [someCheck(ast), ...(body.checks ?? [])] : body.checks
+  return withChanges(body, { checks, encoding: [first!, ...rest], context })
+}
+
+/** Rejects a `Some` that is stored like `None`, as `Option.some(null)` is under `OptionFromNullOr(NullOr(...))`. */
+const someCheck = (ast: AST): SchemaAST.Check<unknown> => {
+  // Some of these schemas store `None` by omitting the property, so they need a struct around them.
+  const struct = Schema.Struct({ option: Schema.make<Codec>(ast) })
+  const [write, read] = [SchemaParser.encodeUnknownResult(struct), SchemaParser.decodeUnknownResult(struct)]
+  return Schema.makeFilter((option) => {
+    if (!Option.isOption(option) || Option.isNone(option)) return undefined
+    if (Predicate.isNotNullish(option.value) && !Option.isOption(option.value)) return undefined
+    const copy = Result.getOrUndefined(Result.flatMap(write({ option }), read))?.option
+    return Option.isOption(copy) && Option.isNone(copy)
+      ? "The schema would read this `Some` back as `None`: use `Schema.Option`, which stores them differently"
+      : undefined
+  })
 }
 
 const isUnknownAsJson = (ast: AST): boolean =>
@@ -122,7 +139,8 @@ const withStructureChecks = (ast: AST, role: Role): AST => {
       const lossIn = unionLoss(ast.types, role !== "converted")
       const mayOmit = role === "optional" && hasMember(ast, SchemaAST.isUndefined)
       const isOnlyNull = overlapsOnlyInNull(ast.types)
-      // A schema that allows both `null` and `undefined` decodes either one as whichever it lists first.
+      // A worker rejects such a schema (see `nullishFields.ts`), but an earlier version in a migration may have one. It
+      // decodes both `null` and `undefined` as whichever it lists first.
       if (isOnlyNull && role === "value" && isNullish(ast)) return union
       return withPrecheck(union, (value) => {
         const loss = isOnlyNull && Predicate.isNotNullish(value) ? undefined : lossIn(value)
@@ -202,7 +220,8 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
     .map((type) => Schema.make<Codec>(type))
     .map((member) => ({
       write: SchemaParser.encodeUnknownResult(member),
-      read: SchemaParser.decodeUnknownResult(member)
+      read: SchemaParser.decodeUnknownResult(member),
+      type: SchemaAST.toType(member.ast)
     }))
   return (value) => {
     const [first, ...later] = members.flatMap((member) => {
@@ -215,12 +234,82 @@ const unionLoss = (types: ReadonlyArray<AST>, isJson: boolean): ((value: unknown
     if (first === undefined) return undefined
     const path = later.map(({ json }) => findDroppedPath(first.json, json, value)).find(Predicate.isNotUndefined)
     if (path !== undefined) return droppedPropertyLoss(path)
+    const lostPath = findLostField(first.member, first.json, members, value)
+    if (lostPath !== undefined) return { message: invalidFieldMessage, path: lostPath }
     const earlier = members.slice(0, members.indexOf(first.member))
     const misread = earlier.map(({ read }) => read(first.json)).find(Result.isSuccess)
     const intended = misread && first.member.read(first.json)
     if (misread === undefined || intended === undefined || Result.isFailure(intended)) return undefined
     return isSame(intended.success, misread.success) ? undefined : misreadLoss
   }
+}
+
+interface Member {
+  readonly type: AST
+  readonly read: (json: unknown) => Result.Result<unknown, unknown>
+}
+
+const invalidFieldMessage =
+  "The union would drop this property, because the value does not match the member that declares it: correct the value, leave the property out, or give the members tags"
+
+/**
+ * Finds a field that is lost because its member rejected the value, and a smaller member accepted it. For example,
+ * `{ charge, cents: 333.33 }` fails `{ charge, cents: Int }`, and would be stored as `{ charge }`: a full refund.
+ */
+const findLostField = (
+  chosen: Member,
+  json: unknown,
+  members: ReadonlyArray<Member>,
+  value: unknown
+): DataLoss["path"] | undefined => {
+  const missingIn = (copy: unknown) =>
+    members
+      .map((member) => (member === chosen ? undefined : findMissingField(member.type, value, copy)))
+      .find(Predicate.isNotUndefined)
+  // A transformation may store a field under another name, so only the decoded copy proves a loss.
+  return missingIn(json) && Result.getOrUndefined(Result.map(chosen.read(json), missingIn))
+}
+
+/** Returns the path of a field that `type` declares and `value` has, but `copy` lacks. */
+const findMissingField = (type: AST, value: unknown, copy: unknown): DataLoss["path"] | undefined => {
+  if (value === copy || !Predicate.isObjectKeyword(value) || !Predicate.isObjectKeyword(copy)) return undefined
+  for (const alternative of alternativesOf(type))
+    for (const [key, fieldType] of declaredFields(alternative, value, copy)) {
+      const field: unknown = Reflect.get(value, key)
+      if (field === undefined) continue
+      const path = key in copy ? findMissingField(fieldType, field, Reflect.get(copy, key)) : []
+      if (path !== undefined) return [key, ...path]
+    }
+  return undefined
+}
+
+/** Returns no fields if a literal field, such as `kind: "card"`, shows that the value is not meant for this type. */
+const declaredFields = (type: AST, value: object, copy: object): ReadonlyArray<readonly [key: string, type: AST]> => {
+  if (SchemaAST.isArrays(type) && Array.isArray(value))
+    return value.flatMap((_, index) => {
+      const item = type.elements[index] ?? type.rest[0]
+      return item === undefined ? [] : [[String(index), item] as const]
+    })
+  if (!SchemaAST.isObjects(type) || Array.isArray(value)) return []
+  const { indexSignatures, propertySignatures } = type
+  if (propertySignatures.some(({ name, type }) => isOtherLiteral(type, Reflect.get(value, name)))) return []
+  // A record declares no particular key, but the structs inside it declare theirs.
+  const keys = Object.keys(value).filter((key) => key in copy)
+  const entries = indexSignatures.flatMap(({ type }) => keys.map((key) => [key, type] as const))
+  return [...propertySignatures.map(({ name, type }) => [String(name), type] as const), ...entries]
+}
+
+const isOtherLiteral = (type: AST, value: unknown): boolean => {
+  if (value === undefined && SchemaAST.isOptional(type)) return false
+  const literals = alternativesOf(type).filter((node) => !SchemaAST.isUndefined(node))
+  return (
+    literals.length > 0 &&
+    literals.every((node) =>
+      SchemaAST.isLiteral(node)
+        ? node.literal !== value
+        : SchemaAST.isEnum(node) && node.enums.every(([, member]) => member !== value)
+    )
+  )
 }
 
 const isSame = (intended: unknown, read: unknown): boolean =>
@@ -270,14 +359,14 @@ const overlapsOnlyInNull = (types: ReadonlyArray<AST>): boolean => {
   return !mayOverlap(others) && !others.some((type) => alternativesOf(SchemaAST.toEncoded(type)).some(SchemaAST.isNull))
 }
 
-const alternativesOf = (ast: AST): ReadonlyArray<AST> => {
+const alternativesOf = Function.memoize((ast: AST): ReadonlyArray<AST> => {
   const all = new Set([ast])
   for (const node of all) {
     if (SchemaAST.isSuspend(node)) all.add(node.thunk())
     if (SchemaAST.isUnion(node)) for (const type of node.types) all.add(type)
   }
   return [...all].filter((node) => !SchemaAST.isSuspend(node) && !SchemaAST.isUnion(node))
-}
+})
 
 const areDisjoint = (left: AST, right: AST): boolean => {
   if (SchemaAST.isLiteral(left) && SchemaAST.isLiteral(right)) return left.literal !== right.literal

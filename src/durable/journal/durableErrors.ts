@@ -76,7 +76,7 @@ export class PayloadNotStorable extends Data.TaggedError("PayloadNotStorable")<{
 }
 
 /**
- * An encoded value has `size` bytes, which exceeds `limit`, so it was not stored. For a payload or a store value, the
+ * An encoded value has `size` bytes, which exceeds `limit`, so it was not stored. For a payload, reply or store value, the
  * run dies with this error. For a new run's input or a signal, the call that sends it dies. Store large data elsewhere
  * and pass a reference to it, or raise `payloadLimit`.
  */
@@ -88,13 +88,15 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
   /** The name of the state, exit, signal or store key that the value was meant for. */
   readonly target: string
   readonly size: number
+  /** Present if Sluice stopped measuring the value, so that its real size may exceed `size`. */
+  readonly isLowerBound?: true
   readonly limit: number
   /** Which kind of value is too large. Default: `payload`. */
-  readonly kind?: "payload" | "input" | "signal" | "value"
+  readonly kind?: "payload" | "input" | "signal" | "reply" | "value"
 }> {
   override get message(): string {
     const { limit, runId, size, workflow } = this
-    return `${this.subject} has ${size} bytes, and the limit is ${limit} (run ${shortenId(runId)} of workflow '${workflow}'). Store it elsewhere, or raise \`payloadLimit\``
+    return `${this.subject} has ${this.isLowerBound ? "at least " : ""}${size} bytes, and the limit is ${limit} (run ${shortenId(runId)} of workflow '${workflow}'). Store it elsewhere, or raise \`payloadLimit\``
   }
 
   private get subject(): string {
@@ -104,6 +106,8 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
         return "The input"
       case "signal":
         return `The payload of signal '${target}'`
+      case "reply":
+        return `The reply to signal '${target}', given in state '${state}',`
       case "value":
         return `The value of store key '${target}', set in state '${state}',`
       default:

@@ -137,7 +137,8 @@ const effect: Kinds = {
   custom: Schema.declare(hasCurrency),
   instance: Schema.instanceOf(Money),
   union: Schema.Union([Short, Long]),
-  nullish: Schema.Array(Schema.NullishOr(Schema.String))
+  // A worker would reject `NullishOr` here at start-up.
+  nullish: Schema.Array(Schema.NullOr(Schema.String))
 }
 
 const library = <S>(name: string, object: (value: S) => unknown, kinds: Kinds) =>
@@ -238,8 +239,7 @@ const refused: ReadonlyArray<readonly [name: string, kind: keyof Kinds, value: u
 
 /** Cases that a library converts to JSON instead of rejecting, with the value that is read back. */
 const asJson: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
-  Effect: { "undefined beside null": [null] },
-  "Effect with Any": { "undefined beside null": [null], "a Date": { at: at.toJSON() } }
+  "Effect with Any": { "a Date": { at: at.toJSON() } }
 }
 
 const together = { concurrency: 8 }

@@ -80,7 +80,7 @@ describe("undeclared keys", () => {
     await using probe = await serveProbe(z.object({ cents: z.int() }), { cents: 9 })
     expectAll(await probe.send('{"cents":9,"livemode":true}'), undefined)
     const id = await probe.runs.start({ cents: 9, livemode: true })
-    expect((await probe.runs.get(id)).input).toEqual({ cents: 9 })
+    expect(await probe.runs.get(id)).toHaveProperty("input", { cents: 9 })
   })
 
   const A = z.object({ a: z.int() })

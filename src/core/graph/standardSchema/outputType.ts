@@ -6,7 +6,14 @@ import { Function, type JsonSchema, Predicate, Record, Result } from "effect"
 import type { ForeignSchema } from "./safeCalls.ts"
 import { resolveReference } from "./toJsonSchema.ts"
 
-export type OutputType = UnionMember | { readonly _tag: "Union"; readonly members: () => ReadonlyArray<OutputType> }
+export type OutputType = UnionMember | UnionType
+
+interface UnionType {
+  readonly _tag: "Union"
+  readonly members: () => ReadonlyArray<OutputType>
+  /** Set for the output of a codec, which is stored in another form. */
+  readonly isEncoded?: boolean
+}
 
 /**
  * A type that is not a union. `Own` means that the value comes from a user function, such as a transform, so its
@@ -112,8 +119,10 @@ const readZodType: Read = lazyReader((schema) => {
     case "any":
     case "unknown":
       return unknown
+    case "pipe":
+      return { _tag: "Union", members: () => [readZodType(field("out"))], isEncoded: field("transform") !== undefined }
     default:
-      return primitives.test(String(field("type"))) ? primitive : readZodType(field("out") ?? field("innerType"))
+      return primitives.test(String(field("type"))) ? primitive : readZodType(field("innerType"))
   }
 })
 

@@ -75,7 +75,7 @@ const propertiesOf = (objects: ReadonlyArray<ObjectType>, value: Properties): Pr
 }
 
 /** Whether a literal property, such as `type: "card"`, rules out this member of the union. */
-const hasOtherTag = (member: ObjectType, value: Properties): boolean =>
+export const hasOtherTag = (member: ObjectType, value: Properties): boolean =>
   tagsOf(member).some(([key, literals]) => Predicate.isNotNullish(value[key]) && !literals.includes(value[key]))
 
 const tagsOf = Function.memoize(({ fields }: ObjectType) =>
