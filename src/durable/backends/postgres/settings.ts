@@ -23,13 +23,31 @@ const correctnessSettings = {
   "plpgsql.extra_errors": "none"
 }
 
+/**
+ * Leaves the planner only index scans and nested loops: see `pinnedPlans.ts`. Other statements must not have these
+ * settings, because they would read a whole index to avoid sorting a few rows. JIT is off, because a sort that cannot be
+ * avoided makes the plan look expensive enough to compile.
+ */
+const pinnedPlanSettings = {
+  enable_seqscan: "off",
+  enable_bitmapscan: "off",
+  enable_sort: "off",
+  enable_incremental_sort: "off",
+  enable_hashjoin: "off",
+  enable_mergejoin: "off",
+  enable_indexscan: "on",
+  enable_nestloop: "on",
+  max_parallel_workers_per_gather: "0",
+  jit: "off"
+}
+
 const fromDifferingSettings = (settings: Readonly<Record<string, string>>): string => `from (
     values ${Object.entries(settings).map(([name, value]) => `(${quoteLiteral(name)}, ${quoteLiteral(value)})`)}
   ) as needed (name, value) where current_setting(name, true) <> value`
 
 /** Builds the statement that applies all the journal's settings, to the session or only to the current transaction. */
-export const applySettingsSql = (scope: "session" | "transaction"): string =>
-  `select set_config(name, value, ${scope === "transaction"}) ${fromDifferingSettings({ ...timeoutSettings, ...correctnessSettings })}`
+export const applySettingsSql = (scope: "session" | "transaction", pinsPlan = false): string =>
+  `select set_config(name, value, ${scope === "transaction"}) ${fromDifferingSettings({ ...timeoutSettings, ...correctnessSettings, ...(pinsPlan && pinnedPlanSettings) })}`
 
 /** A SQL condition that is true if the current settings would make the journal's statements give wrong results. */
 export const hasUnsafeSettings = `exists (select ${fromDifferingSettings(correctnessSettings)})`
