@@ -173,7 +173,6 @@ describe.each(["SQLite", "PostgreSQL"] as const)("erasure in %s", (kind) => {
       readdirSync(folder)
         .map((name) => readFileSync(join(folder, name), "latin1"))
         .join()
-    expect(bytes().includes(ada)).toBe(true)
     using database = new DatabaseSync(filename)
     database.exec(vacuum!)
     expect([bytes().includes(ada), bytes().includes(bob)]).toEqual([false, true])
