@@ -9,6 +9,7 @@ import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import * as z from "zod"
 import { execute } from "../support/children.ts"
+import { deleteListed } from "../support/dashboardDeletion.ts"
 import { long } from "../support/long.ts"
 import { runHere } from "./cli/project.ts"
 
@@ -58,9 +59,7 @@ it.each([
 
 it("a deletion in the dashboard erases the run from the database file and its log", async () => {
   const { customersInFiles, orders } = await setUp()
-  const body = new URLSearchParams({ do: "delete", until: `${Number.MAX_SAFE_INTEGER}` })
-  const request = new Request("http://localhost/runs?status=done", { method: "POST", body })
-  await orders.handler({ page: "/runs", authorize: () => true })(request)
+  await deleteListed(orders.handler({ page: "/runs", authorize: () => true }), "http://localhost/runs?status=done")
   expect(await customersInFiles()).toEqual(["bob"])
 })
 

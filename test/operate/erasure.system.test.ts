@@ -15,6 +15,7 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import * as z from "zod"
 import { serverOfTests } from "../durable/postgres.ts"
 import { blocksOf } from "../support/blocks.ts"
+import { deleteListed } from "../support/dashboardDeletion.ts"
 import { runHere } from "./cli/project.ts"
 
 const page = readFileSync(join(import.meta.dirname, "../../docs/production/databases.md"), "utf8")
@@ -260,12 +261,9 @@ it("a purge by id names the earlier runs that had the same id", async () => {
 
 it("a deletion from the dashboard lists the descendants that remain, also of workflows that it does not show", async () => {
   const { orders, surveyId } = await setUp("SQLite")
-  const body = new URLSearchParams({ do: "delete", until: `${Number.MAX_SAFE_INTEGER}` })
-  const request = new Request("http://localhost/runs?search=customer:c-7", { method: "POST", body })
-  const text = (await (await orders.handler({ page: "/runs", authorize: () => true })(request)).text()).replace(
-    /(<[^>]*>)+/g,
-    " "
-  )
+  const dashboard = orders.handler({ page: "/runs", authorize: () => true })
+  const response = await deleteListed(dashboard, "http://localhost/runs?search=customer:c-7")
+  const text = (await response.text()).replace(/(<[^>]*>)+/g, " ")
   expect(text).toContain("1 run deleted. The journal still has 4 related runs:")
   expect(text).toContain(`Survey ${surveyId}: ${child}`)
 })

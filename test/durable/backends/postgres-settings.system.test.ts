@@ -1,7 +1,7 @@
 /** Databases with unusual settings, reached directly and through a pooler. */
 import { PgClient } from "@effect/sql-pg"
 import { afterAll, beforeAll, describe, expect, it } from "@effect/vitest"
-import { Cause, DateTime, Effect, Fiber, Latch, Schema } from "effect"
+import { Cause, Context, DateTime, Effect, Fiber, Latch, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { isLong } from "../../support/long.ts"
@@ -221,8 +221,10 @@ describe.each(["directly", "through a pooler"] as const)(
           const sql = yield* connect(direct)
           const locking = Effect.gen(function* () {
             yield* sql.unsafe(`lock table sluice.${table} in share mode`)
-            // The start does not join this transaction, because the transaction belongs to another client.
-            const starting = yield* Effect.forkScoped(run(start("order")))
+            const starting = yield* run(start("order")).pipe(
+              Effect.updateContext(Context.omit(sql.transactionService)<never>),
+              Effect.forkScoped
+            )
             yield* Effect.sleep(isLong ? "2 seconds" : "300 millis")
             return starting
           })

@@ -11,6 +11,7 @@ import { open, type Runs } from "sluice/promise"
 import type { Run } from "sluice/types"
 import { afterAll, describe, expect, it } from "vitest"
 import * as z from "zod"
+import { deleteListed } from "../../support/dashboardDeletion.ts"
 
 class Ticket extends Workflow.durable("Ticket", { timeout: "1 day" })
   .signal("Close")
@@ -41,10 +42,7 @@ const openTickets = async (journal: Layer.Layer<Durable.Journal, unknown>) => {
 /** Uses the dashboard's bulk action, whose form lists the runs that it will delete. */
 const remove = async (tickets: Tickets, id: string) => {
   const dashboard = tickets.handler({ page: "/runs", authorize: () => true })
-  const url = `http://desk.test/runs?search=${id}`
-  const form = await (await dashboard(new Request(`${url}&do=delete`))).text()
-  const runs = /name="runs" value="(.*?)"/.exec(form)![1]!.replace(/&#(\d+);/g, (_, code) => String.fromCharCode(code))
-  await dashboard(new Request(url, { method: "POST", body: new URLSearchParams({ do: "delete", runs }) }))
+  await deleteListed(dashboard, `http://desk.test/runs?search=${id}`)
   await expect(tickets.get(id)).rejects.toMatchObject({ _tag: "RunNotFound" })
 }
 

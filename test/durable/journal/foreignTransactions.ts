@@ -39,6 +39,8 @@ class Jobs extends Scheduler.define("Jobs", { sale: Scheduler.job(Sale, { input:
 
 const workers = Layer.provideMerge(Durable.layer(basket), Durable.layer(sale))
 
+const workersAndJobs = Layer.provideMerge(Jobs.layer(), workers)
+
 /** A new journal, and a client whose transactions it cannot join. */
 type Setup = Effect.Effect<
   { readonly journal: Layer.Layer<Journal, unknown>; readonly client: Layer.Layer<SqlClient.SqlClient, unknown> },
@@ -80,7 +82,7 @@ export const testForeignTransactions = (setup: Setup): void => {
         pause: Durable.pause(Sale, "waits"),
         retry: Durable.retry(Sale, "fails"),
         fork: Durable.fork(Sale, "sells", { from: 0 }),
-        deletion: deleteRuns(journal, [sold], { ignoresRate: true }),
+        deletion: deleteRuns(journal, [sold]),
         "trigger of a job": Jobs.trigger("sale"),
         "pause of a job": Jobs.pause("sale"),
         "cancellation of a job": Jobs.cancel("sale")
@@ -90,12 +92,12 @@ export const testForeignTransactions = (setup: Setup): void => {
           /cannot join.*after the commit.*Effect.updateContext\(Context.omit\(sql.transactionService\)\)/
         )
       expect(yield* sql.withTransaction(readAll)).toEqual(before)
-    }).pipe(Effect.provide(Layer.provideMerge(Jobs.layer(), workers))))
+    }).pipe(Effect.provide(workersAndJobs)))
 
   test("a start succeeds after the commit, or if it deliberately leaves the transaction", (sql) =>
     Effect.gen(function* () {
       const start = (id: string) => Effect.asVoid(Effect.orDie(Durable.start(Sale, "waits", { id })))
-      const beside = start("beside").pipe(Effect.updateContext(Context.omit(sql.transactionService)))
+      const beside = start("beside").pipe(Effect.updateContext(Context.omit(sql.transactionService)<Sale>))
       yield* Effect.flip(sql.withTransaction(Effect.andThen(beside, Effect.fail("rolled back"))))
       yield* sql.withTransaction(sql.afterCommit(start("callback")))
       const committed = Latch.makeUnsafe()

@@ -13,7 +13,7 @@ import * as Scheduler from "sluice/scheduler"
 import { remoteJournal } from "../../../src/durable/backends/cloudflare/remoteJournal.ts"
 import { newFile } from "../files.ts"
 import { testForeignTransactions } from "./foreignTransactions.ts"
-import { newRun } from "./journal.ts"
+import { newRun, standing } from "./journal.ts"
 
 class Order extends Workflow.define("Order")
   .signal("Approval", Schema.Void)
@@ -155,7 +155,7 @@ it.live("a journal in a Durable Object is not called inside a transaction", () =
     const writes: ReadonlyArray<Effect.Effect<unknown, unknown>> = [
       journal.create(newRun("o")),
       journal.send({ workflow: "Order", id: "o" }, { kind: "cancel", name: "", payload: "null", at: 0 }),
-      journal.revise({ run: 1, seq: 0 }, ["failed"])
+      journal.revise({ run: 1, seq: 0, standing: standing("running") }, ["failed"])
     ]
     for (const write of writes) assert.include(String(yield* Effect.exit(sql.withTransaction(write))), "cannot join")
   }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename: ":memory:" })))
