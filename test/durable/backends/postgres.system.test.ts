@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto"
 import type { PgClient } from "@effect/sql-pg"
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, Effect, Fiber, Latch, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
+import { Clock, Context, Effect, Fiber, Latch, Layer, Logger, Schema, type Scope, Semaphore } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -667,9 +667,10 @@ describe("while an application transaction is open", () => {
       const client = yield* connect(server().url)
       const web = yield* openWith(client, { schema })
       const prepared = yield* prepare(worker)
-      yield* client.withTransaction(
-        Effect.andThen(call(web, prepared), Effect.timeout(meanwhile(worker, prepared), "1 minute"))
+      const inWorker = Effect.timeout(meanwhile(worker, prepared), "1 minute").pipe(
+        Effect.updateContext(Context.omit(client.transactionService)<never>)
       )
+      yield* client.withTransaction(Effect.andThen(call(web, prepared), inWorker))
       return { worker, next: takeNext(worker, notified) }
     })
 
