@@ -2,6 +2,8 @@
 
 import { Function, Predicate, Result, Schema, type SchemaAST, SchemaIssue } from "effect"
 import { identityOf } from "../../core/base/valueIdentity.ts"
+import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
+import { decodeJson } from "../../core/graph/standardSchema/storedJson.ts"
 import { parseStored } from "../journal/encodedText.ts"
 
 /** Decodes JSON with all refinements enforced. Properties that the schema would drop are errors too. */
@@ -24,13 +26,21 @@ const decoderOf = Function.memoize((schema: Schema.Top) =>
  */
 export const refinementErrors = (schema: Schema.Top, text: string): ReadonlyArray<string> => {
   const json: unknown = parseStored(text)
-  const read = Result.try(() => decodeExactly(schema, JSON.parse(text), { errors: "all" }))
+  const read = Result.try(() => decodeWithAllIssues(schema, JSON.parse(text)))
   // A refinement that throws gives no path, so blame the whole value.
   if (Result.isFailure(read)) return [identityOf(json)]
   if (Result.isSuccess(read.success)) return []
-  return SchemaIssue.makeFormatterStandardSchemaV1()(read.success.failure.issue).issues.map(
+  return SchemaIssue.makeFormatterStandardSchemaV1()(read.success.failure).issues.map(
     ({ message, path = [] }) => `${message}\n${identityOf(path.reduce(followPathSegment, json))}`
   )
+}
+
+/** The list must be complete, or an error that the run has accepted could later look like a new one. */
+const decodeWithAllIssues = (schema: Schema.Top, json: unknown): Result.Result<unknown, SchemaIssue.Issue> => {
+  const source = getSourceSchema(schema)
+  return source === undefined
+    ? Result.mapError(decodeExactly(schema, json, { errors: "all" }), ({ issue }) => issue)
+    : decodeJson(source, json, true)
 }
 
 /**

@@ -9,8 +9,8 @@ import { encodeWithZod, type ForeignSchema, makeIssue, type ValidationResult, va
 import { stripUndeclared } from "./stripUndeclared.ts"
 
 /** Decodes a request or stored JSON. A top-level `null` is also tried as `undefined`, which JSON cannot represent. */
-export const decodeJson = (schema: ForeignSchema, json: unknown): ValidationResult => {
-  const result = validate(schema, json)
+export const decodeJson = (schema: ForeignSchema, json: unknown, isComplete?: boolean): ValidationResult => {
+  const result = validate(schema, json, isComplete)
   return json === null ? Result.orElse(result, () => Result.orElse(validate(schema, undefined), () => result)) : result
 }
 
