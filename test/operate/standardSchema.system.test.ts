@@ -169,10 +169,10 @@ describe("the deploy check", () => {
       )
   )
 
-  it.live("the deploy check warns about a removed property, and about a schema that it cannot inspect", () =>
+  it.live("the deploy check fails for a removed property, and warns about a schema that it cannot inspect", () =>
     Effect.gen(function* () {
-      const { warnings } = yield* compared(z.object({ a: z.string(), b: z.string() }), z.object({ a: z.string() }))
-      expect(warnings[0]?.problem).toContain("'b' no longer exists")
+      const { unsafe } = yield* compared(z.object({ a: z.string(), b: z.string() }), z.object({ a: z.string() }))
+      expect(unsafe[0]?.problem).toContain("'b' no longer exists")
       expect((yield* compared(bare[1], bare[1])).warnings).toMatchObject([{ kind: "input" }, { kind: "state" }])
     })
   )

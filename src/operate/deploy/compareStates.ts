@@ -26,13 +26,14 @@ export const compareStates = (published: Published, deployed: DeployedWorkflow):
   const { moves: movedRuns, newNames } = followMigrations(published, deployed)
   const handlers = underNewNames(published.handlers, newNames)
   const moves = changedChildCalls(handlers, underNewNames(published.children ?? {}, newNames), graph)
-  const changes = [...unsafeChanges(handlers, graph), ...(published.children ? moves : [])].map(atState)
+  const otherChildren = replacedChildren(underNewNames(published.childNames ?? {}, newNames), graph)
+  const changes = [...unsafeChanges(handlers, graph), ...(published.children ? moves : []), ...otherChildren].map(
+    atState
+  )
   const possibleMoves = (published.children ? [] : moves).map(({ name, problem }) => ({
     name,
     problem: `the published file lists no child workflows. If this call is new, ${problem}`
   }))
-  // Another child only gets a warning, because it has the old one's idempotency keys if its states have the same names.
-  const otherChildren = replacedChildren(underNewNames(published.childNames ?? {}, newNames), graph)
   const reordered = compareOrder(published, deployed, newNames)
   const [unsafe, accepted] = published.graph.version === graph.version ? [changes, []] : [[], changes]
   return {
@@ -41,7 +42,6 @@ export const compareStates = (published: Published, deployed: DeployedWorkflow):
       ...[
         ...renamedDeadlines(published, deployed, newNames),
         ...possibleMoves,
-        ...otherChildren,
         ...describeMoves(movedRuns, deployed)
       ].map(atState),
       ...accepted,
@@ -136,10 +136,11 @@ const compareOrder = (
   // A new version accepts the change, unless a rename required that version anyway. A migration that does more than
   // rename one of the states may be there to protect the runs.
   const isAccepted = (states: ReadonlyArray<string>) =>
-    version !== graph.version && (!states.some((state) => renamed.includes(state)) || states.some(isMigrated))
-  // A state without a compensation may only read, and then its position does not matter.
+    !states.some((state) => renamed.includes(state)) || states.some(isMigrated)
+  // Even then, a state without a compensation may only read, and then its position does not matter.
   const isUnsafe = ({ areBothRequired, first, second }: Trade) =>
-    areBothRequired && [first, second].some((state) => compensated.includes(state)) && !isAccepted([first, second])
+    version === graph.version ||
+    (areBothRequired && [first, second].some((state) => compensated.includes(state)) && !isAccepted([first, second]))
   return {
     unsafe: describeTrades(trades.filter(isUnsafe)),
     warnings: describeTrades(trades.filter((trade) => !isUnsafe(trade)))

@@ -13,7 +13,7 @@ import { NoCompensation } from "../../../src/durable/versions/completedParts.ts"
 import { until } from "../../durable/postgres.ts"
 import { executeSync } from "../../support/children.ts"
 import { isLong } from "../../support/long.ts"
-import { makeShop, orderModule, removeShops, type Shop } from "./shop.ts"
+import { makeShop, orderModule, removeShops, type Shop, stubs } from "./shop.ts"
 
 afterAll(removeShops)
 
@@ -34,6 +34,7 @@ const moduleWithField = (field: string, version = 1, name = "Order") => `${impor
 export class Order extends Workflow.define("${name}", { version: ${version} })
   .state("Open", Schema.Void, ["Hold"]).state("Hold", Schema.Struct({ note: Schema.NullOr(Schema.String), ${field} }), ["Done"])
   .exit("Done", Schema.Void).start("Open") {}
+${stubs}
 ${version === 1 ? "" : 'import { Order1 } from "./order.published.ts"\nexport const fromV1 = Durable.migrate(Order1, Order)'}`
 
 const publishedOf = ({ file }: Shop) => file.replace(/ts$/, "published.ts")
@@ -112,14 +113,14 @@ describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new work
     }
   )
 
-  it("renaming an optional field passes with a warning about lost data", async () => {
+  it("renaming an optional field fails the check, unless a new version accepts the loss", async () => {
     const optional = "Schema.optionalKey(Schema.String)"
     const { code, stdout } = await change(
       moduleWithField(`iban: ${optional}`),
       moduleWithField(`account: ${optional}`, version)
     )
-    expect(code).toBe(0)
-    expect(stdout).toContain("warning: at Hold: the field 'iban' no longer exists, so its stored data is dropped")
+    expect(code).toBe(version === 1 ? 1 : 0)
+    expect(stdout).toContain(`${version === 1 ? "unsafe" : "warning"}: at Hold: the field 'iban' no longer exists`)
   })
 })
 
@@ -197,7 +198,10 @@ describe("the definitions file from `sluice publish`", () => {
     ] as const
     const shop = await published(imports + names.map(([name, version], n) => define(name, version, n)).join("\n"))
     const { code, stdout } = await check(shop)
-    expect({ code, holding: stdout.match(/all its runs can continue/g)?.length }).toEqual({ code: 0, holding: 5 })
+    expect({ code, holding: stdout.match(/no problem found, but its handlers/g)?.length }).toEqual({
+      code: 3,
+      holding: 5
+    })
   })
 
   /** Publishes a module in the format that an earlier release wrote. */

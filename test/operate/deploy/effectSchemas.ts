@@ -1,5 +1,6 @@
 /** Code for each schema and each check that the installed Effect exports. */
 import { Schema } from "effect"
+import { stubs } from "./shop.ts"
 
 const imports = `import { BigDecimal, Brand, Effect, Option, Schema, SchemaGetter, SchemaTransformation } from "effect"
 import { Aead, Cipher, KeyAgreement, KeyFormat, KeyWrap, Mac, Signature } from "effect/crypto"`
@@ -129,4 +130,4 @@ import { Workflow } from "sluice"
 export class Order extends Workflow.define("Order", { version: ${version} })
 ${all.map((code, n) => `  .state("S${n}", Schema.Struct({ it: ${code} }), ["${n + 1 < all.length ? `S${n + 1}` : "Done"}"])`).join("\n")}
   .exit("Done", Schema.Void).start("S0") {}
-`
+${stubs}`

@@ -39,6 +39,12 @@ export const orderModule = (version: number, changes: Readonly<Record<string, st
   return `import { Effect, Schema } from "effect"\nimport { Workflow } from "sluice"\n${definition}${more}`
 }
 
+/** The source of handlers for a module's `Order`, without which the check is incomplete. */
+export const stubs = `
+const states = Order.graph.places.filter(({ kind }) => kind === "state")
+export const order = Order.implement(Object.fromEntries(states.map(({ name }) => [name, () => { throw new Error("A stub") }])))
+`
+
 const folders: Array<string> = []
 
 /** Removes all repositories. */

@@ -46,8 +46,8 @@ export const order = Order.implement({
     }
   )
 
-  it("only cause a warning if the members declare that target themselves", async () => {
-    expect(verdictOf(await checkSwap('"Done"', ', "Help"'))).toBe("warns")
+  it("fail the check even if the members declare that target themselves", async () => {
+    expect(verdictOf(await checkSwap('"Done"', ', "Help"'))).toBe("fails")
   })
 })
 

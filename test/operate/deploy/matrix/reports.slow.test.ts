@@ -47,17 +47,27 @@ describe("handlers", () => {
     ["task to activity in a renamed state", "warning: at Deliver: its work changes from a handler without branches"],
     ["task to child in a renamed state", "warning: at Deliver: its work moves into a child workflow"],
     ["rename a waiting state and change its timers", "warning: at Review: its timers change from [1d, 7d] to [1d]"],
-    ["child: call another workflow, and keep the old one", "warning: at Ship: it calls 'Courier' instead of 'Parcel'"],
-    [
-      "children of a forEach: call another workflow, and keep the old one",
-      "at Pack: it calls 'Box' instead of 'Parcel'"
-    ],
-    ["a migration sends waiting runs back to the charge", "at Approve: the migration moves its runs to 'Charge'"],
-    ["factory: remove an undo", "but its handlers were not looked at: export the result of `implement`"]
+    ["a migration sends waiting runs back to the charge", "at Approve: the migration moves its runs to 'Charge'"]
   ])("the check passes, but reports: %s", async (name, words) => {
     const { code, stdout } = await checkOf(name)
     expect(stdout).toContain(words)
     expect(code).toBe(0)
+  })
+
+  it.each([
+    [
+      "child: call another workflow, and keep the old one",
+      1,
+      "unsafe: at Ship: it calls 'Courier' instead of 'Parcel'"
+    ],
+    [
+      "children of a forEach: call another workflow, and keep the old one",
+      1,
+      "unsafe: at Pack: it calls 'Box' instead of 'Parcel'"
+    ],
+    ["factory: remove an undo", 3, "but its handlers were not looked at: export the result of `implement`"]
+  ])("the check does not pass: %s", async (name, code, words) => {
+    expect(await checkOf(name)).toMatchObject({ code, stdout: expect.stringContaining(words) })
   })
 
   it("a branch that calls another child is reported", async () => {
@@ -71,7 +81,7 @@ describe("handlers", () => {
       }
     })
     const { stdout } = await (await prepareGraphs(calling("Parcel"), calling("Courier"))).check()
-    expect(stdout).toContain("warning: at Ship: branch 'post' calls 'Courier' instead of 'Parcel'")
+    expect(stdout).toContain("unsafe: at Ship: branch 'post' calls 'Courier' instead of 'Parcel'")
   })
 })
 
@@ -241,11 +251,14 @@ describe("codecs", () => {
     ["payload", `a: ${cents}, f: z.number()`, `a: ${cents}, f: ${cents}`],
     ["result", "a: z.number(), f: z.number()", `a: z.number(), f: ${cents}`],
     ["store", `a: z.number(), f: ${cents}`, "a: z.number(), f: z.number()"]
-  ] as const)("the check warns of a changed codec in a %s: %s becomes %s", async (slot, before, after) => {
+  ] as const)("the check fails for a changed codec in a %s: %s becomes %s", async (slot, before, after) => {
     const id = "id: z.string().regex(/^ord_\\d$/)"
     const change = zod(`${id}, ${before}`, `${id}, ${after}`, 'id: "ord_1", a: 1, f: 12', { slot })
     const { check, harms } = await deploySchemas(change)
     expect(harms).toHaveLength(1)
-    expect(check.stdout).toContain("its codec differs from the published one")
+    expect(check).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("its codec differs from the published one")
+    })
   })
 })

@@ -88,7 +88,7 @@ describe("transitions", () => {
 
   // biome-ignore format: One change per line is easier to scan.
   it.each<readonly [string, string, Shop, Shop]>([
-    ["two steps that only read trade places", "warns", { start: "Rate", states: { Rate: read("Stock"), Stock: read("Charge") } }, { start: "Stock", states: { Stock: read("Rate"), Rate: read("Charge") } }],
+    ["two steps that only read trade places in a new version", "warns", { start: "Rate", states: { Rate: read("Stock"), Stock: read("Charge") } }, { migration: "", start: "Stock", states: { Stock: read("Rate"), Rate: read("Charge") } }],
     ["a way back to the charge is added", "silent", {}, wayBack],
     ["a way back is removed", "silent", wayBack, {}],
     ["a loop begins at another state", "silent", { states: loop }, { states: loop, start: "Approve" }],
@@ -98,8 +98,8 @@ describe("transitions", () => {
     ["a new state comes first", "silent", {}, { start: "Screen", states: { Screen: read("Charge") } }],
     ["a renamed state has the same timers", "silent", {}, { migration: "states: { Approve: (c) => c.to.Review(c.payload) }", states: { Charge: charge("Charge", "Review"), Approve: undefined, Review: wait("Review", "Ship") } }],
     ["a new version accepts a new order", "warns", {}, { migration: "", start: "Approve", states: late }],
-    ["a factory has not changed", "warns", { isFactory: true }, { isFactory: true }]
-  ])("if %s, the check passes, and its verdict is: %s", async (_, verdict, before, after) => {
+    ["a factory has not changed", "unsure", { isFactory: true }, { isFactory: true }]
+  ])("if %s, the check does not fail, and its verdict is: %s", async (_, verdict, before, after) => {
     const check = await (await prepareGraphs(before, after)).check()
     expect(verdictOf(check), check.stdout).toBe(verdict)
   })
@@ -120,7 +120,7 @@ describe("transitions", () => {
     expect([harms, verdictOf(check)]).toEqual([[], "silent"])
   })
 
-  it("if a fallback provider becomes the first choice, each order pays once, and the check only warns", async () => {
+  it("if a fallback provider becomes the first choice, each order pays once, but the check asks for a new version", async () => {
     const pay = (state: string, otherwise: string) => `Order.task("${state}", (c) =>
       c.payload === "${state}" ? Effect.succeed(c.to.${otherwise}(c.payload)) : Effect.as(work("pay", c), c.to.Ship(c.payload))
     ).compensate({ Ship: undo }, { unfinished: undo })`
@@ -147,7 +147,7 @@ describe("transitions", () => {
       yield* now.work("1 minute")
     })
     for (const { id } of orders) expect(deploy.world.inEffect(id)).toEqual({ pay: 1, ship: 1 })
-    expect(verdictOf(await deploy.check())).toBe("warns")
+    expect(await deploy.check()).toMatchObject({ code: 1, stdout: expect.stringContaining("`{ version: 2 }`") })
   })
 
   it("after a rolling deploy that adds a state and an enum member, every run ends", async () => {
@@ -182,7 +182,6 @@ describe("whole applications", () => {
     "phase | both dates beside each other move",
     "phase | a grace period: the reminder takes the deadline's date",
     "phase | rename a phase",
-    "phase | two providers in a phase that can start again trade places",
     "booking | a new store key without an initial value is set and read late",
     "expense | the manager's wait becomes an automatic approval"
   ])("%s", async (name) => expectHarmlessAndPassed(await deployApplication(name)))

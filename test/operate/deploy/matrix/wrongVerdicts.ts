@@ -31,6 +31,9 @@ export const falseAlarms: Causes = {
     "phase | a member with a dated reminder leaves, and has no deadline",
     "phase | the members lose their dated reminder"
   ],
+  "States that trade places may repeat work, although none of these runs does": [
+    "phase | two providers in a phase that can start again trade places"
+  ],
   "A child may have ended in the old exit, although none of these has": ["graph | child: rename its exit"],
   "A parent may have to read a child's old result, although none of these has to": [
     "expense | the payout's result becomes an object"
