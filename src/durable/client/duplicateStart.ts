@@ -68,7 +68,7 @@ export const wasStartedWith = (
   // Even without a migration, the current schema may be able to decode the old input and add its own defaults.
   const convertStoredInput = () =>
     migrations.versions.includes(run.version)
-      ? migrations.migrateInputAndStore({ ...run, cells: {} }).input
+      ? migrations.migrateInput({ ...run, cells: {} })
       : codec.encodeLenient(codec.decode(run.input))
   if (isSame(() => run.input) || isSame(convertStoredInput)) return Effect.succeed(true)
   // A migration overwrites the run's input, so also check the original input in the run's first step.

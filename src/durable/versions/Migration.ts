@@ -1,5 +1,5 @@
 /** Declares migrations, which say how runs of one definition version continue in a later version. */
-import type { Effect } from "effect"
+import { type Effect, Predicate } from "effect"
 import { InvalidOptions } from "../../core/base/Errors.ts"
 import { asyncProblems } from "../../core/base/synchronous.ts"
 import { type OptionNames, unknownOptionProblems } from "../../core/base/unknownOptions.ts"
@@ -18,11 +18,11 @@ export interface Migration<out Name extends string, out From extends number, out
   readonly cases: Conversions<R>
 }
 
-/** The conversion functions, by state, store key or signal name. Anything without a function is left as it is. */
+/** The conversion functions, some by state or signal name. Anything without a function is left as it is. */
 interface Conversions<R> {
   readonly states?: Converters
   readonly input?: Convert
-  readonly cells?: Converters
+  readonly store?: Convert
   readonly signals?: Converters
   readonly undo?: Undos<R>
   readonly undoBranches?: Undos<R>
@@ -37,20 +37,27 @@ type Converters = Readonly<Record<string, Convert>>
 const caseNames: OptionNames<Conversions<unknown>> = {
   states: true,
   input: true,
-  cells: true,
+  store: true,
   signals: true,
   undo: true,
   undoBranches: true
 }
 
+const storeExample = "`store: ({ store }) => ({ cents: store.euros * 100 })`"
+
 const caseProblems = (cases: unknown): ReadonlyArray<string> => {
-  const { cells, input, signals, states }: Conversions<unknown> = cases ?? {}
+  const { input, signals, states, store }: Conversions<unknown> = cases ?? {}
+  if (Predicate.hasProperty(cases, "cells") && cases.cells !== undefined)
+    return [`\`cells\` has been replaced by one function for the whole store: write ${storeExample}`]
   const converters = [
-    ...Object.entries({ input }),
-    ...[states, cells, signals].flatMap((all) => Object.entries(all ?? {}))
+    ...Object.entries({ input, store }),
+    ...[states, signals].flatMap((all) => Object.entries(all ?? {}))
   ]
   return [
     ...unknownOptionProblems(cases, caseNames),
+    ...(store === undefined || typeof store === "function"
+      ? []
+      : [`\`store\` must be a function, as in ${storeExample}`]),
     ...converters.flatMap(([name, convert]) => asyncProblems(`the conversion of '${name}'`, convert))
   ]
 }
@@ -62,8 +69,11 @@ export type AnyMigration = Migration<string, number, number, unknown>
  * option of `Durable.layer`. Keep the old definition in your code, without its handlers.
  *
  * Data that still fits its schema needs no function. `states` needs a function for each state that was removed or whose
- * payload changed. The same goes for the `input`, for store values (`cells`), and for `signals` that have been sent but
- * not handled yet. The compiler reports missing functions.
+ * payload changed. The same goes for the `input`, the `store`, and `signals` that have been sent but not handled yet. The
+ * compiler reports missing functions.
+ *
+ * `store` gets the whole old store, and returns the values that change, as in `({ store }) => ({ sum: store.total })`. A
+ * key that it omits keeps its value, if the new version still has that key. A key without a value is `undefined`.
  *
  * `undo` supplies the compensations for completed steps of removed states, and `undoBranches` does so for their
  * branches and items. If a run's state has become an exit, or its function leads to an exit, the run ends as soon as a

@@ -38,9 +38,10 @@ export const recordConvertedNames = Effect.fnUntraced(function* (
   const note = convertedNote(journal, workflow)
   const before = yield* note.read
   const current: ConvertedNames = Object.fromEntries(
-    migrations.map(({ cases, from }) => [
+    migrations.map(({ cases, from, to }) => [
       from.version,
-      { states: Object.keys(cases.states ?? {}), cells: Object.keys(cases.cells ?? {}) }
+      // A `store` function may convert any key.
+      { states: Object.keys(cases.states ?? {}), cells: Object.keys(cases.store ? { ...from.cells, ...to.cells } : {}) }
     ])
   )
   const all = { ...before, ...current }

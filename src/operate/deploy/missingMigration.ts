@@ -38,15 +38,16 @@ export const writeMigration = (
   )
   const branches = problems.filter(({ kind, lacksCompensation }) => kind === "branch" && lacksCompensation)
   const signals = namesOfKind("signal").filter((name) => now.signals.some((signal) => signal.name === name))
+  const storeKeys = [...new Set(namesOfKind("cell"))].map((key) => `${writeKey(key)}: newValue`)
   const sections = [
     ["states", states, "({ payload, to }) => to.State(newPayload)"],
     ["signals", signals, "({ payload }) => newPayload"],
-    ["cells", namesOfKind("cell"), "({ value }) => newValue"],
     ["undo", steps.map(({ name }) => name), "({ payload, target }) => effect"],
     ["undoBranches", branches.map(({ name }) => name), "({ branch, value }) => effect"]
   ] as const
   const cases = [
     ...namesOfKind("input").map(() => `  input: ${writeStub("({ input }) => newInput")}`),
+    ...(storeKeys.length === 0 ? [] : [`  store: ${writeStub(`({ store }) => ({ ${storeKeys.join(", ")} })`)}`]),
     ...sections.flatMap(([section, keys, signature]) => {
       const lines = [...new Set(keys)].map((key) => `    ${writeKey(key)}: ${writeStub(signature)}`)
       return lines.length === 0 ? [] : [`  ${section}: {\n${lines.join(",\n")}\n  }`]
@@ -56,4 +57,4 @@ export const writeMigration = (
   return `export const ${names.migration} = Durable.migrate(${names.from}, ${names.to}${casesArgument})`
 }
 
-const writeStub = (signature: string): string => `() => { throw new Error("Write ${signature}") }`
+const writeStub = (signature: string): string => `() => { throw new Error(${JSON.stringify(`Write ${signature}`)}) }`

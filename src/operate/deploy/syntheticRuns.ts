@@ -3,17 +3,19 @@
  * data in just one element, such as a payload or a signal, and is otherwise blank, so that one problem cannot mask
  * another.
  */
-import { Record, Result, Schema } from "effect"
+import { Record, Result, Schema, Struct } from "effect"
 import { defaultPriority } from "../../core/base/status.ts"
 import { type Graph, streamedEvents } from "../../core/graph/Graph.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 import { codecsOf } from "../../durable/encoding/codecs.ts"
 import type { LoadedRun, Message, Step, Visit } from "../../durable/journal/Journal.ts"
+import type { Entries } from "../../durable/journal/runEntries.ts"
 import { targetsUndoneByKey } from "../../durable/versions/completedParts.ts"
 import { type DeployedWorkflow, DryRun, type Obstacle, supportsVersion } from "../../durable/versions/DryRun.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
 import { Migrations } from "../../durable/versions/Migrations.ts"
+import { findConvertedKeys, sampleStores } from "./convertedStoreKeys.ts"
 import { type CompensatedWork, type OmittedDetails, omittedDetails, type Published } from "./publishedDefinitions.ts"
 import { samplesOf } from "./ruledSamples.ts"
 
@@ -63,6 +65,8 @@ export interface StoredElement extends OmittedDetails {
  */
 const dummyState = "\0"
 
+type WholeRunCase = "input" | "store"
+
 const noDetails: OmittedDetails = { rules: undefined, decodedTypes: {} }
 
 export class SyntheticRuns {
@@ -71,6 +75,11 @@ export class SyntheticRuns {
   private readonly chain: Migrations
   private readonly withInput: DryRun
   private readonly withoutInput: DryRun
+  private readonly withStore: DryRun
+  /** A sample of each old store value that a migration's `store` function reads or replaces. */
+  private readonly convertedStore: Entries
+  /** The store keys, old and new, that such a function reads or returns. */
+  readonly convertedKeys: ReadonlySet<string>
 
   /**
    * Adds an empty migration from the published version if the application has no such migration. An empty migration
@@ -85,8 +94,15 @@ export class SyntheticRuns {
       ? deployed
       : { ...deployed, migrations: [...deployed.migrations, emptyMigration] }
     this.chain = new Migrations(deployed.graph, this.deployed.migrations, codecsOf(deployed.graph))
-    this.withInput = new DryRun(withDummyState(this.deployed, true))
-    this.withoutInput = new DryRun(withDummyState(this.deployed, false))
+    // A `store` function is tested with the store's keys. If there are none, it is tested with the input.
+    const hasStore = !Record.isEmptyReadonlyRecord(from.cells)
+    this.withInput = new DryRun(withDummyState(this.deployed, hasStore ? ["input"] : ["input", "store"]))
+    this.withoutInput = new DryRun(withDummyState(this.deployed, []))
+    this.withStore = new DryRun(withDummyState(this.deployed, ["store"]))
+    const stores = this.chain.convertsStore(from.version) ? sampleStores(published) : []
+    const { keys, store } = findConvertedKeys(this.chain, from, stores)
+    this.convertedKeys = keys
+    this.convertedStore = Record.filter(store, (_, key) => keys.has(key))
   }
 
   get elements(): ReadonlyArray<StoredElement> {
@@ -122,7 +138,7 @@ export class SyntheticRuns {
       isConverted: this.migrations.some(({ cases }) => cases.input !== undefined),
       isCompensated: false,
       tryLoad: (input) => this.withInput.findObstacle(this.makeRun({ input })),
-      migrate: (input) => this.chain.migrateInputAndStore({ version: graph.version, input, cells: {} })
+      migrate: (input) => this.chain.migrateInput({ version: graph.version, input, cells: {} })
     }
   }
 
@@ -174,15 +190,18 @@ export class SyntheticRuns {
 
   private storeElement(name: string, before: PayloadSchema): StoredElement {
     const { cells } = this.deployed.graph
+    const isConverted = this.convertedKeys.has(name)
+    const storeWith = (text: string) => ({ ...(isConverted && this.convertedStore), [name]: text })
+    const dryRun = isConverted ? this.withStore : this.withoutInput
     return {
       at: { kind: "cell", name },
       before,
       ...omittedDetails(this.published, "store", name),
       now: Object.hasOwn(cells, name) ? schemaOf(cells[name]!) : undefined,
-      isConverted: this.converts("cells", name),
+      isConverted,
       isCompensated: false,
-      tryLoad: (text) => this.withoutInput.findObstacle(this.makeRun({ cells: { [name]: text } })),
-      migrate: (text) => this.chain.migrateStore({ version: this.published.graph.version, cells: { [name]: text } })
+      tryLoad: (text) => dryRun.findObstacle(this.makeRun({ cells: storeWith(text) })),
+      migrate: (text) => this.chain.migrateStore({ version: this.published.graph.version, cells: storeWith(text) })
     }
   }
 
@@ -214,7 +233,7 @@ export class SyntheticRuns {
     // accept any payload. However, a migration that converts the payload would still fail, so in that case we skip the
     // test.
     const isMasked = payload === undefined && this.converts("states", state)
-    const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, false, state)) : this.withoutInput
+    const dryRun = payload === undefined ? new DryRun(withDummyState(this.deployed, [], state)) : this.withoutInput
     const isDone = kind === "branch" && name !== undefined
     const signal = isDone ? this.published.signalled[state]?.[name] : undefined
     const work = this.deployed.graph.places.find((place) => place.name === this.migratedStateName(visit))?.work
@@ -252,7 +271,7 @@ export class SyntheticRuns {
     return this.deployed.migrations.filter(({ from }) => from.version >= this.published.graph.version)
   }
 
-  private converts(section: Exclude<keyof AnyMigration["cases"], "input">, name: string): boolean {
+  private converts(section: Exclude<keyof AnyMigration["cases"], WholeRunCase>, name: string): boolean {
     return this.migrations.some(({ cases }) => Object.hasOwn(cases[section] ?? {}, name))
   }
 
@@ -305,18 +324,18 @@ const payloadOf = ({ places }: Graph, name: string): PayloadSchema | undefined =
   places.find((place) => place.name === name)?.payload
 
 /**
- * Adds a dummy state, which accepts any payload, to the workflow and all its migrations. If `hasInput` is false, the
- * dummy state becomes the start state, so any input is accepted. `relaxedState` names a real state that should also
- * accept any payload.
+ * Adds a dummy state, which accepts any payload, to the workflow and all its migrations. The migrations keep only the
+ * `tested` ones of the functions that every run needs. Unless the input is tested, the dummy state becomes the start
+ * state, so any input is accepted. `relaxedState` names a real state that should also accept any payload.
  */
 const withDummyState = (
   { graph, migrations, specs }: DeployedWorkflow,
-  hasInput: boolean,
+  tested: ReadonlyArray<WholeRunCase>,
   relaxedState?: string
 ): DeployedWorkflow => {
   const extend = (graph: Graph): Graph => ({
     ...graph,
-    start: hasInput ? graph.start : dummyState,
+    start: tested.includes("input") ? graph.start : dummyState,
     places: [
       ...graph.places.map((place) => (place.name === relaxedState ? { ...place, payload: Schema.Unknown } : place)),
       { kind: "state", name: dummyState, payload: Schema.Unknown, targets: [] }
@@ -325,9 +344,10 @@ const withDummyState = (
   return {
     graph: extend(graph),
     specs,
-    migrations: migrations.map(({ cases, from, to }) => {
-      const { input: _, ...others } = cases
-      return { from: extend(from), to: extend(to), cases: hasInput ? cases : others }
-    })
+    migrations: migrations.map(({ cases, from, to }) => ({
+      from: extend(from),
+      to: extend(to),
+      cases: { ...Struct.omit(cases, ["input", "store"]), ...Struct.pick(cases, tested) }
+    }))
   }
 }

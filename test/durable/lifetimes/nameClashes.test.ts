@@ -40,8 +40,8 @@ it.effect.each([
       })
     )
     expect(office.warnings.filter((warning) => warning.includes("rename the key"))).toHaveLength(warnings)
-    const cells = { [key]: ({ value }: { value: number }) => 100 * value }
-    const migrations = [Durable.migrate(Old, untyped<never>(New), untyped<never>({ cells }))]
+    const convert = ({ store }: { store: Record<string, number> }) => ({ [key]: 100 * store[key]! })
+    const migrations = [Durable.migrate(Old, untyped<never>(New), untyped<never>({ store: convert }))]
     const { store } = yield* office.process(
       Durable.layer(implement(New), untyped<never>({ migrations })),
       Durable.get(New, "r")

@@ -103,7 +103,9 @@ const inCents =
 const toCents = {
   input: ({ input }: { input: number }) => input * 100,
   states: { Charge: inCents("Charge"), Fill: inCents("Fill"), Confirm: inCents("Confirm") },
-  cells: { items: ({ value }: { value: Array<Item> }) => value.map(({ sum }) => ({ sum: sum * 100 })) }
+  store: ({ store }: { store: { items: Array<Item> } }) => ({
+    items: store.items.map(({ sum }) => ({ sum: sum * 100 }))
+  })
 }
 
 // The run is still in the state in which it was migrated.
@@ -165,7 +167,7 @@ it.effect("a migration converts an old signal even if the new schema would accep
   Effect.gen(function* () {
     const signals = { Add: ({ payload }: { payload: Item }) => ({ cents: payload.sum * 100 }) }
     const item = Schema.Struct({ cents: Schema.optionalKey(Schema.Int) })
-    const { oldClient, present, seen } = yield* deploy(item, { signals, cells: { items: () => [] } })
+    const { oldClient, present, seen } = yield* deploy(item, { signals, store: () => ({ items: [] }) })
     yield* oldClient(add({ sum: 2 }))
     yield* present(add({ cents: 3 }), go)
     expect(seen.items).toEqual([{ cents: 200 }, { cents: 3 }])

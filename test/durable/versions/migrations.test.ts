@@ -47,7 +47,7 @@ const fromV1 = migrate(OrderV1, OrderV2, {
     Charge: ({ payload, to }) => to.Pay({ ...payload, currency: "EUR" })
   },
   input: ({ input }) => new Item(input),
-  cells: { total: ({ value }) => ({ sum: value }) },
+  store: ({ store }) => ({ total: store.total === undefined ? undefined : { sum: store.total } }),
   signals: { Approval: ({ payload }) => ({ by: payload }) },
   undo: { Charge: ({ payload, target }) => Effect.succeed(`${target} of ${payload.getFullYear()}`) }
 })

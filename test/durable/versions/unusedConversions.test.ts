@@ -8,23 +8,20 @@ import { passing } from "../../support/processes.ts"
 
 class BillV1 extends Workflow.durable("Bill", { timeout: "1 day", version: 1 })
   .signals({ Pay: {}, Tip: {} })
-  .store({ total: Schema.Int, euros: Schema.Int })
   .state("Sum", Schema.Void, ["Done"])
   .exit("Done")
   .start("Sum") {}
 class Bill extends Workflow.durable("Bill", { timeout: "1 day", version: 2 })
   .signals({ Pay: {}, Fee: {} })
-  .store({ total: Schema.Int, cents: Schema.Int })
   .state("Sum", Schema.Void, ["Done"])
   .exit("Done")
   .start("Sum") {}
 
 it.live("a worker warns of each function of a migration that is never called, and still executes runs", () =>
   Effect.gen(function* () {
-    const computed: string = "totl"
+    const computed: string = "Py"
     const migration = Durable.migrate(BillV1, Bill, {
-      cells: { total: () => 0, euros: () => 0, cents: () => 0, [computed]: () => 0 },
-      signals: { Pay: () => {}, Tip: () => {}, Fee: () => {} }
+      signals: { Pay: () => {}, Tip: () => {}, Fee: () => {}, [computed]: () => {} }
     })
     const warnings: Array<string> = []
     const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
@@ -38,11 +35,9 @@ it.live("a worker warns of each function of a migration that is never called, an
     expect(outcome._tag).toBe("Done")
     expect(warnings).toEqual(
       [
-        "`cells.euros`, because version 2 has no store key 'euros'",
-        "`cells.cents`, because version 1 has no store key 'cents'",
-        "`cells.totl`, because neither version has the store key 'totl'",
         "`signals.Tip`, because version 2 has no signal 'Tip'",
-        "`signals.Fee`, because version 1 has no signal 'Fee'"
+        "`signals.Fee`, because version 1 has no signal 'Fee'",
+        "`signals.Py`, because neither version has the signal 'Py'"
       ].map((text) => expect.stringContaining(`The migration of 'Bill' from version 1 to 2 never calls ${text}`))
     )
   }).pipe(passing)

@@ -114,11 +114,11 @@ it("`check` warns of a retry after a timer, an `undefined` initial value and an 
       .store({ [key]: Schema.Int }, { [key]: undefined }).state("Sum", Schema.Void, ["Done"]).exit("Done").start("Sum")
     const [Bill, done] = [define(2, "cents"), ({ to }) => to.Done()]
     export const bill = Bill.implement({ Sum: Bill.task("Sum", done).after(1, done).retry({ delay: 1 }) })
-    export const fromV1 = Durable.migrate(define(1, "euros"), Bill, { cells: { euros: () => 0 } })`
+    export const fromV1 = Durable.migrate(define(1, "euros"), Bill, { signals: { Tip: () => 0 } })`
   )
   const { code, stdout } = await sluice("check bill.mjs")
   expect(code).toBe(0)
   expect(stdout).toContain("warning: the initial value of the store key 'cents' is `undefined`")
   expect(stdout).toContain("put `.after` after `.retry`")
-  expect(stdout).toContain("warning: the migration of 'Bill' from version 1 to 2 never calls `cells.euros`")
+  expect(stdout).toContain("warning: the migration of 'Bill' from version 1 to 2 never calls `signals.Tip`")
 })

@@ -37,14 +37,15 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     if (isGone || targetsOf(old.steps, step).some((target) => !targetsOf(next.steps, place!).includes(target)))
       undo![name] = refund(step)
   }
-  const coins = ({ value }: { value: ReadonlyArray<Coin> }) =>
-    value.map((coin) => ({ ...coin, worth: 10 * coin.worth }))
+  const store = ({ store }: { store: { coins: ReadonlyArray<Coin> | undefined } }) => ({
+    coins: store.coins?.map((coin) => ({ ...coin, worth: 10 * coin.worth }))
+  })
   const Move = ({ payload }: { payload: Move }) => ({ iban: payload.account })
   return {
     states,
     undo,
     undoBranches,
-    ...(isScaled && { cells: { coins } }),
+    ...(isScaled && { store }),
     ...(next.iban !== old.iban && { signals: { Move } }),
     ...(isConverted && { input: ({ input }: Context) => convert(input) })
   }

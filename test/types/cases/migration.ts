@@ -5,17 +5,17 @@ import * as Durable from "sluice/durable"
 import { Carrier, Parcel, ParcelV1 } from "../right/parcels.ts"
 
 const states = { Book: () => null as never }
-const cells = { seen: () => new Date(0) }
+const store = () => ({ seen: new Date(0) })
 const signals = { Approval: () => ({ by: "Ada" }) }
 
 export const nothing = Durable.migrate(ParcelV1, Parcel) // expect: 'Expected 3 arguments'
-export const noStates = Durable.migrate(ParcelV1, Parcel, { cells, signals }) // expect: "'states'", '"Book"'
-export const noCells = Durable.migrate(ParcelV1, Parcel, { states, signals }) // expect: "'cells'", '"seen"'
-export const noSignals = Durable.migrate(ParcelV1, Parcel, { states, cells }) // expect: "'signals'", '"Approval"'
-export const gone = Durable.migrate(ParcelV1, Parcel, { states: {}, cells, signals }) // expect: "'Book'"
+export const noStates = Durable.migrate(ParcelV1, Parcel, { store, signals }) // expect: "'states'", '"Book"'
+export const noStore = Durable.migrate(ParcelV1, Parcel, { states, signals }) // expect: "'store'"
+export const noSignals = Durable.migrate(ParcelV1, Parcel, { states, store }) // expect: "'signals'", '"Approval"'
+export const gone = Durable.migrate(ParcelV1, Parcel, { states: {}, store, signals }) // expect: "'Book'"
 export const others = Durable.migrate(ParcelV1, Parcel, {
   states: { Weigh: ({ payload, to }) => to.Weigh(payload) }, // expect: "'Book'"
-  cells: {}, // expect: "'seen'"
+  store: () => ({}), // expect: "'seen'"
   signals: {} // expect: "'Approval'"
 })
 
@@ -25,26 +25,26 @@ export const wrong = Durable.migrate(ParcelV1, Parcel, {
     Weigh: ({ to }) => to.Wiegh({ customer: "" }), // expect: "'Wiegh'", '"Weigh"'
     Approve: ({ payload }) => payload.booking // expect: 'string', 'Parcel'
   },
-  cells: { seen: ({ value }) => value }, // expect: 'number', 'Date'
+  store: ({ store }) => ({ seen: store.seen }), // expect: 'number', 'Date'
   signals: { Approval: ({ payload }) => ({ by: payload.by }) } // expect: "'by'"
 })
-export const toAnExit = Durable.migrate(ParcelV1, Parcel, { states: { Book: ({ to }) => to.Lots() }, cells, signals }) // expect: "'Lots'", '"Lost"'
+export const toAnExit = Durable.migrate(ParcelV1, Parcel, { states: { Book: ({ to }) => to.Lots() }, store, signals }) // expect: "'Lots'", '"Lost"'
 export const promised = Durable.migrate(ParcelV1, Parcel, {
   states: { Book: async ({ to }) => to.Weigh({ customer: "" }) }, // expect: 'Promise'
-  cells,
+  store,
   signals
 })
 
 export const neverWas = Durable.migrate(ParcelV1, Parcel, {
   states: { ...states, Bok: ({ payload, to }) => to.Weigh(payload) }, // expect: "'Bok' is not a state"
-  cells,
+  store,
   signals,
   undo: { Bok: ({ payload }) => Effect.log(payload) } // expect: "'Bok' is not a state"
 })
-export const option = Durable.migrate(ParcelV1, Parcel, { states, cells, signals, state: {} }) // expect: "'state' is not an option"
+export const option = Durable.migrate(ParcelV1, Parcel, { states, store, signals, state: {} }) // expect: "'state' is not an option"
 export const undone = Durable.migrate(ParcelV1, Parcel, {
   states,
-  cells,
+  store,
   signals,
   undo: { Book: ({ payload }) => Carrier.use((carrier) => carrier.cancel(payload.bookin)) } // expect: "'bookin'"
 })
@@ -76,4 +76,4 @@ class Return extends Workflow.define("Return", { version: 2 })
   .state("Open", Schema.Void, ["Done"])
   .exit("Done")
   .start("Open") {}
-export const brands = Durable.migrate(Return1, Return, { cells: {} }) // expect: 'changed', 'number'
+export const brands = Durable.migrate(Return1, Return, { store: () => ({}) }) // expect: 'changed', 'number'

@@ -49,7 +49,7 @@ class Chat extends Workflow.define("Chat", { version: 2 })
 export const fromV1 = Durable.migrate(Chat1, Chat, {
   states: { Tools: ({ payload, to }) => to.Tools({ ...payload, language: "en" }) },
   signals: { Say: ({ payload }) => ({ ...payload, by: "unknown" }) },
-  cells: { seen: ({ value }) => ({ texts: value }) }
+  store: ({ store }) => ({ seen: store.seen && { texts: store.seen } })
 })
 
 Durable.migrate(Chat1, Chat, {
@@ -58,5 +58,5 @@ Durable.migrate(Chat1, Chat, {
   // @ts-expect-error: 'Say' has changed.
   signals: {},
   // @ts-expect-error: 'seen' has changed.
-  cells: {}
+  store: () => ({})
 })

@@ -87,11 +87,11 @@ export class Bill extends Workflow.define("Bill", { version: 2 })
   .exit("Done")
   .start("Wait") {}
 
-// Several migrations may share their functions, so one version may lack a key.
-const toCents = ({ value }: { value: number }) => value * 100
-const cells = { total: toCents, tip: toCents, fee: toCents, 7: toCents }
+// Several migrations may share their functions, so one version may lack a signal.
+const store = ({ store }: { store: { tip: number | undefined } }) => ({ fee: store.tip, 7: 0 })
 const computed: string = "total"
-Durable.migrate(BillV1, Bill, { cells, signals: { Pay: ({ payload }) => payload * 100, Tip: () => 0, Fee: () => 0 } })
-Durable.migrate(BillV1, Bill, { cells: { [computed]: () => 0 }, signals: { [computed]: () => 0 } })
-Durable.migrate(BillV1, Bill, { ...(flag && { cells }) })
-Durable.migrate(BillV1, Bill, { cells: flag ? cells : {} })
+Durable.migrate(BillV1, Bill, { store, signals: { Pay: ({ payload }) => payload * 100, Tip: () => 0, Fee: () => 0 } })
+Durable.migrate(BillV1, Bill, { store: ({ store: { tip, ...others } }) => ({ ...others, fee: tip }) })
+Durable.migrate(BillV1, Bill, { store: () => ({ [computed]: 0 }), signals: { [computed]: () => 0 } })
+Durable.migrate(BillV1, Bill, { ...(flag && { store }) })
+Durable.migrate(BillV1, Bill, { store: ({ store }) => (flag ? { fee: store.tip } : {}) })

@@ -32,9 +32,7 @@ export const adoptNewestInput = (
   return Effect.map(host.journal.list({ ...filter, statuses: ["done"] }, undefined, 1, true), ([newest]) => {
     if (newest === undefined || newest.key < run.key || newest.queue !== run.queue) return undefined
     // Ignore a newer run whose version this process cannot decode.
-    const input = Result.getOrUndefined(
-      Result.try(() => migrations.migrateInputAndStore({ ...newest, cells: {} }).input)
-    )
+    const input = Result.getOrUndefined(Result.try(() => migrations.migrateInput({ ...newest, cells: {} })))
     if (input === undefined) return undefined
     const at = host.now()
     const next = { place: graph.start, payload: input, at, version: graph.version }

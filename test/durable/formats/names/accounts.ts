@@ -56,7 +56,7 @@ const account = Account.implement({
 })
 
 const conversion = {
-  cells: { balance: ({ value }: { readonly value: string }) => Number(value) }
+  store: ({ store }: { readonly store: { readonly balance: string } }) => ({ balance: Number(store.balance) })
 }
 
 export class Round extends Workflow.define("Round")

@@ -336,7 +336,7 @@ describe("if a deploy comes between the two retries", () => {
       // @ts-expect-error The compiler cannot compare versions that come from a parameter.
       const migration = Durable.migrate(Sale, Next, {
         states: { Ship: ({ payload, to }) => to.Ship(payload.toUpperCase()) },
-        cells: { log: ({ value }) => value.map((line) => line.toUpperCase()) }
+        store: ({ store }) => ({ log: store.log.map((line) => line.toUpperCase()) })
       })
       const next = Durable.group()
         .add(Shop.implement({ Call: callOf(Next), Mail: mailOf(bank) }))

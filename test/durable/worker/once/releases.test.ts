@@ -63,7 +63,7 @@ const serve = <R>(
       Price: untyped<typeof selling>(Price),
       Pay: ({ to }) => Effect.as(failsToPay ? down : Effect.void, to.Done())
     })
-    const cases = { cells: { total: ({ value }: { value: number }) => total?.[1](value) } }
+    const cases = { store: ({ store }: { store: { total: number } }) => ({ total: total?.[1](store.total) }) }
     const migrations = untyped<[]>(total ? [{ from: V1.graph, to: Sale.graph, cases }] : [])
     const connect = () =>
       Layer.provide(

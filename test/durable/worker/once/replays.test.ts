@@ -68,7 +68,7 @@ const retry = Durable.retry(V1, "s")
 const priceIn = (factor: number) => ({
   states: { Pay: ({ payload }: { payload: number }) => ({ _tag: "Pay", payload: payload * factor }) }
 })
-const totalInCents = { cells: { total: ({ value }: { value: number }) => value * 100 } }
+const totalInCents = { store: ({ store }: { store: { total: number } }) => ({ total: store.total * 100 }) }
 
 /** Writes as a release did that kept the results of `Durable.once` only in `sluice_once`. */
 const withoutResults = (change: Change): Change => ({

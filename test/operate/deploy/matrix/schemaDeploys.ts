@@ -27,7 +27,7 @@ const source = (schema: string, { slot, values, convert, expected }: SchemaCase,
         payload:
           "states: { Hold: ({ payload, to }) => to.Hold(convert(payload)), Pass: ({ payload, to }) => to.Pass(convert(payload)) }",
         signal: "signals: { Data: ({ payload }) => convert(payload) }",
-        store: "cells: { kept: ({ value }) => convert(value) }",
+        store: "store: ({ store }) => (store.kept === undefined ? {} : { kept: convert(store.kept) })",
         input:
           "input: ({ input }) => convert(input), states: { Start: ({ payload, to }) => to.Start(convert(payload)) }",
         result: "",

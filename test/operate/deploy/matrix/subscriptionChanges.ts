@@ -32,7 +32,7 @@ export const steps = ["welcome", "bill"]`
 // biome-ignore format: One change per line is easier to scan.
 const subscriptionEdits: ReadonlyArray<NamedEdits> = [
   ["stored invoices become objects", ["Schema.Array(Schema.String)", "Schema.Array(Schema.Struct({ id: Schema.String }))"], ['"invoices", invoice)', '"invoices", { id: invoice })']],
-  ["stored invoices become objects, with a migration", ["Schema.Array(Schema.String)", "Schema.Array(Schema.Struct({ id: Schema.String }))"], ['"invoices", invoice)', '"invoices", { id: invoice })'], ...migrate("cells: { invoices: (c) => c.value.map((id) => ({ id })) }")],
+  ["stored invoices become objects, with a migration", ["Schema.Array(Schema.String)", "Schema.Array(Schema.Struct({ id: Schema.String }))"], ['"invoices", invoice)', '"invoices", { id: invoice })'], ...migrate("store: (c) => ({ invoices: c.store.invoices?.map((id) => ({ id })) })")],
   ["seats are renamed, with a default for old runs", ["seats: Schema.Int", "licences: Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.succeed(1)))"], ["c.payload.seats", "c.payload.licences"], ["seats: 3", "licences: 3"]],
   ["the trial's length depends on the plan", ['.after("7 days"', '.after((c) => (c.payload.plan === "team" ? "14 days" : "7 days")']],
   ["a notice before each renewal, in a state of its own", ['"Active", Account, ["Bill", "Ended"])', '"Active", Account, ["Bill", "Notice", "Ended"]).state("Notice", Account, ["Bill"])'], ['.after("10 days", (c) => (c.payload.period > 2 ? c.to.Ended() : c.to.Bill(c.payload)))', '.after("7 days", (c) => (c.payload.period > 2 ? c.to.Ended() : c.to.Notice(c.payload))),\n  Notice: (c) => Effect.as(work("notice", c), c.to.Bill.after("3 days", c.payload))']],
