@@ -461,6 +461,7 @@ describe("tables upgraded by a newer release", () => {
         journal.putOff([key], 9000),
         journal.bringForward(key, 9000),
         journal.wakeWaiting({ workflow: "Order", signals: [], states: [] }, 9000, 0, 9),
+        journal.addTags([{ run: key, tags: { region: "eu" } }]),
         journal.requeue([{ run: key, queue: "q", hasBegun: true }]),
         journal.withdraw(key, 1),
         journal.purge("Order", "done", 9000, 9),
