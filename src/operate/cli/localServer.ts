@@ -1,6 +1,7 @@
 /** A minimal HTTP server for `sluice runs serve`. It binds to 127.0.0.1, so only this machine can reach it. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import type { AddressInfo } from "node:net"
+import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import { Effect, type Scope } from "effect"
 import { cliErrors, type UserError } from "./userErrors.ts"
@@ -42,7 +43,11 @@ const respond = async (handler: Handler, incoming: IncomingMessage, outgoing: Se
     method,
     headers: Object.entries(headers).map(([name, value]): [string, string] => [name, String(value)]),
     signal: disconnect.signal,
-    ...(method === "GET" || method === "HEAD" ? {} : { body: Buffer.concat(await incoming.toArray()) })
+    // The body is streamed, so that the handler can reject a stranger or a huge body without reading it. The cast is
+    // safe because Node's web streams are the global ones.
+    ...(method === "GET" || method === "HEAD"
+      ? {}
+      : { body: Readable.toWeb(incoming) as ReadableStream, duplex: "half" })
   })
   const response = await handler(request)
   outgoing.writeHead(response.status, Object.fromEntries(response.headers))
