@@ -41,13 +41,15 @@ const options = { journal: SqliteJournal.layer({ filename: join(folder, "orders.
 const order = Order.implement({ Ship: ({ to }) => to.Shipped() })
 const tags = ({ input }: { readonly input: string }) => ({ customer: input, region: "south" })
 const orders = await open(order, { ...options, tags })
-const refunds = await open(Refund.implement({ Repay: ({ to }) => to.Repaid() }), {
-  ...options,
-  tags: () => ({ bank: "b" })
-})
+await (
+  await open(Refund.implement({ Repay: ({ to }) => to.Repaid() }), {
+    ...options,
+    tags: () => ({ bank: "b" })
+  })
+).close()
 for (const id of ["ada", "bob"]) await orders.wait(await orders.start(id, { id }))
 afterAll(async () => {
-  await Promise.all([orders.close(), refunds.close()])
+  await orders.close()
   rmSync(folder, { recursive: true })
 })
 

@@ -7,7 +7,7 @@ import type { Change, Message, Part } from "./Journal.ts"
 /** No definition can declare a signal or a state with an empty name. The payload is the operator's name, as JSON. */
 export const retryNowRequest = { kind: "ask", name: "" } as const
 
-export const isRetryNowRequest = ({ kind, name }: Message): boolean =>
+export const isRetryNowRequest = ({ kind, name }: Pick<Message, "kind" | "name">): boolean =>
   kind === retryNowRequest.kind && name === retryNowRequest.name
 
 /** With `busy`, the run has a delay, but has just been loaded and is not waiting for it yet. */

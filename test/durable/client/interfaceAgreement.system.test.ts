@@ -185,7 +185,8 @@ describe.each(["SQLite", "PostgreSQL"])("in %s", (kind) => {
         const change = filter.status === "done" ? ["purge", "--keep", "0s"] : ["cancel"]
         const filters = Object.entries(filter).flatMap(([name, value]) => [`--${name}`, value])
         const { code, stderr, stdout } = await cli(...(name === "list" ? [name] : [...change, "--dry-run"]), ...filters)
-        expect(code).toBe(0)
+        const isPhase = Job.graph.phases?.some(({ name }) => name === filter.state)
+        expect(code, stderr).toBe(isPhase ? 1 : 0)
         return { text: idsIn(stdout), notice: stderr }
       }
     })

@@ -42,7 +42,6 @@ it("a client without the codec stores no data through code, HTTP or the dashboar
   }
   await using service = await open(card, { journal: journalOf(memory, codec), logger: false })
   await service.start("old", { id: "encoded" })
-  await service.signal("encoded", { signal: "Ask", payload: "?" })
 
   const writes: Array<string> = []
   const real = make(memory)

@@ -111,6 +111,8 @@ export class Network {
           return result
         })
         if (name === "note" && unusedSettings.test(String(args[0]))) return this.turn.withPermit(call)
+        // Only the CLI needs the definition that a worker stores if it closes before it has owned runs.
+        if (name === "replaceNote" && String(args[0]).startsWith("version ")) return Effect.succeed(false)
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
         if (name === "note" && isRenameCheck(String(args[0]))) return this.turn.withPermit(call)

@@ -1,11 +1,12 @@
 import { expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, work } from "sluice/promise"
 import type { DurableOptions } from "sluice/types"
-import { boot, play, playWith } from "../../../support/business.ts"
+import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
+import { boot, connectTo, play, playWith } from "../../../support/business.ts"
 
 class Payout extends Workflow.durable("Payout", { timeout: "7 days" })
   .tag("bank", Schema.String, { rate: { limit: 1, window: "90 minutes" } })
@@ -94,3 +95,18 @@ it.each(["done", "undone", "failed", "cancelled"])("`keep.%s` rejects a number w
     await expect(work(mail, { journal: MemoryJournal.layer, keep })).rejects.toThrow(message)
   }
 })
+
+it.live("a worker records its period and its codec even if it is still waiting to own runs", () =>
+  playWithMails(function* ({ memory }) {
+    const waiting = { ...connectTo(memory), own: () => Effect.never }
+    const journal = encodedJournal(waiting, { encode: encodeURIComponent, decode: decodeURIComponent })
+    yield* Durable.start(Mail, undefined)
+    yield* scripts["Durable.layer"]()
+    const standby = Durable.layer(mail, { keep: { done: "40 days" } })
+    yield* Effect.flatten(boot(Layer.provide(standby, Layer.succeed(Durable.Journal, journal))))
+    const start = Effect.delay(Effect.exit(Durable.start(Mail, undefined)), "10 seconds")
+    expect(String(yield* start)).toContain("would store plain text")
+    yield* Effect.delay(scripts["Durable.layer"](), "39 days")
+    expect(yield* countMails).toBe(1)
+  })
+)

@@ -102,7 +102,8 @@ describe.each(Object.entries(forms))("%s", (name, form) => {
     playWithCarriers(function* ({ carriers, memory }) {
       const journal = encodedJournal(make(memory), { encode: encodeURIComponent, decode: decodeURIComponent })
       const worker = Layer.provide(workerOf(form(carriers)), Layer.succeed(Durable.Journal, journal))
-      const stop = yield* Effect.tap(boot(worker), Effect.andThen(start(), Effect.sleep("2 minutes")))
+      yield* start()
+      const stop = yield* Effect.tap(boot(worker), Effect.sleep("2 minutes"))
       if (isStopped) yield* stop
       carriers.isDown = false
       expect(yield* retryNow()).toBe("accepted")
