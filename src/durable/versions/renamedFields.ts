@@ -6,11 +6,21 @@
  * a clean-up, or the revert of an added field, must not stop any run.
  */
 import { Array, Equal, Record } from "effect"
-import type { Fingerprint } from "./fingerprint.ts"
 import { compareFieldNames, type NameChanges } from "./sameSchema.ts"
 
 /** The former field names of each schema, by its `schemaIds` entry. For `schemaIds.store`, they are store keys. */
 export type RenamedFields = Readonly<Record<string, ReadonlyArray<string>>>
+
+export type Schemas<More = unknown> = Readonly<Record<string, More & { readonly schema: unknown }>>
+
+/** The part of a `Fingerprint` that describes stored data. */
+interface StoredSchemas {
+  readonly start: string
+  readonly places: Schemas<{ readonly kept?: Schemas }>
+  readonly signals: Schemas
+  readonly cells: Schemas
+  readonly renamed?: RenamedFields
+}
 
 /** These strings are stored in fingerprints, and must not change. */
 export const schemaIds = {
@@ -28,7 +38,7 @@ export const schemaIds = {
  * Adds the renames from `before` to `now` to those that `before` remembers. A name that returns is forgotten, so that it
  * can be removed later like any other.
  */
-export const findRenamedFields = (before: Fingerprint, now: Fingerprint): RenamedFields => {
+export const findRenamedFields = (before: StoredSchemas, now: StoredSchemas): RenamedFields => {
   const renamed = { ...before.renamed }
   const update = (id: string, { gained, lost }: NameChanges): void => {
     if (gained.length > 0) renamed[id] = Array.union(Array.difference(renamed[id] ?? [], gained), lost)
@@ -42,7 +52,7 @@ export const findRenamedFields = (before: Fingerprint, now: Fingerprint): Rename
   return Record.filter(renamed, Array.isReadonlyArrayNonEmpty)
 }
 
-const schemasOf = ({ cells, places, signals, start }: Fingerprint): ReadonlyMap<string, unknown> => {
+const schemasOf = ({ cells, places, signals, start }: StoredSchemas): ReadonlyMap<string, unknown> => {
   const schemas = new Map([[schemaIds.input, places[start]?.schema]])
   for (const [place, { kept = {}, schema }] of Object.entries(places)) {
     schemas.set(schemaIds.payload(place), schema)
