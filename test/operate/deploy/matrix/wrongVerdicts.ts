@@ -34,6 +34,11 @@ export const falseAlarms: Causes = {
   "States that trade places may repeat work, although none of these runs does": [
     "phase | two providers in a phase that can start again trade places"
   ],
+  "Work may be executed again, although that harms none of these runs": [
+    "graph | stop storing the results of items",
+    "graph | child: call another workflow, and keep the old one",
+    "graph | children of a forEach: call another workflow, and keep the old one"
+  ],
   "A child may have ended in the old exit, although none of these has": ["graph | child: rename its exit"],
   "A parent may have to read a child's old result, although none of these has to": [
     "expense | the payout's result becomes an object"
