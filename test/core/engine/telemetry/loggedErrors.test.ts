@@ -5,7 +5,7 @@ import * as Errors from "../../../../src/core/base/Errors.ts"
 import { errorFromJson, errorToJson } from "../../../../src/core/base/errorJson.ts"
 import { toLoggableCause } from "../../../../src/core/base/formatError.ts"
 
-const logged = (error: unknown) => Cause.pretty(toLoggableCause(Cause.fail(error)))
+const logged = (error: unknown) => Cause.pretty(toLoggableCause(Cause.fail(error), false))
 
 const where = { workflow: "Order", state: "Pay" }
 const failures = [{ index: 0, item: "DE89", error: "down" }]
