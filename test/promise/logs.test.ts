@@ -51,6 +51,16 @@ describe("a customer's text stays text in the log, and secrets are left out", ()
     expectHarmless(await entryWith("is blocked"))
   })
 
+  it("of a failure that is just the customer's text", async () => {
+    const { entryWith, logger } = makeLog()
+    const refusing = Order.implement({
+      Price: ({ payload, to }) => (payload ? Effect.fail(payload) : Effect.succeed(to.Done()))
+    })
+    await using orders = await open(refusing, { journal: MemoryJournal.layer, logger })
+    await orders.start(forged.slice("x\n".length))
+    expectHarmless(await entryWith("is blocked"))
+  })
+
   it("of a warning that quotes a run's id", async () => {
     class Count extends Workflow.durable("Order", { timeout: "1 day" })
       .state("Price", Schema.Int, ["Done"])
