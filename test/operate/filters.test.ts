@@ -128,6 +128,9 @@ it.each([
   expect([code, JSON.parse(stdout)]).toMatchObject([0, ids.map((id) => ({ id }))])
 })
 
+it("a list in code rejects an unknown status", () =>
+  expect(orders.list({ status: ["done", "wating" as "waiting"] })).rejects.toThrow("there is no status 'wating'"))
+
 const handler = orders.handler({ api: "/orders", endpoints: ["list"], page: "/runs", authorize: () => true })
 
 it.each(["tag.Customer=ada", "tag.customer=ada&tag.customer=bob", "status=finished", "state=shipped"])(
@@ -141,6 +144,7 @@ it.each([
   ["state=shipped", "no state &#39;shipped&#39;"],
   ["search=Customer:ada", "no tag &#39;Customer&#39; (only customer, region)"],
   ["search=customer:ada&search=customer:bob", "several values"],
+  ["tag.customer=ada&status=done", "write search=customer:c-7"],
   ["status=done&status=failed", "several values"]
 ])("the dashboard rejects the filter %s in its list, a confirmation and a bulk action", async (query, says) => {
   const post = { method: "POST", body: new URLSearchParams({ do: "delete" }) }

@@ -22,6 +22,9 @@ export const checkFilter = (site: Site, query: URLSearchParams): JournalEffect<v
   Effect.gen(function* () {
     const repeated = parameters.find((name) => new Set(query.getAll(name)).size > 1)
     if (repeated !== undefined) return yield* reject(`The filter has several values for '${repeated}'`)
+    // The HTTP API has such parameters. Ignoring one here would list other customers' runs.
+    if ([...query.keys()].some((name) => name.startsWith("tag.")))
+      return yield* reject("To filter by a tag, write search=customer:c-7")
     const [status, workflow, state] = [query.get("status"), query.get("workflow"), query.get("state")]
     if (status && !runStatuses.some((known) => known === status))
       return yield* rejectName("status", status, runStatuses)

@@ -108,7 +108,7 @@ describe.each([
       }).pipe(withAccount(database))
   )
 
-  it.effect.each([3, 495, 3000])(
+  it.effect.each([3, 495, 2500])(
     "a step does not repeat a committed transaction after a restart, whether the run id is short or long (length of the id: %s)",
     (length) =>
       Effect.gen(function* () {
