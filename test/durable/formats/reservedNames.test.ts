@@ -24,6 +24,9 @@ const namesOf = (value: unknown): ReadonlyArray<string> => {
 const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
+/** No release has stored these names yet. The journals of the next one must have them, and this list then becomes empty. */
+const unreleased = ["codec of *", "retention of *"]
+
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {
   const all = {
     ...engineNames,
@@ -37,5 +40,5 @@ it("the sample journals contain examples of the names that Sluice reserves for i
   const missing = Object.values(all)
     .flatMap(namesOf)
     .filter((name) => !isStored(name))
-  expect(missing).toEqual([])
+  expect(missing).toEqual(unreleased)
 })

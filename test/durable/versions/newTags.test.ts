@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { boot, connectTo, playWith } from "../../support/business.ts"
 import { untyped } from "../../support/loose.ts"
 
-const play = playWith(Layer.empty, "3 days")
+const playWithoutServices = playWith(Layer.empty, "3 days")
 
 interface Change {
   readonly version?: number
@@ -55,7 +55,7 @@ const release = (
 const [before, after] = [release("parcel"), release("parcelId")]
 
 it.live("a renamed tag finds every unfinished run, and a revert still finds them by the old tag", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     const ids = Array.from({ length: 120 }, (_, n) => `p-${n}`)
     yield* Effect.forEach(ids, (id) => before.start(id))
     yield* Effect.andThen(before.scan("p-1"), before.serve)
@@ -67,7 +67,7 @@ it.live("a renamed tag finds every unfinished run, and a revert still finds them
 )
 
 it.live("a run for which `tags` throws is skipped, and a changed function alters no tag", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* Effect.all([before.start("bad"), before.start("good"), before.serve])
     const picky = release("parcelId", {
       toValue: (input) => (input === "bad" ? untyped<string>(JSON.parse("{")) : input)
@@ -80,7 +80,7 @@ it.live("a run for which `tags` throws is skipped, and a changed function alters
 )
 
 it.live("a run of an older version is tagged from its migrated input, even if the migration comes a deploy late", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* Effect.andThen(before.start("p"), before.serve)
     const next = release("parcelId", { version: 2 })
     const cases = { input: ({ input }: { input: string }) => input.toUpperCase() }
@@ -94,7 +94,7 @@ it.live("a run of an older version is tagged from its migrated input, even if th
 it.live(
   "runs that an old process starts after the deploy are tagged too, also by a later process or call of `work`",
   () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* before.serve
       const stop = yield* boot(after.worker)
       yield* Effect.delay(before.start("late"), "1 hour")
@@ -107,7 +107,7 @@ it.live(
 )
 
 it.live("a new tag's limit counts the runs that were started before and during the deploy", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* Effect.andThen(before.start("a", "early"), before.serve)
     const limited = release("parcelId", { concurrency: 1 })
     yield* boot(limited.worker)
@@ -121,7 +121,7 @@ it.live("a new tag's limit counts the runs that were started before and during t
 )
 
 it.live("a day after the deploy, a start-up makes the same calls as if no tag had been added", () =>
-  play(function* ({ memory }) {
+  playWithoutServices(function* ({ memory }) {
     const real = connectTo(memory)
     const callsOf = Effect.fnUntraced(function* ({ serve }: typeof before) {
       const calls: Array<string> = []

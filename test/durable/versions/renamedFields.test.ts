@@ -9,7 +9,7 @@ import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
 import { boot, connectTo, playWith } from "../../support/business.ts"
 import { untyped } from "../../support/loose.ts"
 
-const play = playWith(Layer.empty)
+const playWithoutServices = playWith(Layer.empty)
 
 type Names = ReadonlyArray<string>
 
@@ -112,7 +112,7 @@ const billing = ({ schema, spot, value }: Bills) => {
 const lost = (path: string) => expect.stringContaining(`would lose the field '${path}'`)
 
 const expectBlockedUntilRevert = (bills: Bills, path: string) =>
-  play(function* () {
+  playWithoutServices(function* () {
     const { begin, deploy, predict, release, seen } = billing(bills)
     const [before, after] = [release(["discount"]), release(["discountCents"])]
     yield* begin(before)
@@ -138,7 +138,7 @@ describe.each([
   it.live.each([...spots, "step"] as const)(
     "a removed field of the %s blocks nothing, even if a later deploy adds one",
     (spot) =>
-      play(function* () {
+      playWithoutServices(function* () {
         const { begin, deploy, predict, release, seen } = billing({ spot, schema, value: cart })
         yield* begin(release(["discount"]))
         expect(yield* predict(release([]))).toEqual([])
@@ -149,7 +149,7 @@ describe.each([
   )
 
   it.live("a compensation never gets a payload without its renamed field, and can be repeated after a revert", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       const { asClient, begin, deploy, predict, release, seen } = billing({ spot: "step", schema, value: cart })
       const [before, after] = [release(["discount"]), release(["discountCents"])]
       yield* begin(before)
@@ -217,7 +217,7 @@ const payloads: Bills = { spot: "payload", schema: effectCart, value: cart }
 it.live.each([{ cents: 100 }, { cents: 100, discount: undefined }])(
   "a rename does not block a run without the field: %o",
   (value) =>
-    play(function* () {
+    playWithoutServices(function* () {
       const { begin, deploy, release } = billing({ ...payloads, value })
       yield* begin(release(["discount"]))
       expect(yield* deploy(release(["discountCents"]), 15)).toMatchObject({ status: "undone" })
@@ -225,7 +225,7 @@ it.live.each([{ cents: 100 }, { cents: 100, discount: undefined }])(
 )
 
 it.live("reverting a rename blocks the runs that have the new name", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     const { begin, deploy, release } = billing({ ...payloads, value: { cents: 100, discountCents: 40 } })
     const stop = yield* boot(Durable.layer(release(["discount"]).bill))
     yield* Effect.delay(stop, "1 second")
@@ -236,7 +236,7 @@ it.live("reverting a rename blocks the runs that have the new name", () =>
 )
 
 it.live("a name that has been restored can be removed later", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     const { begin, deploy, release } = billing(payloads)
     yield* begin(release(["discount"]))
     yield* deploy(release(["note"]), 1)
@@ -246,7 +246,7 @@ it.live("a name that has been restored can be removed later", () =>
 )
 
 it.live("a new version frees the run only if its migration's old definition has the field", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     const { begin, deploy, release, seen } = billing(payloads)
     const [before, renamed, next] = [release(["discount"]), release(["discountCents"]), release(["discountCents"], 2)]
     const from = ({ Bill }: typeof before) => {
@@ -286,7 +286,7 @@ describe("store keys", () => {
   }
 
   it.live("a renamed key blocks the run in every process, until a revert", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* release("total")
       for (const _process of ["first", "second"])
         expect((yield* release("sum")).reason).toContain("would lose the value of store key 'total'")
@@ -295,7 +295,7 @@ describe("store keys", () => {
   )
 
   it.live("a removed key blocks nothing", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* release("total", "visits")
       expect((yield* release("total")).outcome?.payload).toBe(700)
     })
@@ -334,7 +334,7 @@ describe("data that reaches a run later", () => {
   const briefly = Effect.sleep("5 minutes")
 
   it.live("an old process's signal to an executing run is set aside, and delivered after a revert", () =>
-    play(function* ({ memory, warnings }) {
+    playWithoutServices(function* ({ memory, warnings }) {
       yield* Effect.provide(briefly, Durable.layer(before.quote))
       const oldClient = Layer.provide(Durable.client(before.Quote), Layer.succeed(Durable.Journal, connectTo(memory)))
       yield* Effect.gen(function* () {
@@ -349,7 +349,7 @@ describe("data that reaches a run later", () => {
   )
 
   it.live("a parent never gets its child's outcome without a renamed field, even from a client", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       const parent = ({ Quote, order }: typeof before) =>
         Layer.provideMerge(Durable.layer(order), Durable.client(Quote))
       yield* Effect.provide(

@@ -10,7 +10,7 @@ import { playWith } from "../../support/business.ts"
 import { untyped } from "../../support/loose.ts"
 import { minute, Office, options } from "../worker/office.ts"
 
-const play = playWith(Layer.empty)
+const playWithoutServices = playWith(Layer.empty)
 
 type Values = Readonly<Record<string, number>>
 
@@ -86,7 +86,7 @@ it.live.each([
 ] satisfies ReadonlyArray<[string, Array<string>, Convert, Values]>)(
   "a migration that %s is applied once, and the other keys keep their values",
   ([, keys, convert, expected]) =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* begin
       const Next = define(2, keys)
       for (const acts of [[], ["next"], ["next"]] as const)
@@ -95,7 +95,7 @@ it.live.each([
 )
 
 it.live("until its next transition, a run keeps its changes to a renamed key across restarts", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* begin
     yield* serve(V2, [rename], [["sum", 1]])
     yield* serve(V2, [rename], [["tip", 1]])
@@ -104,7 +104,7 @@ it.live("until its next transition, a run keeps its changes to a renamed key acr
 )
 
 it.live("a derived value is not derived again from a key that the new version has changed", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* begin
     const Next = define(2, ["total", "tip"])
     const migrations = [migrate(V1, Next, ({ tip, total }) => ({ total: total! + tip! }))]
@@ -114,7 +114,7 @@ it.live("a derived value is not derived again from a key that the new version ha
 )
 
 it.live("a second migration gets the whole store of a run that the first has not yet stored", () =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* begin
     yield* serve(V2, [rename], [["sum", 1]])
     const V3 = define(3, ["all"])
@@ -129,7 +129,7 @@ it.live.each<readonly [Convert, string]>([
   [() => undefined, "must return an object"],
   [() => ({ sum: "many" }), "Expected"]
 ])("a wrong result blocks the run, which loses nothing: %s", ([convert, reason]) =>
-  play(function* () {
+  playWithoutServices(function* () {
     yield* begin
     expect((yield* serve(V2, [migrate(V1, V2, convert)], ["next"])).reason).toContain(reason)
     expect((yield* serve(V2, [rename], [["sum", 1]])).store).toEqual({ sum: 701, tip: 50 })
@@ -146,7 +146,7 @@ it.each([
 
 describe("a retry", () => {
   it.live("from a step of the old version gets that step's store, converted", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* serve(V1, [], ["start", ["total", 700], "next"])
       yield* serve(V2, [rename], [["sum", 1], "next"], true)
       yield* Effect.provide(
@@ -183,14 +183,14 @@ describe("a retry", () => {
   ])
 
   it.live("of a run that is stored in the old version keeps what signals have added to a renamed key", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* serveWithUndo(V1, [], Effect.andThen(collect, Durable.signal(V1, "t", { signal: "Next" })))
       expect((yield* serveWithUndo(V2, [rename], Durable.retry(V2, "t"))).store).toEqual({ sum: 700, tip: 0 })
     })
   )
 
   it.live("of a migrated run is refused if it would lose what signals had added to a renamed key", () =>
-    play(function* () {
+    playWithoutServices(function* () {
       yield* serveWithUndo(V1, [], collect)
       yield* serveWithUndo(V2, [rename], Durable.signal(V2, "t", { signal: "Next" }))
       const error = yield* Effect.flip(serveWithUndo(V2, [rename], Durable.retry(V2, "t")))

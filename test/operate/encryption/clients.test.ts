@@ -85,7 +85,7 @@ it("a client without the codec stores no data through code, HTTP or the dashboar
   await expect.poll(() => service.get("encoded"), patiently).toMatchObject({ status: "cancelled" })
 })
 
-const play = playWith(Layer.empty)
+const playWithoutServices = playWith(Layer.empty)
 
 const serve = (memory: MemoryDatabase, codecs?: Codecs) =>
   Effect.flatMap(boot(Layer.provide(Durable.layer(card), journalOf(memory, codecs))), Effect.delay("1 second"))
@@ -94,7 +94,7 @@ const defectOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.catchDefect(Effect.as(effect, "none"), (defect) => Effect.succeed(String(defect)))
 
 it.live("a running client follows the latest worker, and reads its record at most once in ten seconds", () =>
-  play(function* ({ memory }) {
+  playWithoutServices(function* ({ memory }) {
     const real = make(memory)
     let reads = 0
     const note: typeof real.note = (name, text) => {
@@ -115,7 +115,7 @@ it.live("a running client follows the latest worker, and reads its record at mos
 )
 
 it.live("during a rotation, a client with only the old key can still start runs", () =>
-  play(function* ({ memory }) {
+  playWithoutServices(function* ({ memory }) {
     const rotated = journalOf(memory, [{ key: "new", ...codecWith(2) }, codec])
     const service = yield* Layer.build(Layer.provide(Durable.layer(card), rotated))
     const web = Layer.provide(Durable.client(Card), journalOf(memory, codec))
@@ -128,7 +128,7 @@ class Manual extends Scheduler.define("Manual", { card: Scheduler.job(Card, { in
 class Hourly extends Scheduler.define("Hourly", { card: Scheduler.job(Card, { input: "secret", every: "1 hour" }) }) {}
 
 it.live("without the codec, a scheduler's trigger fails, and a scheduler that would lose ticks does not start", () =>
-  play(function* ({ memory }) {
+  playWithoutServices(function* ({ memory }) {
     yield* serve(memory, codec)
     const web = Layer.provide(Durable.client(Card), journalOf(memory))
     expect(yield* defectOf(Layer.build(Layer.provide(Hourly.layer(), web)))).toMatch(refusal)

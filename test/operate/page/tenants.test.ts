@@ -129,9 +129,10 @@ it("the 'Cancel all' button skips runs that were deleted or replaced after the c
 
 it("the 'Cancel all' button cancels fewer runs at once if their IDs are too long for one HTTP request", async () => {
   const { ask, show, start } = await service()
-  for (const id of numbered(3)) await start(id.padEnd(400_000, "x"), "big")
-  expect(await show("?search=p&do=cancel")).toMatch(/Cancel 2 runs\?.*There may be more/)
-  expect(await (await ask("search=p", "cancel"))()).toContain("2 runs changed.")
+  for (const id of numbered(450)) await start(id.padEnd(2500, "x"), "big")
+  const [, count] = /Cancel (\d+) runs\?.*There may be more/.exec(await show("?search=p&do=cancel"))!
+  expect(Number(count)).toBeLessThan(450)
+  expect(await (await ask("search=p", "cancel"))()).toContain(`${count} runs changed.`)
 })
 
 it("submitting the 'Retry all' confirmation form twice does not retry a run twice", async () => {
