@@ -1,7 +1,7 @@
 /** Scenarios that meet a limit which the manual states. */
 import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
-import { limitsOf } from "./holds.ts"
+import { itHoldsOnceSettled, limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
@@ -282,17 +282,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "an undo by hand, for an exit's payload that a deploy has outdated",
-    {
-      steps: [{ id: "S2" }, { id: "S3", kind: "once", undo: true }],
-      events: [
-        { act: "kill", down: 10000, step: "S3", on: "write" },
-        { act: "deploy", change: "rowField", of: "S3", step: "S3", after: 20000 },
-        { act: "pause", step: "S2", after: 3000 }
-      ]
-    }
-  ],
-  [
     "an undo by hand, for a request that was under way when an operator terminated the run",
     {
       steps: [{ id: "S1", undo: true, byKey: true }],
@@ -495,3 +484,14 @@ it.each<[string, Life]>([
     }
   ]
 ])("recognises a stated limit: %s", async (limit, life) => expect(await limitsOf(life)).toEqual([limit]))
+
+itHoldsOnceSettled({
+  "a step of `Durable.once` is refunded if a deploy outdates its exit's payload during a pause after a crash": {
+    steps: [{ id: "S2" }, { id: "S3", kind: "once", undo: true }],
+    events: [
+      { act: "kill", down: 10000, step: "S3", on: "write" },
+      { act: "deploy", change: "rowField", of: "S3", step: "S3", after: 20000 },
+      { act: "pause", step: "S2", after: 3000 }
+    ]
+  }
+})
