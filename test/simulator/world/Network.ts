@@ -110,12 +110,12 @@ export class Network {
           this.report(name, args, result, process)
           return result
         })
-        if (name === "note" && unusedSettings.test(String(args[0]))) return this.turn.withPermit(call)
+        if (name === "note" && unusedSettings.test(String(args[0]))) return this.readInstantly(call)
         // Only the CLI needs the definition that a worker stores if it closes before it has owned runs.
         if (name === "replaceNote" && String(args[0]).startsWith("version ")) return Effect.succeed(false)
         if (name === "replaceNote" && String(args[0]).includes(`Jobs${this.world.suffix}`))
           return this.read(process, Effect.tap(call, this.recordJobStored))
-        if (name === "note" && isRenameCheck(String(args[0]))) return this.turn.withPermit(call)
+        if (name === "note" && isRenameCheck(String(args[0]))) return this.readInstantly(call)
         return writes.has(name)
           ? this.write(process, name, args[0], call)
           : this.read(process, call, this.holdsUpStop(name, args[0]))
@@ -276,6 +276,11 @@ export class Network {
     const { time } = this.world
     if (this.storage.database === undefined) return Effect.andThen(Effect.yieldNow, Effect.uninterruptible(effect))
     return Effect.suspend(() => Fiber.join(time.fork(this.turn.withPermits(1)(time.query(effect)))))
+  }
+
+  /** Even a read without latency must stop virtual time while a real database answers it. */
+  private readInstantly<A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    return this.storage.database === undefined ? effect : this.query(effect)
   }
 
   private reach(process: Process | undefined): Effect.Effect<void, Durable.JournalUnavailable> {
