@@ -79,7 +79,8 @@ it.effect(
     const called: Array<string> = []
     const journal = new Proxy(make(memory), {
       get: (journal, method: keyof Durable.Journal) => {
-        called.push(method)
+        // `codec` and `remote` only describe the journal.
+        if (method !== "codec" && method !== "remote") called.push(method)
         return journal[method]
       }
     })
