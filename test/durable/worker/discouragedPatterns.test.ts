@@ -1,14 +1,13 @@
 /**
- * Three patterns are discouraged but keep working. A state logs one warning when it uses such a pattern, and
+ * Two patterns are discouraged but keep working. A state logs one warning when it uses such a pattern, and
  * `sluice check` reports the cases that it can detect without running the workflow.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Function, Layer, Logger, Option, Schema, Stream } from "effect"
+import { Effect, Function, Layer, Logger, Option, Schema } from "effect"
 import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
-import { z } from "zod"
 import type { Graph } from "../../../src/core/graph/Graph.ts"
 import { findDiscouragedPatterns } from "../../../src/operate/cli/discouragedPatterns.ts"
 import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
@@ -73,86 +72,6 @@ const remarksOn = (workflow: { readonly graph: Graph }, ...others: ReadonlyArray
     others.map(({ graph }) => graph)
   )
 }
-
-// Object items need a `name` option on the `forEach` that gives each of them a unique name.
-describe("warnings about the `forEach` option `name`", () => {
-  type Given = { readonly payload: typeof Batch.Type; readonly input: typeof Batch.Type }
-  const over = <Item>(
-    items: (context: Given) => ReadonlyArray<Item> | Stream.Stream<Item>,
-    name?: (item: Item) => string
-  ) =>
-    Pay.implement({
-      Work: Pay.forEach("Work", items, Function.constVoid, name ? { name: ({ item }) => name(item) } : {}).join(
-        Join.all,
-        ({ to }) => to.Done()
-      )
-    })
-
-  // An in-memory run does not warn.
-  it.effect.each([
-    ["unnamed objects", over(({ payload }) => payload.rows), "without a `name`", 1],
-    [
-      "a filtered list of unnamed objects",
-      over((context) => context.input.rows.filter(({ id }) => id.length > 0)),
-      "without a `name`",
-      1
-    ],
-    ["unnamed class instances", over(({ payload: { order } }) => order.lines), "without a `name`", 1],
-    ["a stream of unnamed objects", over(({ payload }) => Stream.fromIterable(payload.rows)), "without a `name`", 0],
-    [
-      "objects that share a name",
-      over(
-        ({ payload }) => payload.rows,
-        ({ bank }) => bank
-      ),
-      "with the same `name`",
-      0
-    ]
-  ] as const)(
-    "a durable run warns if the items are objects without unique names (items: %s)",
-    ([_, pay, what, remarks]) =>
-      Effect.gen(function* () {
-        expect(yield* warningsOf(pay, reading, [])).toEqual([])
-        expect(yield* warningsOf(pay)).toEqual([
-          expect.stringContaining(`The forEach of state 'Work' in durable workflow 'Pay' has objects ${what}`)
-        ])
-        expect(remarksOn(pay)).toHaveLength(remarks)
-      })
-  )
-
-  it.effect.each([
-    ["strings", over(({ payload }) => payload.ids)],
-    ["numbers", over(({ payload }) => payload.amounts)],
-    ["the ids of objects", over(({ payload }) => payload.rows.filter(({ id }) => id !== "").map(({ id }) => id))],
-    [
-      "objects with unique names",
-      over(
-        ({ payload }) => payload.rows,
-        ({ id }) => id
-      )
-    ]
-  ] as const)("no warning is given for primitive or uniquely named items (items: %s)", ([_, pay]) =>
-    Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
-  )
-
-  // The check finds objects in the state's payload. It must not execute a list function that fetches data.
-  it("`sluice check` reports a `forEach` over objects that has no `name` option to identify them", () => {
-    const Rows = Workflow.define("Rows")
-      .state("Work", z.object({ ids: z.array(z.string()), rows: z.array(z.object({ id: z.string() })) }), ["Done"])
-      .exit("Done")
-      .start("Work")
-    let queries = 0
-    const query = () => [{ id: ++queries }]
-    const remarks = (items: (context: { payload: { ids: Array<string>; rows: Array<object> } }) => Array<unknown>) =>
-      remarksOn(
-        Rows.implement({ Work: Rows.forEach("Work", items, Function.constVoid).join(Join.all, ({ to }) => to.Done()) })
-      )
-    expect(remarks(({ payload }) => payload.rows)).toEqual([
-      expect.stringContaining("`{ name: ({ item }) => item.id }`")
-    ])
-    expect([remarks(({ payload }) => payload.ids), remarks(() => query()), queries]).toEqual([[], [], 0])
-  })
-})
 
 const calling = () =>
   Pay.task(

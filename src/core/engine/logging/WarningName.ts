@@ -32,7 +32,6 @@ export type WarningName =
   | "guard-repeats"
   | "authorize-failed"
   | "items-changed"
-  | "items-unnamed"
   | "journal-slow"
   | "journal-unavailable"
   | "late-branches-repeated"
