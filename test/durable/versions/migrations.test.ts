@@ -168,7 +168,7 @@ describe("migrating a step that was completed in an older version", () => {
         visitIn(1)
       )
       assert("produced" in charged)
-      expect(charged.produced).toEqual(at)
+      expect(charged.produced.value).toEqual(at)
       expect(yield* untyped<Effect.Effect<unknown>>(charged.undo(untyped({ payload: at })))).toBe("Pack of 2026")
     })
   )

@@ -12,6 +12,12 @@ class Order extends Workflow.durable("Order", { timeout: "7 days" })
 
 class Draft extends Workflow.define("Draft").state("Charge", z.int(), ["Paid"]).exit("Paid").start("Charge") {}
 
+class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
+  .state("Charge", z.int(), ["Paid", "Free"])
+  .exit("Paid", z.object({ receipt: z.string() }))
+  .exit("Free", z.string())
+  .start("Charge") {}
+
 declare const refund: (...data: ReadonlyArray<string | number>) => Promise<void>
 
 const task = Order.task("Charge", async ({ to }) => to.Paid())
@@ -21,6 +27,9 @@ const items = Order.forEach(
   "Charge",
   () => ["a"],
   async ({ item }) => item
+)
+const receipts = Sale.task("Charge", async ({ payload, to }) =>
+  payload > 0 ? to.Paid({ receipt: "r" }) : to.Free("gift")
 )
 const draft = Draft.task("Charge", ({ to }) => to.Paid())
 
@@ -62,11 +71,22 @@ export const branchTwice = split.undo({ card: () => refund() }).undo({ card: () 
 export const itemsTwice = items.undo(() => refund()).undo(() => refund()) // expect: "'undo' does not exist"
 export const noBranch = split.undo({ crad: () => refund() }) // expect: "state 'Charge' has no branch 'crad'"
 
-// The function receives only what finished and unfinished work have in common.
+// The function receives the state's payload, and a result that may be missing.
 export const ofTask = task.undo(({ input, run }) => refund(input, run.workKey, run.idempotencyKey))
 export const ofBranch = split.undo({ card: ({ payload }) => refund(payload) })
 export const ofItem = items.undo(({ index, item, payload }) => refund(item, index, payload))
-export const payload = task.undo(({ payload }) => refund(payload)) // expect: "'payload' does not exist", "UndoContext"
+export const payload = task.undo(({ payload }) => refund(payload.toFixed()))
+export const ofTarget = receipts.undo(({ result }) => result?._tag === "Paid" && refund(result.payload.receipt))
+export const ofValue = split.undo({ card: ({ result }) => result !== undefined && refund(result.toFixed()) })
+export const ofItemValue = items.undo(({ result }) => result && refund(result.trim()))
+export const mayBeMissing = receipts.undo(({ result }) => refund(result._tag)) // expect: "'result' is possibly 'undefined'"
+export const anyTarget = receipts.undo(({ result }) => result && refund(result.payload.receipt)) // expect: "'receipt' does not exist"
+export const neverTaken = task.undo(({ result }) => result?._tag === "Unpaid" && refund()) // expect: "have no overlap"
+export const missingValue = split.undo({ card: ({ result }) => refund(result.toFixed()) }) // expect: "'result' is possibly 'undefined'"
+export const missingItem = items.undo(({ result }) => refund(result.trim())) // expect: "'result' is possibly 'undefined'"
+export const caughtValue = split
+  .policy({ card: (card) => card.catch(() => "none") })
+  .undo({ card: ({ result }) => refund(result?.toFixed() ?? 0) })
 export const value = split.undo({ card: ({ value }) => refund(value) }) // expect: "'value' does not exist", "BranchUndoContext"
 
 // Rejects wrong options, and results that nothing runs.

@@ -12,6 +12,9 @@ export class Unreadable {
   }
 }
 
+/** Stands in for a transition whose target the state no longer has. */
+export class UnreadableTransition extends Unreadable {}
+
 export const readOrMarkUnreadable = (read: () => unknown): unknown =>
   Result.getOrElse(Result.try(read), (error) => new Unreadable(error))
 

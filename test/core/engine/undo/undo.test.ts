@@ -126,9 +126,9 @@ describe("compensating a step with `.undo`", () => {
       }
       expect(seen.slice(3)).toEqual(seen.slice(0, 3))
       expect(seen.slice(3)).toEqual([
-        "abortSignal cause input run store",
-        "abortSignal branch cause input payload run store",
-        "abortSignal cause index input item payload run store"
+        "abortSignal cause input payload result run store",
+        "abortSignal branch cause input payload result run store",
+        "abortSignal cause index input item payload result run store"
       ])
     })
   )
@@ -326,7 +326,7 @@ describe("`.undo` on an async handler", () => {
       obeys: true,
       seconds: 10,
       grace: undefined,
-      calls: ["10s charge o/0", refund(10), refund(10)],
+      calls: ["10s charge o/0", refund(10)],
       warning: undefined
     },
     { obeys: true, seconds: 50, grace: undefined, calls: [refund(31), "50s charge o/0"], warning: "check the key" },
@@ -335,14 +335,14 @@ describe("`.undo` on an async handler", () => {
       obeys: false,
       seconds: 10,
       grace: undefined,
-      calls: ["10s charge o/0", refund(10), refund(10)],
+      calls: ["10s charge o/0", refund(10)],
       warning: undefined
     },
     {
       obeys: false,
       seconds: 50,
       grace: undefined,
-      calls: ["50s charge o/0", refund(50), refund(50)],
+      calls: ["50s charge o/0", refund(50)],
       warning: "waits for the Promise"
     }
   ])(

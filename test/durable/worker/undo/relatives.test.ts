@@ -55,54 +55,54 @@ const fork = (from: number): Act => Durable.fork(Delivery, "d", { from, id: "f" 
 const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
 
 it.live.each<[string, ReadonlyArray<Act>, string, string]>([
-  ["no relative", [cancel], "cancelled -b -fee", "8 commit, 3 deletion, 3 find, 1 inbox, 2 row, 3 toUndo, 1 visits"],
+  ["no relative", [cancel], "cancelled -b -fee", "8 commit, 3 deletion, 3 find, 1 inbox, 2 row, 3 toUndo, 3 visits"],
   [
     "a retried child",
     [retry(".a"), cancel],
     "cancelled -a -b -fee",
-    "1 cellsAt, 13 commit, 5 deletion, 7 find, 1 inbox, 4 row, 7 toUndo, 4 visits"
+    "1 cellsAt, 13 commit, 5 deletion, 7 find, 1 inbox, 4 row, 7 toUndo, 7 visits"
   ],
   [
     "a retried child with nothing to undo",
     [retry(".free"), cancel],
     "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 5 toUndo, 1 visits"
+    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 5 toUndo, 3 visits"
   ],
   [
     "a retried child that has not begun",
     [Effect.andThen(retry(".a"), cancel)],
     "cancelled -b -fee",
-    "1 cellsAt, 12 commit, 4 deletion, 8 find, 3 inbox, 3 row, 5 toUndo, 4 visits"
+    "1 cellsAt, 12 commit, 4 deletion, 8 find, 3 inbox, 3 row, 5 toUndo, 6 visits"
   ],
   [
     "a retried child that was cancelled",
     [Effect.andThen(retry(".a"), cancelParcel(".a")), cancel],
     "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 1 visits"
+    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 3 visits"
   ],
   [
     "an unfinished fork",
     [fork(2), cancel],
     "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 1 visits"
+    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 3 visits"
   ],
   [
     "a finished fork that began after the children",
     [fork(2), finishFork, cancel],
     "failed Send Fee",
-    "3 commit, 2 find, 1 inbox, 1 row, 4 toUndo, 1 visits"
+    "3 commit, 2 find, 1 inbox, 1 row, 4 toUndo, 2 visits"
   ],
   [
     "a finished fork and a retried child",
     [retry(".a"), fork(2), finishFork, cancel],
     "failed Send Send Fee",
-    "1 cellsAt, 4 commit, 5 find, 1 inbox, 2 row, 6 toUndo, 4 visits"
+    "1 cellsAt, 4 commit, 5 find, 1 inbox, 2 row, 6 toUndo, 5 visits"
   ],
   [
     "a finished fork, which an operator overrules",
     [fork(2), finishFork, cancel, Durable.undoAgain(Delivery, "d")],
     "failed -b -fee",
-    "6 commit, 3 deletion, 3 find, 1 inbox, 1 row, 3 toUndo, 1 visits"
+    "6 commit, 3 deletion, 3 find, 1 inbox, 1 row, 3 toUndo, 3 visits"
   ]
 ])("a rollback with %s refunds what no fork needs, with a fixed number of calls", ([, acts, ...expected]) =>
   playDelivery(function* ({ bank }) {
