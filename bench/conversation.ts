@@ -12,7 +12,7 @@ import { type Cost, costOf } from "./cost.ts"
 
 export const turns = 1000
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .store({ lines: z.array(z.object({ role: z.string(), text: z.string() })).max(5000) }, { lines: [] })
   .signal("Message", z.string(), { reply: z.null(), early: "keep" })
   .state("Listen", z.int(), ["Listen", "Closed"])

@@ -43,7 +43,7 @@ const { values } = parseArgs({
 })
 const rows = Number(values.rows)
 
-class Order extends Workflow.define("Order", { version: 2 })
+class Order extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .tag("customer", Schema.String)
   .state("Pay", Schema.String, ["Paid"])
   .exit("Paid", Schema.String)
@@ -52,7 +52,7 @@ class Order extends Workflow.define("Order", { version: 2 })
 const order = Order.implement({ Pay: ({ payload, to }) => to.Paid(payload) })
 
 /** The old version of `Order` had a signal, so each process must check at startup whether any are still pending. */
-class FirstOrder extends Workflow.define("Order")
+class FirstOrder extends Workflow.durable("Order", { timeout: Infinity })
   .tag("customer", Schema.String)
   .signal("Confirm")
   .state("Pay", Schema.String, ["Paid"])

@@ -31,7 +31,7 @@ const manyRuns = 1_000_000
 
 const Input = Schema.Struct({ item: Schema.String, cents: Schema.Int })
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .tag("item", Schema.String)
   .signal("Approval", Schema.String)
   .state("Approve", Input, ["Shipped"])

@@ -188,17 +188,25 @@ export const outcome = machine.run(new P0({ id: "", n0: 0 }))
 `
 }
 
+const toDurable = (source: string): string =>
+  source
+    .replaceAll(
+      /Workflow\.define\("Machine"(?:, \{ (version: \d+) \})?\)/g,
+      'Workflow.durable("Machine", { timeout: "7 days", $1 })'
+    )
+    .replace("machine.run(", "Machine.run(")
+
 /** Returns the source of a module that defines and implements a workflow with this number of states. */
 export const machineSource = (states: number, variant: Variant): string => {
   if (variant === "shared" || variant === "phases") return cancellable(states, variant === "phases")
-  if (variant === "blocking")
-    return machineSource(states, "plain")
-      .replace('Workflow.define("Machine")', 'Workflow.durable("Machine", { timeout: "7 days" })')
-      .replace("machine.run(", "Machine.run(")
+  if (variant === "blocking") return toDurable(machineSource(states, "plain"))
   const indices = Array.from({ length: states }, (_, i) => i)
+  if (variant === "durable") {
+    const moved = indices.map((i) => `S${i}`).filter((name) => olderName(name) !== name)
+    return `${toDurable(machineSource(states, "versions"))}${migration(moved)}`
+  }
   const handler = variant === "effects" ? effectsHandler : plainHandler
-  const hasVersions = variant === "versions" || variant === "durable"
-  const moved = indices.map((i) => `S${i}`).filter((name) => olderName(name) !== name)
+  const hasVersions = variant === "versions"
   return `${header}${variant === "effects" ? services : ""}
 ${hasVersions ? table("Older", "", states, olderName) : ""}
 ${variant === "record" ? record(states) : table("Machine", hasVersions ? ", { version: 2 }" : "", states, (name) => name, variant === "rules" ? fiveRules(states) : "")}
@@ -206,5 +214,5 @@ export const machine = Machine.implement({
 ${indices.map((i) => handler(i, states)).join(",\n")}
 })
 export const outcome = machine.run(new P0({ id: "", n0: 0 }))
-${variant === "durable" ? migration(moved) : ""}`
+`
 }

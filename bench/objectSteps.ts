@@ -8,7 +8,10 @@ import * as Durable from "sluice/durable"
 import { type ObjectStorage, openStorage } from "../src/durable/backends/cloudflare/storage.ts"
 import { yieldToRuntime } from "../src/durable/backends/cloudflare/yieldToRuntime.ts"
 
-class Count extends Workflow.define("Count").state("Step", Schema.Int, ["Step", "Done"]).exit("Done").start("Step") {}
+class Count extends Workflow.durable("Count", { timeout: Infinity })
+  .state("Step", Schema.Int, ["Step", "Done"])
+  .exit("Done")
+  .start("Step") {}
 
 const count = Count.implement({ Step: ({ payload, to }) => (payload === 1 ? to.Done() : to.Step(payload - 1)) })
 

@@ -16,7 +16,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 const runs = Number(parseArgs({ options: { runs: { type: "string", default: "100000" } } }).values.runs)
 const Plan = Schema.NullOr(Schema.Struct({ cron: Schema.String, zone: Schema.String }))
 
-class Digest extends Workflow.define("Digest")
+class Digest extends Workflow.durable("Digest", { timeout: Infinity })
   .signal("Set", Plan)
   .state("Wait", Plan, ["Wait", "Send"])
   .state("Send", Plan, ["Wait"])

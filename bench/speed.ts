@@ -225,8 +225,8 @@ const sagaTasks = {
 const saga = ({ A, B }: typeof sagaTasks.succeed | typeof sagaTasks.plain | typeof sagaTasks.waiting) => {
   const nothing = () => Effect.void
   const compensated = Ring.implement({
-    A: A.compensate({ B: nothing, Done: nothing }),
-    B: B.compensate({ A: nothing })
+    A: A.undo(nothing),
+    B: B.undo(nothing)
   })
   return [promise(sagaSteps, compensated.run(0)), promise(sagaSteps, Ring.implement({ A, B }).run(0))] as const
 }

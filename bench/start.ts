@@ -19,11 +19,11 @@ const programs = {
   "Node alone": "",
   "Zod, `effect/Effect` and `effect/Schema`": 'import "zod"; import "effect/Effect"; import "effect/Schema"',
   "a first durable run": `
-    import { Rejected, Workflow } from "sluice"
+    import { Workflow } from "sluice"
     import { layer } from "sluice/durable/sqlite"
     import { open } from "sluice/promise"
     import * as z from "zod"
-    class Pay extends Workflow.define("Pay").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
+    class Pay extends Workflow.durable("Pay", { timeout: "1 day" }).state("Pay", z.int(), ["Paid"]).exit("Paid").start("Pay") {}
     const journal = layer({ filename: process.argv[2] })
     const runs = await open(Pay.implement({ Pay: async ({ to }) => to.Paid() }), { journal, logger: false })
     await runs.wait(await runs.start(1))`

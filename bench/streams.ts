@@ -9,17 +9,16 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { Array, Schema } from "effect"
-import { Rejected, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { open } from "sluice/promise"
 import { startPooler } from "../test/durable/pooler.ts"
 import { startServer } from "../test/durable/server.ts"
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .event("Token", Schema.Int, { keep: "all" })
   .signal("Ask")
-  .failure(Rejected)
   .state("Idle", Schema.Void, ["Think"])
   .state("Think", Schema.Void, ["Done"])
   .exit("Done")

@@ -18,11 +18,10 @@ export interface Call {
 /** The rate limit, in calls per second. */
 export const limit = 40
 
-export class Document extends Workflow.define("Document")
+export class Document extends Workflow.durable("Document", { timeout: Infinity })
   .event("PageRead", z.int(), { keep: "all" })
   .state("Read", z.string(), ["Done"])
   .exit("Done")
-  .failure(Rejected)
   .start("Read") {}
 
 const Read = Document.forEach(
@@ -51,10 +50,9 @@ const Read = Document.forEach(
   .journal(z.string())
   .join(Join.all, ({ to }) => to.Done())
 
-export class Mail extends Workflow.define("Mail")
+export class Mail extends Workflow.durable("Mail", { timeout: Infinity })
   .state("Send", z.void(), ["Sent"])
   .exit("Sent")
-  .failure(Rejected)
   .start("Send") {}
 
 class TooManyRequests extends Error {

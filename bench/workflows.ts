@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 const Counted = Schema.Struct({ left: Schema.Int, text: Schema.String })
 
 /** Counts down from `left`, taking one step per count. */
-export class Count extends Workflow.define("Count")
+export class Count extends Workflow.durable("Count", { timeout: Infinity })
   .state("Next", Counted, ["Next", "Done"])
   .exit("Done", Counted)
   .start("Next") {}
@@ -16,7 +16,7 @@ export const count = Count.implement({
 })
 
 /** A workflow that waits for a signal. */
-export class Wait extends Workflow.define("Wait")
+export class Wait extends Workflow.durable("Wait", { timeout: Infinity })
   .signal("Go", Schema.Int)
   .state("Park", Schema.Int, ["Done"])
   .exit("Done", Schema.Int)
@@ -44,7 +44,7 @@ export const wait = Wait.implement({
 })
 
 /** A workflow whose last state never ends. */
-export class Stay extends Workflow.define("Stay")
+export class Stay extends Workflow.durable("Stay", { timeout: Infinity })
   .state("Next", Schema.Int, ["Next", "Last"])
   .state("Last", Schema.Int, ["Done"])
   .exit("Done", Schema.Int)
@@ -60,7 +60,7 @@ export const stay = Stay.implement({
 })
 
 /** Loops through as many steps as its input says, taking 50 ms for each. */
-export class Walk extends Workflow.define("Walk")
+export class Walk extends Workflow.durable("Walk", { timeout: Infinity })
   .state("Step", Schema.Int, ["Step", "Done"])
   .exit("Done", Schema.Void)
   .start("Step") {}

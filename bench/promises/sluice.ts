@@ -1,4 +1,4 @@
-import { Rejected, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as PostgresJournal from "sluice/durable/postgres"
 import { open } from "sluice/promise"
 import * as z from "zod"
@@ -6,8 +6,7 @@ import type { Connect, Start } from "./Engine.ts"
 
 const Result = z.object({ count: z.int(), receipt: z.string() })
 
-class Five extends Workflow.define("Five")
-  .failure(Rejected)
+class Five extends Workflow.durable("Five", { timeout: Infinity })
   .state("S1", z.int(), ["S2"])
   .state("S2", Result, ["S3"])
   .state("S3", Result, ["S4"])
@@ -16,8 +15,7 @@ class Five extends Workflow.define("Five")
   .exit("Done", Result)
   .start("S1") {}
 
-class Waiter extends Workflow.define("Waiter")
-  .failure(Rejected)
+class Waiter extends Workflow.durable("Waiter", { timeout: Infinity })
   .signal("Go", z.int())
   .state("Wait", z.int(), ["Work"])
   .state("Work", z.int(), ["Done"])
@@ -54,7 +52,7 @@ export const start: Start = async (url, step) => {
     addWorkflows: async (count) => {
       for (let n = 0; n < count; n++) {
         // The cast only satisfies the builder, which expects a literal name.
-        class Other extends Workflow.define(`Other${n}` as "Other")
+        class Other extends Workflow.durable(`Other${n}` as "Other", { timeout: Infinity })
           .state("Work", z.int(), ["Done"])
           .exit("Done")
           .start("Work") {}
