@@ -28,9 +28,7 @@ export const readDeparture = (
  * Returns a change that marks the run as waiting for an interrupted user function's Promise. Passing no `description`
  * removes the mark.
  */
-export const writeOverdue = (run: number, seq: number, description: string | undefined): Change => ({
-  run,
-  seq,
+export const writeOverdue = (run: number, seq: number, description: string | undefined): Pick<Change, "cells"> => ({
   cells:
     description === undefined
       ? { [runEntries.overdueFunction.name]: null }

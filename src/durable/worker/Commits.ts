@@ -1,8 +1,8 @@
 /**
- * Commits the changes of a worker's runs. It waits while the journal is unavailable, or while an open transaction has
- * sent the run a message, and then tells the rest of the process about the write.
+ * Commits the changes of a worker's runs, one at a time for each run. It waits while the journal is unavailable, or while
+ * an open transaction has sent the run a message, and then tells the rest of the process about the write.
  */
-import { Cause, Effect } from "effect"
+import { Cause, Effect, Exit, Fiber } from "effect"
 import { dieOnSelfInterruption } from "../../core/base/selfInterruption.ts"
 import { type EndedStatus, isEnded } from "../../core/base/status.ts"
 import type { Hooks } from "../../core/engine/visit/Visit.ts"
@@ -11,9 +11,11 @@ import type { Listeners } from "../journal/Listeners.ts"
 import { backoff, retryAfterFailure } from "../journal/retryWhileUnavailable.ts"
 import type { ActiveRuns } from "./ActiveRuns.ts"
 import type { RunCommits, RunInVisit, WorkerHost } from "./host/WorkerHost.ts"
+import type { BuildWrite } from "./host/Write.ts"
 import type { OldVisits } from "./maintenance/retention.ts"
 import type { Shutdown } from "./Shutdown.ts"
 import { commitLast, recoverIfWritten } from "./writing/commitDefects.ts"
+import { WriteQueue } from "./writing/WriteQueue.ts"
 
 interface Host extends WorkerHost {
   readonly active: ActiveRuns
@@ -26,6 +28,7 @@ interface Host extends WorkerHost {
 export class Commits implements RunCommits {
   private readonly worker: Host
   private readonly handlersHash: string | undefined
+  private readonly queues = new Map<number, WriteQueue>()
   readonly endedCounts: Record<EndedStatus, number> = { done: 0, undone: 0, failed: 0, cancelled: 0 }
 
   constructor(worker: Host, handlersHash: string | undefined) {
@@ -34,14 +37,46 @@ export class Commits implements RunCommits {
   }
 
   write(change: Change): Effect.Effect<Committed> {
-    return this.writeThen(change, undefined, Effect.succeed)
+    return this.enqueue(change.run, () => ({ change, onAnswer: Effect.succeed }), false)
   }
 
-  writeThen<A>(
-    change: Change,
-    watching: Pick<Hooks, "stalled"> | undefined,
-    then: (committed: Committed) => Effect.Effect<A>
-  ): Effect.Effect<A> {
+  writeInVisit(
+    run: RunInVisit,
+    build: () => Omit<Change, "run" | "seq"> | undefined
+  ): Effect.Effect<Committed | undefined> {
+    const buildWrite: BuildWrite<Committed | undefined> = () => {
+      const change = build()
+      return change ? { change: { ...change, run: run.key, seq: run.seq }, onAnswer: Effect.succeed } : Effect.undefined
+    }
+    return this.enqueue(run.key, buildWrite, true)
+  }
+
+  enqueue<A>(run: number, build: BuildWrite<A>, isLazy: boolean): Effect.Effect<A> {
+    // Nothing may come between building a change and giving it its place, so both happen in one operation of the fiber.
+    const writing = Effect.callback<unknown>((resume) => {
+      const fiber = Fiber.getCurrent()!
+      const write = isLazy && this.queues.has(run) ? undefined : build()
+      if (Effect.isEffect(write)) return resume(write)
+      const existing = this.queues.get(run)
+      if (existing !== undefined || write === undefined) return existing?.wait({ fiber, build, write, resume })
+      const send = write.withEvents?.()
+      const queue = new WriteQueue(run, this)
+      this.queues.set(run, queue)
+      resume(queue.lead(fiber, write, write.change, send))
+    })
+    // The cast is safe because the fiber is only resumed with what its own `build` or `onAnswer` has returned.
+    return Effect.onExitPrimitive(writing as Effect.Effect<A>, (exit) => {
+      if (Exit.isFailure(exit)) this.queues.get(run)?.onFailure(Fiber.getCurrent(), exit)
+      return undefined
+    })
+  }
+
+  onEmpty(run: number): void {
+    this.queues.delete(run)
+  }
+
+  /** Only a `WriteQueue` may call this. */
+  commit(change: Change, watching: Pick<Hooks, "stalled">): Effect.Effect<Committed> {
     const { worker } = this
     const handlers = change.standing?.status === "waiting" ? this.handlersHash : undefined
     const fullChange = handlers === undefined ? change : { ...change, handlers }
@@ -49,8 +84,8 @@ export class Commits implements RunCommits {
     const writing = execution?.isFinishing
       ? commitLast(worker, fullChange, execution.owned.stop)
       : worker.journal.commit(fullChange)
-    const onSuccess = (committed: Committed): Effect.Effect<A> => {
-      if (committed === "Held") return Effect.flatMap(this.writeHeld(change), onSuccess)
+    const onSuccess = (committed: Committed): Effect.Effect<Committed> => {
+      if (committed === "Held") return Effect.flatMap(this.writeHeld(fullChange), onSuccess)
       // A run may be suspected of having crashed a process. Progress clears that suspicion, but merely consuming
       // messages does not.
       if (change.next ?? change.standing ?? change.parts ?? change.settled) worker.clearSuspicion(change.run)
@@ -60,7 +95,7 @@ export class Commits implements RunCommits {
         this.endedCounts[status]++
       for (const follower of worker.followers.forRun(change.run) ?? []) follower()
       worker.ancestors.notifyChanged(change.run)
-      return then(committed)
+      return Effect.succeed(committed)
     }
     // This runs for every transition, so the usual case of an available journal is kept to a single Effect.
     return Effect.matchCauseEffect(writing, {
@@ -78,15 +113,6 @@ export class Commits implements RunCommits {
           Effect.flatMap(onSuccess)
         )
     })
-  }
-
-  writeInVisit(run: RunInVisit, change: Omit<Change, "run" | "seq">): Effect.Effect<Committed> {
-    const writing = Effect.suspend(() => this.write({ run: run.key, seq: run.seq, ...change }))
-    // The journal also answers `Lost` if `run.seq` is stale because a transition has just been written. So retry for as
-    // long as we still own the run.
-    const shouldRetry = (committed: Committed) =>
-      committed === "Lost" && this.worker.active.all.get(run.key)?.owned === run
-    return Effect.repeat(writing, { schedule: backoff, while: shouldRetry })
   }
 
   /**

@@ -78,8 +78,8 @@ export class StoredList {
   }
 
   /**
-   * Records that the journal has stored a write. If writes finish out of order, we no longer know which version of the
-   * list is stored.
+   * Records that the journal has stored a write. If a later one has been built meanwhile, that is about to replace the
+   * list, so nothing may be appended to this version.
    */
   finishWrite(write: ListWrite): void {
     this.stored = this.writing === write ? write.version?.list : undefined

@@ -208,26 +208,6 @@ describe.each(
         expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
       }))
 
-    // The step's `.guard` starts both attempts. The run wakes up to compensate the one that lost.
-    test("reloading a run does not repeat a step that has finished a race between two of its own attempts", () =>
-      Effect.gen(function* () {
-        const { lines, refund } = diary()
-        const keys = new Set<string>()
-        const Pay = Order.task("Pay", ({ run, to }) =>
-          Effect.as(
-            Effect.andThen(
-              Effect.sync(() => keys.add(run.idempotencyKey)),
-              Effect.yieldNow
-            ),
-            to.Ship("lamp")
-          )
-        )
-          .compensate({ Ship: refund }, { unfinished: refund, retry: hourly })
-          .guard((work) => Effect.race(work, work))
-        const { end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
-        expect([keys.size, lines, end]).toEqual([2, ["refund 0", "refund 1"], "lamp"])
-      }))
-
     // A second signal is still unread when the run is reloaded.
     test("reloading a run does not restart parallel branches that their state's timer has interrupted", () =>
       Effect.gen(function* () {

@@ -1,4 +1,4 @@
-/** Branches write side by side, so a write that is slow, or is repeated after an outage, can land after a later one. */
+/** Branches write side by side, but a write that is slow, or is repeated after an outage, must not land after a later one. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
