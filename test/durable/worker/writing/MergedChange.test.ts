@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import type { Change, Part } from "../../../../src/durable/journal/Journal.ts"
+import { statusRecord } from "../../../../src/durable/worker/owned/nextStatus.ts"
 import { MergedChange } from "../../../../src/durable/worker/writing/MergedChange.ts"
 
 const row = (n: number, value = "1"): Part => ({
@@ -11,6 +12,8 @@ const row = (n: number, value = "1"): Part => ({
   value,
   undo: true
 })
+
+const running = statusRecord("running", 0, {})
 
 const afterFirst = (first: Partial<Change>, second: Partial<Change>) => {
   const merged = new MergedChange()
@@ -36,7 +39,7 @@ it.each<[string, Partial<Change>, Partial<Change>]>([
   ["writes a deleted row again", { settled: [{ seq: 0, n: 0 }] }, { parts: [row(0)] }],
   ["belongs to another visit", {}, { seq: 1 }],
   ["may be rejected because of a cancellation", {}, { isFinal: true }],
-  ["has a status", {}, { standing: { status: "running", since: 0 } }],
+  ["has a status", {}, { standing: running }],
   [
     "follows an append to a list",
     { appended: { list: { n: 2, stamp: "s", items: "[1]" } } },

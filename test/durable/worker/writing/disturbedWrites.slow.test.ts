@@ -145,7 +145,10 @@ const playOrder = (kind: Kind, disturb: (commit: Commit, index: number) => Commi
       store: [cells.address, cells.paid],
       metadata: Object.keys(JSON.parse(metadata)).sort(),
       rows: yield* rowsOf("Order", "o"),
-      toUndo: (yield* journal.toUndo(key, undefined, 100)).map(({ kind, name }) => `${kind} ${name}`).sort()
+      // The id of a child begins with a random prefix.
+      toUndo: (yield* journal.toUndo(key, undefined, 100))
+        .map(({ kind, name }) => `${kind} ${name.split("/").at(-1)}`)
+        .sort()
     }
     bank.down.clear()
     yield* Durable.retry(Order, "o")
