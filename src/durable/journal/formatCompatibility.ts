@@ -4,9 +4,9 @@ import { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 
 /**
  * A release may only write to the current tables if it supports at least this table format. Older releases are locked
- * out, because they would miss items appended to lists.
+ * out, because they would continue a run under other idempotency keys.
  */
-export const oldestWriterFormat = "7"
+export const oldestWriterFormat = "8"
 
 /**
  * Returns an error if the tables are too new for this release to write to. `oldestAllowed` is the `oldestWriterFormat`
@@ -34,8 +34,12 @@ export class UpgradeNeeded extends JournalUnavailable.extend<UpgradeNeeded>("Upg
 /** Checks a property rather than the class, because the journal may come from another copy of this package. */
 export const needsUpgrade = (error: unknown): boolean => Predicate.hasProperty(error, "needsUpgrade")
 
-export const olderTablesError = (format: number, latestFormat: number): JournalUnavailable =>
+export const olderTablesError = (
+  format: number,
+  latestFormat: number,
+  remedy = "Start a worker of this release, or run `sluice runs upgrade`. Both may lock out the processes of older releases, so read the changelog first"
+): JournalUnavailable =>
   new UpgradeNeeded({
-    reason: `Its tables have format ${format}, and this release of Sluice needs format ${latestFormat}. Start a worker of this release, or run \`sluice runs upgrade\`. Both may lock out the processes of older releases, so read the changelog first`,
+    reason: `Its tables have format ${format}, and this release of Sluice needs format ${latestFormat}. ${remedy}`,
     needsUpgrade: true
   })

@@ -16,6 +16,8 @@ export interface VersionedTables {
   readonly latestFormat: number
   /** Returns the tables' format, after upgrading them if `mayUpgrade` is set. */
   readonly prepare: (mayUpgrade: boolean) => Effect.Effect<number, JournalUnavailable>
+  /** What a client's error advises, if `sluice runs upgrade` cannot reach the data. */
+  readonly remedy?: string
 }
 
 /** Layers are built concurrently, so a client's first call may come just before the worker of its process. */
@@ -24,7 +26,7 @@ const maxWaitForWorker = "1 second"
 /** Keeps all calls away from the tables until those have the latest format. Current tables need no wrapper. */
 export const guardOlderTables = (
   journal: Journal,
-  { formatAtOpening, latestFormat, prepare }: VersionedTables
+  { formatAtOpening, latestFormat, prepare, remedy }: VersionedTables
 ): Journal => {
   let format = formatAtOpening
   const isCurrent = (): boolean => format >= latestFormat
@@ -41,7 +43,7 @@ export const guardOlderTables = (
     yield* Effect.timeoutOption(hasWorker.await, maxWaitForWorker)
     yield* refresh
     if (isCurrent()) return
-    const error = olderTablesError(format, latestFormat)
+    const error = olderTablesError(format, latestFormat, remedy)
     // The HTTP API hides the reason from its callers, so only the log would show it.
     yield* warnOnce(journal, "journal-unavailable", undefined, error.message) ?? Effect.void
     return yield* error

@@ -520,7 +520,7 @@ describe("SQLite query plans", () => {
       .all()
       .map(({ detail }) => String(detail))
       .filter((detail) =>
-        /^SCAN (?!sluice_journal|sluice_owner|known|share|\(subquery|CONSTANT|(tag|listed|json_each) VIRTUAL)|TEMP B-TREE (?!FOR GROUP BY)/.test(
+        /^SCAN (?!sluice_journal|known|share|\(subquery|CONSTANT|(tag|listed|json_each) VIRTUAL)|TEMP B-TREE (?!FOR GROUP BY)/.test(
           detail
         )
       )

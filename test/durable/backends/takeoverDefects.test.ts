@@ -24,7 +24,7 @@ it.live("a SQLite owner regains its runs again after its listener has thrown at 
     for (const round of [1, 2]) {
       // Another process has taken over, and then died.
       const db = new DatabaseSync(journal.address!)
-      db.exec("update sluice_owner set epoch = epoch + 1; update sluice_journal set epoch = epoch + 1")
+      db.exec("update sluice_journal set epoch = epoch + 1")
       db.close()
       yield* journal.note("any", "A write notices the takeover")
       yield* until(Effect.void, () => takeoverCount === round)

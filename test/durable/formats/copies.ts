@@ -3,10 +3,12 @@ import { copyFileSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { DatabaseSync } from "node:sqlite"
 import { PgClient } from "@effect/sql-pg"
-import { Duration, Effect, Layer, Redacted } from "effect"
+import { Context, Duration, Effect, Layer, Redacted } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import { upgradeFile } from "../../../src/durable/backends/sqlite/tables.ts"
+import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { newFile } from "../files.ts"
 import { connect } from "../postgres.ts"
 import { type Stored, savedFrom } from "./manifest.ts"
@@ -26,6 +28,10 @@ export const textOf = (stored: Stored, age: Duration.Input, ending: "sql" | "sto
   return moving(written, age)(readFileSync(pathOf(stored.name, ending), "utf8"))
 }
 
+/** Upgrades the tables as the journal opens, because many tests begin with a client. */
+const upgraded = <E, R>(journal: Layer.Layer<Journal, E, R>) =>
+  Layer.tap(journal, (services) => Context.get(services, Journal).upgradeTables)
+
 /** A journal in a browser storage that begins with a text. */
 export const inStorage = (text: string) =>
   MemoryJournal.inStorage(
@@ -36,7 +42,7 @@ export const inStorage = (text: string) =>
       }
     },
     "runs"
-  )
+  ).pipe(upgraded)
 
 /** The name of a copy of a file. */
 export const copyOf = (stored: Stored, age: Duration.Input) =>
@@ -57,9 +63,12 @@ export const copyOf = (stored: Stored, age: Duration.Input) =>
     return filename
   })
 
+/** The name of a copy of a file, after `sluice runs upgrade`. */
+export const upgradedCopyOf = (stored: Stored, age: Duration.Input) => Effect.tap(copyOf(stored, age), upgradeFile)
+
 /** A journal and the `SqlClient` of its program, in a copy of a file. */
 export const inFile = (stored: Stored, age: Duration.Input) =>
-  Effect.map(copyOf(stored, age), (filename) =>
+  Effect.map(upgradedCopyOf(stored, age), (filename) =>
     Layer.merge(SqliteJournal.layer({ filename }), SqliteJournal.sqlClient({ filename }))
   )
 
@@ -73,7 +82,7 @@ export const inServer = (stored: Stored, age: Duration.Input, url: string, name 
     yield* PgClient.PgClient.use((sql) =>
       sql.withTransaction(Effect.forEach(statements, (statement) => sql.unsafe(statement), { discard: true }))
     ).pipe(Effect.provide(client))
-    return Layer.provideMerge(PostgresJournal.layer(), client)
+    return Layer.provideMerge(upgraded(PostgresJournal.layer()), client)
   })
 
 /** The cases of a test that runs on each journal of a folder, in both databases. Each has a label, a copy and the saved file. */

@@ -252,12 +252,9 @@ describe.each(kinds)("older tables in %s", (_, databaseWith) => {
 
 it.live("`runs move` refuses an older source or target, and changes neither", () =>
   Effect.gen(function* () {
-    const current = manifest.find((stored) => formatOf(stored) === latestFormat)!
-    for (const [source, target] of [
-      [previous, current],
-      [current, previous]
-    ] as const) {
-      const [file, database] = [yield* fileWith(source), yield* serverWith(target, server().url)]
+    for (const current of [0, 1]) {
+      const [file, database] = [yield* fileWith(previous), yield* serverWith(previous, server().url)]
+      yield* cli("upgrade", ...[file, database][current]!.flags)
       const contents = Effect.all([file.contents, database.contents])
       const before = yield* contents
       expect((yield* cli("move", ...file.flags, ...database.flags)).stderr).toMatch(refusal)

@@ -10,7 +10,7 @@ import { makeSourceProject, runHere } from "../../operate/cli/project.ts"
 import { untyped } from "../../support/loose.ts"
 import { serverOfTests } from "../postgres.ts"
 import { continuedBy, quietly } from "./continued.ts"
-import { copiesFrom, copyOf } from "./copies.ts"
+import { copiesFrom, upgradedCopyOf } from "./copies.ts"
 import { savedAs } from "./manifest.ts"
 import { service } from "./names/service.ts"
 import { call, ruleNames, situations, workflowsWith } from "./removed/workflows.ts"
@@ -91,7 +91,7 @@ writeFileSync(
 
 /** Passes a copy of the journal that no worker has opened, so that it still describes the old handlers. */
 const withCli = (use: (cli: (line: string, command?: typeof sluice) => ReturnType<typeof runHere>) => Promise<void>) =>
-  Effect.flatMap(copyOf(journal, "1 day"), (file) =>
+  Effect.flatMap(upgradedCopyOf(journal, "1 day"), (file) =>
     Effect.promise(() => use((line, command) => runHere(project, [...line.split(" "), "--db", file], command)))
   ).pipe(Effect.scoped)
 

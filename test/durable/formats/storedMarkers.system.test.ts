@@ -6,7 +6,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { serverOfTests } from "../postgres.ts"
 import { continuedBy } from "./continued.ts"
-import { copyOf, inFile, inServer, inStorage, textOf } from "./copies.ts"
+import { upgradedCopyOf, inFile, inServer, inStorage, textOf } from "./copies.ts"
 import { savedAs, savedFrom } from "./manifest.ts"
 import { resume } from "./marks/runs.ts"
 import { journalAt } from "./place.ts"
@@ -59,7 +59,7 @@ it.live.each([
   "runs from an older release behave differently if a special string in their journal is renamed (string: %s)",
   (mark) =>
     Effect.gen(function* () {
-      const filename = yield* copyOf(savedAs("format-7-marks"), age)
+      const filename = yield* upgradedCopyOf(savedAs("format-7-marks"), age)
       const db = new DatabaseSync(filename)
       for (const [table, column] of [
         ["cell", "name"],

@@ -7,7 +7,7 @@ import { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
 import { isEnded } from "../../../core/base/status.ts"
 import { randomId } from "./browserApis.ts"
 import { removeCancelled, trimHistories } from "./eviction.ts"
-import { MemoryDatabase } from "./MemoryDatabase.ts"
+import { latestFormat, MemoryDatabase } from "./MemoryDatabase.ts"
 import type { TextStorage } from "./TextStorage.ts"
 import type { WriteLock } from "./WriteLock.ts"
 
@@ -34,6 +34,8 @@ export class StorageBackedMemory {
   readonly deferredChanges: Array<Effect.Effect<unknown, unknown>> = []
   /** Called after changes from another tab have been loaded. */
   onChange: () => void = () => {}
+  /** The format of the storage item. Any write raises it to the latest one. */
+  format = latestFormat
   private readonly storage: TextStorage
   private readonly name: string
   private readonly lock: WriteLock | undefined
@@ -54,7 +56,7 @@ export class StorageBackedMemory {
     try {
       const item = this.storage.getItem(name)
       if (item === this.lastSeenItem) return Exit.void
-      memory.loadJson(item ?? new MemoryDatabase().json)
+      this.format = memory.loadJson(item ?? new MemoryDatabase().json)
       this.lastSeenItem = item
     } catch (error) {
       memory.loadJson(this.savedJson)
@@ -123,7 +125,7 @@ export class StorageBackedMemory {
   private save(padding: string): void {
     const { memory, name, storage } = this
     let { json } = memory
-    if (json === this.savedJson) return
+    if (json === this.savedJson && this.format === latestFormat) return
     if (memory.id === undefined) {
       memory.id = randomId()
       json = memory.json
@@ -131,6 +133,7 @@ export class StorageBackedMemory {
     storage.setItem(name, json + padding)
     this.lastSeenItem = storage.getItem(name)
     this.savedJson = json
+    this.format = latestFormat
     this.deferredChanges.length = 0
   }
 }

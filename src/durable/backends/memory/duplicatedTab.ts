@@ -81,9 +81,10 @@ export const separateFromCopies = (
     }
     const locks = tabLocks()
     if (locks === undefined) return
-    item.tryWrite(() => {
-      memory.id ??= randomId()
-    })
+    if (memory.id === undefined)
+      item.tryWrite(() => {
+        memory.id ??= randomId()
+      })
     const hold = () => holdLock(locks, tabLockName(memory), () => {})
     let release = hold()
     const stopListening = listenToPage({

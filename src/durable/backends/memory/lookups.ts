@@ -30,7 +30,7 @@ export const makeLookups = (
         return { batches: batches.slice(startIndex, startIndex + limit), status: standing?.status }
       }),
 
-    past: (run) => Effect.sync(() => ({ parts: runs.get(run)?.parts.branches ?? [], signals: [] })),
+    past: (run) => Effect.sync(() => runs.get(run)?.parts.branches ?? []),
 
     over: (run) => Effect.sync(() => runs.get(run)?.parts.over ?? [])
   }

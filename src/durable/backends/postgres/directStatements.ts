@@ -4,7 +4,7 @@
  * direct statement here, which writes the same rows and notifications in the usual case. In any other case, it changes
  * no run and returns no row.
  *
- * They need the latest tables, and only pay off on a connection that keeps its plans. A condition is wrapped in
+ * They only pay off on a connection that keeps its plans. A condition is wrapped in
  * `is true` so that the planner looks the row up by its key, instead of searching another index for that condition.
  */
 import { maxSignals } from "../../journal/Journal.ts"
@@ -13,15 +13,7 @@ import { laggingSequenceMessage } from "./connection.ts"
 import { isHeavy } from "./loadRuns.ts"
 import { announceMessage } from "./notifications.ts"
 import { quoteIdentifier, quoteLiteral } from "./quoting.ts"
-import {
-  addressWith,
-  dueUntil,
-  endedStatuses,
-  maxInlineRunBytes,
-  messagesWithIds,
-  namedId,
-  supportedRunFormat
-} from "./statements.ts"
+import { addressWith, dueUntil, endedStatuses, maxInlineRunBytes, messagesWithIds, namedId } from "./statements.ts"
 import { mayWrite } from "./tables.ts"
 
 export interface DirectStatements {
@@ -68,7 +60,7 @@ const send = (schema: string, channel: string, isDuplicate: string): string => `
 const take = (schema: string): string => `with due as materialized (
       select n, until from ${schema}.sluice_run, (select ${dueUntil} as until offset 0) as clock
       where n = (select run from ${schema}.sluice_message where n = $5::bigint)
-        and (wake_at <= until and workflow = any ($2::text[]) and version = any ($3::integer[]) and needs <= ${supportedRunFormat}) is true
+        and (wake_at <= until and workflow = any ($2::text[]) and version = any ($3::integer[])) is true
         and (select true from ${schema}.sluice_process where n = $1 for key share)
       for no key update of sluice_run skip locked
     ),

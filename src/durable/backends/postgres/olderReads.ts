@@ -1,6 +1,6 @@
 /**
- * Lets `sluice runs check` read tables of an earlier format, which production is still using. An upgrade only adds
- * tables and columns, so each statement can fill in what is missing, and needs no right or lock beyond a plain `select`:
+ * Lets `sluice runs check` read tables of an earlier format, which production is still using. An upgrade rewrites no
+ * rows, so each statement can fill in the missing tables and columns, and needs no right or lock beyond a plain `select`:
  *
  *     with sluice_part as not materialized (select *, null::text as life from sluice.sluice_part) select ...
  */
@@ -20,12 +20,14 @@ import { upgrades } from "./upgrades.ts"
 /** Matches `add column needs integer not null default 1`, and captures the name, the type and the default. */
 const addedColumn = /add column (\w+) ([\w[\]]+)(?:[^,]* default ([^,]+))?/g
 
+const droppedColumn = /drop column (\w+)/g
+
 /** Matches a column's line in `create table`, and captures the name and the type. */
 const createdColumn = /^ +(?!primary |unique )(\w+) ([\w[\]]+)/gm
 
 /** Returns a query for each table that has changed since `format`. It selects what an upgrade would leave there. */
 export const upgradedTables = (schema: string, format: number): ReadonlyMap<string, string> => {
-  const tables = new Map<string, { readonly columns: Array<string>; readonly source: string }>()
+  const tables = new Map<string, { columns: Array<string>; readonly source: string }>()
   for (const statement of upgrades.slice(format).flat()) {
     const [, verb, name] = /^(create|alter) table (\w+)/.exec(statement) ?? []
     if (name === undefined) continue
@@ -35,6 +37,8 @@ export const upgradedTables = (schema: string, format: number): ReadonlyMap<stri
       (isNew ? { columns: [], source: "where false" } : { columns: ["*"], source: `from ${schema}.${name}` })
     for (const [, column, type, value = "null"] of statement.matchAll(isNew ? createdColumn : addedColumn))
       table.columns.push(`(${value})::${type} as ${column}`)
+    for (const [, column] of statement.matchAll(droppedColumn))
+      table.columns = table.columns.filter((selected) => !selected.endsWith(` as ${column}`))
     tables.set(name, table)
   }
   return new Map([...tables].map(([name, { columns, source }]) => [name, `select ${columns.join(", ")} ${source}`]))

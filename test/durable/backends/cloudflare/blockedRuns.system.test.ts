@@ -24,8 +24,11 @@ it("a blocked run in a Durable Object can be cancelled or retried", async () => 
 })
 
 /** Leaves two blocked runs, which have used up their tag's rate for the next hour. */
-const blockTransfers = async (className: string) => {
-  const shop = await startShop({ entry: join(import.meta.dirname, "transfers.ts"), objects: { TRANSFERS: className } })
+const blockTransfers = async () => {
+  const shop = await startShop({
+    entry: join(import.meta.dirname, "transfers.ts"),
+    objects: { TRANSFERS: "Transfers" }
+  })
   for (const id of ["a", "b"])
     await shop.call("wait", await shop.call("start", "ACME", { id }), { unlessBlocked: true })
   await shop.call("repair")
@@ -33,15 +36,9 @@ const blockTransfers = async (className: string) => {
 }
 
 it("a blocked run that a Worker retries waits for its tag's rate again", async () => {
-  await using shop = await blockTransfers("Transfers")
+  await using shop = await blockTransfers()
   for (const id of ["a", "b"]) expect(await shop.call("retry", id)).toBe(null)
   // The last blocked run need not wait. It became due later, so the object has also dealt with the first.
   expect(await shop.call("wait", "b")).toEqual({ _tag: "Booked" })
   expect(await shop.call("get", "a")).toMatchObject({ status: "queued", state: "Book" })
-})
-
-it("an object that cannot requeue a run leaves it blocked, and still answers a newer Worker's other calls", async () => {
-  await using shop = await blockTransfers("OlderTransfers")
-  expect(await shop.call("retry", "a")).toContain("deploy the class of the Durable Object first")
-  expect(await shop.call("list")).toMatchObject([{ status: "blocked" }, { status: "blocked" }])
 })

@@ -4,7 +4,6 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"
-import type { ObjectCall } from "../../../../src/durable/backends/cloudflare/protocol.ts"
 
 class Transfer extends Workflow.define("Transfer")
   .tag("bank", Schema.String, { rate: { limit: 2, window: "1 hour" } })
@@ -22,14 +21,6 @@ const transfer = Transfer.implement(
 const tags = () => ({ bank: "ACME" })
 
 export class Transfers extends ObjectJournal.make(() => Durable.layer(transfer, { tags })) {}
-
-/** Turns down the calls that an object of release 0.12.0 turns down. */
-export class OlderTransfers extends Transfers {
-  override journal(call: ObjectCall): Promise<unknown> {
-    // The cast is sound because the parameter is only declared as `never` to hide it from applications.
-    return super.journal((call.protocol > 2 ? { ...call, protocol: Infinity } : call) as never)
-  }
-}
 
 type Env = { readonly TRANSFERS: Parameters<typeof ObjectJournal.layer>[0] }
 

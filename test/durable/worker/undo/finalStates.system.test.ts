@@ -93,7 +93,7 @@ describe.each([
 
         const past = yield* journal.past((yield* journal.find("Billing", "b"))!.key)
         assert.deepStrictEqual(
-          past.parts.map(({ value }) => value),
+          past.map(({ value }) => value),
           ["1", "2"]
         )
       }).pipe(deployed())
