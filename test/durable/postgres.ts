@@ -2,7 +2,7 @@
 import { once } from "node:events"
 import { type AddressInfo, connect as connectTo, createServer, type Socket } from "node:net"
 import { PgClient } from "@effect/sql-pg"
-import { Context, Effect, Layer, Redacted } from "effect"
+import { Context, Deferred, Effect, Layer, Redacted } from "effect"
 import * as PostgresJournal from "sluice/durable/postgres"
 import type { PostgresOptions } from "sluice/types"
 import { afterAll, beforeAll } from "vitest"
@@ -78,6 +78,19 @@ export const holderOf = (client: PgClient.PgClient, schema: string, lock: number
   )
 }
 
+const readyForQuery = "Z\0\0\0\x05I"
+
+/** Sends what a corked connection has buffered, and waits until the server has ended the transaction. */
+const deliver = (server: Socket): Effect.Effect<string> =>
+  Effect.callback((resume) => {
+    let response = ""
+    server.on("data", (data) => {
+      response += data.toString("latin1")
+      if (response.endsWith(readyForQuery)) resume(Effect.succeed(response))
+    })
+    server.resume().uncork()
+  })
+
 /**
  * A proxy that simulates network faults between a client and the server. `forget` closes all connections on the
  * client's side only, and `drop` silences them without notifying either side. New connections still work.
@@ -93,6 +106,7 @@ export const forgetfulNetwork = (url: string) =>
     let unanswered: string | undefined
     let awaited: { readonly text: string; readonly sent: () => void } | undefined
     let late: { readonly text: string; readonly by: number } | undefined
+    let toHold: { readonly text: string; readonly onHeld: (deliver: Effect.Effect<string>) => void } | undefined
     const { hostname, port } = new URL(url)
     const network = createServer((client) => {
       const server = connectTo(Number(port), hostname)
@@ -107,6 +121,14 @@ export const forgetfulNetwork = (url: string) =>
         server.cork()
         setTimeout(() => server.uncork(), late.by)
         late = undefined
+      })
+      client.on("data", (data) => {
+        if (toHold === undefined || !data.includes(toHold.text)) return
+        server.cork()
+        server.unpipe(client)
+        client.destroy()
+        toHold.onHeld(deliver(server))
+        toHold = undefined
       })
       client.pipe(server, { end: false })
       server.pipe(client)
@@ -158,5 +180,15 @@ export const forgetfulNetwork = (url: string) =>
       Effect.sync(() => {
         late = { text, by }
       })
-    return { url: through.href, forget, drop, dropAt, loseAnswerTo, whenSent, delay }
+    /**
+     * Breaks the next connection that sends `text`, and keeps that message from the server. Returns an Effect that
+     * delivers the message after all, and returns the server's response.
+     */
+    const holdBack = (text: string) =>
+      Effect.sync(() => {
+        const held = Deferred.makeUnsafe<Effect.Effect<string>>()
+        toHold = { text, onHeld: (deliver) => Deferred.doneUnsafe(held, Effect.succeed(deliver)) }
+        return Effect.flatten(Deferred.await(held))
+      })
+    return { url: through.href, forget, drop, dropAt, holdBack, loseAnswerTo, whenSent, delay }
   })
