@@ -48,12 +48,43 @@ it.effect("no `.catch` hides that an async handler has read `run.key`", () => {
 })
 
 describe("options in the wrong place", () => {
-  it.for([
-    ["exit", { rollback: true }],
-    ["signal", { early: "drop" }],
-    ["event", { keep: true }]
-  ] as const)("`.%s` rejects them in place of its schema", ([method, options]) => {
-    expect(() => Reflect.apply(begin()[method], undefined, ["Other", options])).toThrow("must be a schema")
+  const options = { final: true }
+
+  it.for<readonly [method: keyof ReturnType<typeof begin>, ...args: Array<unknown>]>([
+    ["exit", "Other", { rollback: true }],
+    ["signal", "Other", { early: "drop" }],
+    ["signal", "Other", undefined, { reply: { early: "drop" } }],
+    ["event", "Other", { keep: true }],
+    ["state", "Other", options, ["Done"]],
+    ["state", "Other", ["Done"], options],
+    ["tag", "customer", { concurrency: 1 }],
+    ["store", { total: { initial: 0 } }],
+    ["store", { total: 0 }],
+    ["failure", options],
+    ["places", { Other: { payload: options } }],
+    ["signals", { Other: { payload: { early: "drop" } } }],
+    ["signals", { Other: { reply: true } }],
+    ["events", { Other: { payload: { keep: true } } }]
+  ])("`.%s` rejects them in place of a schema (%j, %j)", ([method, ...args]) => {
+    expect(() => Reflect.apply(begin()[method] as () => void, undefined, args)).toThrow("must be a schema")
+  })
+
+  it("`.state` and `.phase` reject them in place of their targets", () => {
+    expect(() => Reflect.apply(begin().state, undefined, ["Other", Schema.Void, options])).toThrow("must be an array")
+    expect(() => Reflect.apply(begin().phase, undefined, ["Other", ["Pay"], options])).toThrow("must be an array")
+  })
+
+  it("`.journal` rejects them in place of a schema", () => {
+    const [split, forEach] = [
+      Order.split("Pay", { air: () => 1 }),
+      Order.forEach(
+        "Pay",
+        () => [1],
+        () => 1
+      )
+    ]
+    expect(() => split.journal({ air: options } as never)).toThrow("must be a schema")
+    expect(() => forEach.journal(options as never)).toThrow("must be a schema")
   })
 
   it("a split rejects the `.policy` of a forEach", () => {
