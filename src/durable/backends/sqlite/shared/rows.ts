@@ -40,12 +40,13 @@ export interface ListedRow extends RunRow {
   readonly payload: string
   readonly at: number
   readonly visit_version: number
+  readonly is_old: number
   readonly has_cells: number
   readonly has_parts: number
 }
 
 /** A run's latest row in `sluice_step`. `stream` says where the run's event stream currently ends, as JSON. */
-export interface VisitRow extends Visit, Pick<ListedRow, "has_cells" | "has_parts"> {
+export interface VisitRow extends Visit, Pick<ListedRow, "is_old" | "has_cells" | "has_parts"> {
   readonly stream: string | null
 }
 
@@ -58,7 +59,7 @@ export interface PartRow<P extends Part> extends Omit<Part, "undo" | "kind" | "l
 /** Builds a `LoadedRun` from its rows. The inbox is left empty. */
 export const toRun = (
   row: RunRow,
-  visit: Visit,
+  { is_old, ...visit }: Visit & Pick<ListedRow, "is_old">,
   storeValues: LoadedRun["cells"],
   parts: LoadedRun["parts"]
 ): LoadedRun => {
@@ -89,6 +90,7 @@ export const toRun = (
     key: row.n,
     isFirst: row.is_first === 1,
     visit,
+    ...(is_old === 1 && { isInOldStep: true }),
     recoveries: isRowCurrent ? row.recoveries : 0,
     cells: storeValues,
     parts,
