@@ -16,7 +16,6 @@ const benchmarks: Readonly<Record<string, string>> = {
   streams: "the latency of event streams",
   http: "the HTTP API",
   objects: "rows and calls in a Durable Object",
-  tests: "a test of a parent with one child, with and without a journal",
   start: "cold starts",
   size: "the size of a bundle",
   types: "the time of a type check",

@@ -1,7 +1,7 @@
-/** The test kit warns of the fields that `.journal` would drop, and changes no value. */
+/** The test kit warns of the fields that `.journal` would drop. */
 import { expect, it } from "@effect/vitest"
 import { type } from "arktype"
-import { Effect, Fiber, Logger, Schema } from "effect"
+import { Effect, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
@@ -46,11 +46,11 @@ it.each<[string, () => unknown, unknown?]>([
   ],
   ["Effect's schema", () => risk, Schema.Struct({ score: Schema.Int })],
   ["Valibot", () => risk, v.object({ score: v.number() })]
-])("two tests get one warning, and still see the field (with: %s)", async (_, branch, schema) => {
+])("two tests get one warning, and see what a durable run reads (with: %s)", async (_, branch, schema) => {
   const test = Testing.run(orderOf(branch, schema), undefined)
   const { report, warnings } = await observe(Effect.andThen(test, test))
   expect(warnings).toEqual([warning])
-  expect(report.outcome?.payload).toEqual({ score: 9, isFraud: true })
+  expect(report.outcome?.payload).toEqual({ score: 9 })
 })
 
 it("a crash test, a stub, and a child in either kind of test get the warning too", async () => {
@@ -66,7 +66,7 @@ it("a crash test, a stub, and a child in either kind of test get the warning too
     Testing.run(Order.implement({ Check }), undefined, {
       stubs: { Check: Testing.branches(Check, { risk: () => risk }) }
     }),
-    Effect.provide(Testing.run(shop, undefined), Testing.inMemory(lossy())),
+    Testing.runDurable(shop, undefined, { process: Durable.layer(lossy()) }),
     Testing.crashes(shop, undefined, { process: Durable.layer(lossy()) })
   ]
   for (const test of tests) expect((await observe(test)).warnings).toEqual([warning])
@@ -119,17 +119,4 @@ it("an activity, an instance and an `undefined` field get no warning", async () 
     report: { outcome: { _tag: "Done" } },
     warnings: []
   })
-})
-
-it.effect("a run of `Testing.inMemory` that is watched still gets a signal through its workflow", () => {
-  const Ask = Workflow.define("Ask").signal("Go").state("Wait", z.void(), ["Done"]).exit("Done").start("Wait")
-  const Wait = Ask.split("Wait", { a: () => 1, go: Workflow.signal("Go") })
-    .journal({ a: z.number() })
-    .join(Join.all, ({ to }) => to.Done())
-  const ask = Ask.implement({ Wait })
-  return Effect.gen(function* () {
-    const run = yield* Ask.fork()
-    yield* ask.signal(run.id, "Go")
-    expect((yield* Fiber.join(run.fiber))._tag).toBe("Done")
-  }).pipe(Effect.provide(Testing.inMemory(ask)))
 })

@@ -17,15 +17,21 @@ const tree = Tree.implement({
   ).join(Join.all, ({ results, to }) => to.Counted(results.reduce((sum, { payload }) => sum + payload, 1)))
 })
 
-it("`Testing.run` needs no Layer for a workflow that calls itself, but still accepts one", async () => {
+it("`Testing.run` needs no Layer for a workflow that calls itself", async () => {
   const expected = { path: ["Count", "Counted"], outcome: { payload: 15 } }
   expect(await toPromise(Testing.run(tree, 3))).toMatchObject(expected)
-  expect(await toPromise(Testing.run(tree, 3), { provide: [Testing.inMemory(tree)] })).toMatchObject(expected)
 })
 
-it.effect("a Layer that the test provides answers the workflow's calls of itself", () =>
+it.effect("in memory, a Layer that the test provides answers the workflow's calls of itself", () =>
   Effect.gen(function* () {
-    const leaf = Testing.inMemory(Tree.implement({ Count: ({ to }) => to.Counted(100) }))
-    expect((yield* Effect.provide(Testing.run(tree, 3), leaf)).outcome?.payload).toBe(201)
+    class Twig extends Workflow.define("Twig")
+      .state("Count", Schema.Int, ["Counted"])
+      .exit("Counted", Schema.Int)
+      .start("Count") {}
+    const twig = Twig.implement({
+      Count: Workflow.call(Twig, ({ payload }) => payload, { Counted: ({ result, to }) => to.Counted(result + 1) })
+    })
+    const leaf = Workflow.layer(Twig.implement({ Count: ({ to }) => to.Counted(100) }))
+    expect((yield* Effect.provide(Testing.run(twig, 3), leaf)).outcome?.payload).toBe(101)
   })
 )

@@ -118,11 +118,6 @@ it("stops a run that loops without waiting", async () => {
 it("fails with the schema's error for an invalid input", () =>
   expect(toPromise(Testing.runDurable(makeShop().mail, 1.5), quiet)).rejects.toThrow(/int/))
 
-it("rejects an expectation of `blocked` for a report of `Testing.run`", async () => {
-  const report = await toPromise(Testing.run(makeShop().mail, 1), quiet)
-  expect(() => Testing.assertReport(report, { blocked: [] })).toThrow("use `Testing.runDurable`")
-})
-
 it("shows the stack trace of the error that has blocked the run", async () => {
   const { mail, send } = makeShop()
   send.mockImplementation(async function faultySend() {

@@ -84,24 +84,26 @@ describe("an assertion that fails inside a stub", () => {
   )
 })
 
+class Chore extends Workflow.define("Chore").state("Ask", Schema.Void, ["Done"]).exit("Done").start("Ask") {}
+
 describe("`patience`", () => {
   const ranOut = [expect.stringContaining("`patience` ran out in state 'Ask' after 5ms")]
 
   it("a warning explains the timeout of a run whose Promise is slow", async () => {
-    const slow = Job.implement({ Ask: ({ to }) => new Promise(() => {}).then(() => to.Done()) })
-    const [{ error }, lines] = await withLog(Testing.run(slow, undefined, { patience: 5 }))
+    const slow = Chore.implement({ Ask: ({ to }) => new Promise(() => {}).then(() => to.Done()) })
+    const [{ error }, lines] = await withLog(Testing.run(slow, undefined, { patience: 5, timeout: "7 days" }))
     expect([error, lines]).toMatchObject([{ _tag: "RunTimeout" }, ranOut])
   })
 
   it("a warning explains why real work counts as stuck, but a stub may hang in silence", async () => {
-    const slow = Job.implement({
+    const slow = Chore.implement({
       Ask: ({ to }) =>
         Effect.as(
           Effect.callback<void>(() => {}),
           to.Done()
         )
     })
-    const options = { patience: 5, timeout: Number.POSITIVE_INFINITY }
+    const options = { patience: 5 }
     expect((await withLog(Testing.run(slow, undefined, options)))[1]).toEqual(ranOut)
     expect((await withLog(Testing.run(slow, undefined, { ...options, stubs: { Ask: Effect.never } })))[1]).toEqual([])
   })
@@ -111,19 +113,17 @@ it.effect("`assertReport` accepts a placeholder for a cause, which `report.error
   Effect.gen(function* () {
     class BankError extends Data.TaggedError("BankError")<{ cause: unknown }> {}
     const declined = Effect.fail(new BankError({ cause: new Error("card declined") }))
-    const report = yield* Testing.run(Job.implement({ Ask: ({ to }) => Effect.as(declined, to.Done()) }), undefined)
+    const report = yield* Testing.run(Chore.implement({ Ask: ({ to }) => Effect.as(declined, to.Done()) }), undefined)
     Testing.assertReport(report, { exit: Exit.fail(new BankError({ cause: "anything" })) })
     expect(report.error).toHaveProperty("cause.message", "card declined")
   })
 )
 
-it.effect("`NotDurable` recommends a Layer with which a handler can start a run in a test", () =>
+it.effect("a handler in memory can start a durable run in a test, through a client", () =>
   Effect.gen(function* () {
     class Main extends Workflow.define("Main").state("Start", Schema.Void, ["Done"]).exit("Done").start("Start") {}
     const main = Main.implement({ Start: ({ to }) => Effect.as(Durable.start(Job, undefined, { id: "j" }), to.Done()) })
     const test = Testing.run(main, undefined)
-    const { error } = yield* Effect.provide(test, Testing.inMemory(job))
-    expect(String(error)).toContain("Durable.client(Job).pipe(Layer.provide(MemoryJournal.layer))")
     const client = Durable.client(Job).pipe(Layer.provide(MemoryJournal.layer))
     expect(yield* Effect.provide(Effect.all([test, Durable.list(Job)]), client)).toMatchObject([
       { outcome: { _tag: "Done" } },

@@ -54,7 +54,7 @@ export class InboxFull extends JournalUnavailable.extend<InboxFull>("InboxFull")
  */
 export class NotDurable extends Data.TaggedError("NotDurable")<{ readonly workflow: string }> {
   override get message(): string {
-    return `The runs of workflow '${this.workflow}' are in memory: provide the workflow with \`Durable.layer\` or \`Durable.client\`. In \`Testing.run\`, only a client works: provide \`Durable.client(${this.workflow}).pipe(Layer.provide(MemoryJournal.layer))\`, and read the started runs with \`Durable.list\``
+    return `The runs of workflow '${this.workflow}' are in memory: declare it with \`Workflow.durable\`, and provide it with \`Durable.layer\` or \`Durable.client\``
   }
 }
 

@@ -1,14 +1,13 @@
 /** Mistakes that compile are reported at startup, with the form that works, and do not keep the program from running. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Context, Effect, Layer, Logger, Record, Schema, Stream } from "effect"
-import { Join, Workflow } from "sluice"
+import { type CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import type { Handler } from "sluice/types"
 import * as z from "zod"
 import { passing } from "../../support/processes.ts"
-import { causeOf, settle } from "../../support/runs.ts"
 
 class Refund extends Workflow.durable("Refund", { timeout: "1 day" })
   .state("Send", Schema.Unknown, ["Sent"])
@@ -74,10 +73,9 @@ it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, u
     Order.split("Pay", { callWithoutJournal }).join(Join.all, done),
     /'Quote'.*must be durable/
   ]
-])("building either kind of Layer logs one warning about %s", ([, Pay, message]) =>
+])("building a Layer logs one warning about %s", ([, Pay, message]) =>
   Effect.gen(function* () {
-    for (const layer of [Durable.layer(Order.implement({ Pay })), Testing.inMemory(Order.implement({ Pay }))])
-      expect(yield* warningsAtStartup(layer)).toEqual([expect.stringMatching(message)])
+    expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([expect.stringMatching(message)])
   })
 )
 
@@ -104,7 +102,7 @@ it.effect("a workflow without a Layer warns at its first run, and still runs if 
     const quote = Quote.implement({ Ask: Quote.task("Ask", ({ to }) => to.Done()).undo(call) })
     const twice = Effect.provide(
       Effect.andThen(quote.run(), quote.run()),
-      Testing.inMemory(Refund.implement({ Send: ({ to }) => to.Sent() }))
+      Testing.layer(Refund, ({ to }) => to.Sent())
     )
     expect(yield* warningsOf(twice)).toEqual([expect.stringMatching(undoAdvice)])
   })
@@ -114,7 +112,6 @@ it.effect("a durable workflow warns if its `run` is passed on as a function, but
   Effect.gen(function* () {
     const order = Order.implement({ Pay: pay })
     expect(yield* warningsOf(Testing.run(order, undefined))).toEqual([])
-    expect(yield* warningsOf(Effect.provide(Order.run(), Testing.inMemory(order)))).toEqual([])
     expect(yield* warningsOf(Effect.flatMap(Effect.void, order.run))).toEqual([
       expect.stringContaining("without a journal")
     ])
@@ -194,8 +191,10 @@ describe("a guard that provides a service", () => {
     ]
   ])("does not provide it to %s, whose error names the fix", ([, Pay]) =>
     Effect.gen(function* () {
-      const exit = yield* settle(Effect.provide(Order.run(), Testing.inMemory(Order.implement({ Pay }))))
-      expect(Cause.pretty(causeOf(exit))).toMatch(/Service not found: Bank.*put `.guard` before `.undo`/)
+      const { error, stuck } = yield* Testing.run(Order.implement({ Pay }), undefined)
+      expect(stuck?.detail ?? Cause.pretty((error as CompensationFailed).failures[0]!.cause)).toMatch(
+        /Service not found: Bank.*put `.guard` before `.undo`/
+      )
     })
   )
 

@@ -29,7 +29,7 @@ export const tests: Array<Effect.Effect<unknown, never, Bank>> = [
 toPromise(Testing.runDurable(order, 1, { process }), { provide: [bank] })
 
 toPromise(Testing.runDurable(order, 1)) // expect: "'Mail'", "process"
-toPromise(Testing.runDurable(order, 1), { provide: [Testing.inMemory(mail)] }) // expect: "'Mail'", "process"
+toPromise(Testing.runDurable(order, 1), { provide: [Testing.layer(Mail, ({ to }) => to.Sent())] }) // expect: "'Mail'", "process"
 toPromise(Testing.runDurable(order, 1, { process: Durable.layer(mail) })) // expect: "'Print'", "process"
 toPromise(Testing.runDurable(order, 1, { process: [process[1], process[0]] })) // expect: "'Print'", "before its callers"
 Effect.runPromise(Testing.runDurable(order, 1)) // expect: "'Mail'", "process"

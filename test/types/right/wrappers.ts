@@ -1,7 +1,6 @@
 // Correct programs that depend on how a checked parameter is declared, although no check fails in them.
 import { Effect, Layer, pipe, Schema } from "effect"
 import { Join, type RunTimeout, Workflow } from "sluice"
-import * as Testing from "sluice/testing"
 import type { CatchCases, CheckedCatchCases, Task } from "sluice/types"
 
 const unstarted = Workflow.define("Count").signal("Up").signal("Down").state("Work", Schema.Int, ["Done"]).exit("Done")
@@ -22,9 +21,6 @@ begin("Work")
 
 // Callbacks keep their types within nested generic calls.
 Workflow.layer(
-  Count.implement({ Work: Workflow.call(Count, ({ payload }) => payload, { Done: ({ to }) => to.Done() }) })
-)
-Testing.inMemory(
   Count.implement({ Work: Workflow.call(Count, ({ payload }) => payload, { Done: ({ to }) => to.Done() }) })
 )
 

@@ -88,7 +88,6 @@ export type WarningName =
   | "test-runs-doubled"
   | "test-stub-assertion"
   | "test-world-shared"
-  | "test-would-block"
   | "tick-skipped"
   | "timeouts-restarted"
   | "trigger-dropped"

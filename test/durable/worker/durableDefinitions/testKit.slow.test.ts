@@ -50,15 +50,6 @@ const order = Order.implement({
 const refunded = [-1, -2, -40, 1, 2, 40]
 const quiet = Effect.provide(Logger.layer([]))
 
-// Outside the test kit, the run would be blocked until an operator retries or cancels it.
-it.effect("`Testing.run` rolls back a failed `Workflow.durable` run and its child", () =>
-  Effect.gen(function* () {
-    world.reset()
-    const report = yield* Effect.provide(Testing.run(order, 40), Testing.inMemory(payment))
-    expect([report.error, world.effects()]).toEqual(["carrier is down", refunded])
-  })
-)
-
 it.effect(
   "`Testing.explore` confirms that a rollback compensates a task's side effect in every order of events",
   () => {

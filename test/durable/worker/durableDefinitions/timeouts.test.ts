@@ -127,12 +127,11 @@ describe("run timeouts and their defaults", () => {
     )
   })
 
-  // The child workflow comes from `Testing.inMemory` or `Testing.layer`.
-  it.effect("`Testing.run` applies the default timeout to both a top-level run and a child workflow", () =>
+  it.effect("the test kit applies the default timeout to both a top-level run and a child workflow", () =>
     Effect.gen(function* () {
       expect(yield* Testing.run(hold, 1)).toMatchObject({ error: { _tag: "RunTimeout" }, duration: Duration.days(2) })
-      for (const child of [Testing.inMemory(hold), Testing.layer(Hold, Effect.never)]) {
-        const report = yield* Effect.provide(Testing.run(plan, undefined), child)
+      for (const child of [Durable.layer(hold), Testing.layer(Hold, Effect.never)]) {
+        const report = yield* Testing.runDurable(plan, undefined, { process: child })
         expect(report).toMatchObject({ outcome: { _tag: "Lapsed" }, duration: Duration.days(2) })
       }
     })
