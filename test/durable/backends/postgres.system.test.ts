@@ -177,7 +177,7 @@ describe("run ownership between processes", () => {
       })
   )
 
-  // The row and the lock below imitate a process from an older release.
+  // The row and the lock below imitate a process that has only its first connection.
   it.live("a process keeps its runs if it reconnects to the database soon after losing its connection", () =>
     Effect.gen(function* () {
       const { url } = server()
@@ -512,33 +512,6 @@ describe("tables upgraded by a newer release", () => {
     })
   )
 })
-
-it.live("new runs are withheld from workers that use the oldest Sluice release while a newer worker is running", () =>
-  Effect.gen(function* () {
-    const client = yield* connect(server().url)
-    const schema = newSchema()
-    const journal = yield* openWith(client, { schema })
-    const start = (id: string) => journal.create(newRun(id, { origin: `${id}/k3f9a2c1`, wakeAt: 1000 }))
-    yield* start("before")
-    // These are the statements that the first release executed.
-    const [process] = yield* client.unsafe<{ n: number }>(
-      `insert into ${quoteIdentifier(schema)}.sluice_process (beats, beats_every, server)
-        values (0, 3600000, pg_postmaster_start_time()) returning n`
-    )
-    const take = client.unsafe(
-      `select run as n, level as priority, due as wake_at from ${quoteIdentifier(schema)}.sluice_take($1, $2, $3, $4, $5)`,
-      [process!.n, ["Order"], [1], 9000, 9]
-    )
-    const { key } = yield* start("alone")
-    expect(yield* take).toMatchObject([{ n: key }])
-    expect(yield* journal.find("Order", "alone")).toMatchObject({ origin: undefined })
-    yield* journal.own(() => {})
-    yield* start("beside")
-    expect(yield* take).toEqual([])
-    const taken = yield* journal.take({ Order: [1] }, 9000, 9)
-    expect(taken.flatMap(({ origin }) => origin ?? [])).toEqual(["before/k3f9a2c1", "beside/k3f9a2c1"])
-  })
-)
 
 it.live("an id or tag with a null character is rejected on write, and matches nothing in lookups", () =>
   Effect.gen(function* () {

@@ -11,7 +11,7 @@ import { maxSignals } from "../../journal/Journal.ts"
 import { runEntries } from "../../journal/runEntries.ts"
 import { laggingSequenceMessage } from "./connection.ts"
 import { isHeavy } from "./loadRuns.ts"
-import { announceMessage } from "./notifications.ts"
+import { notifyDue } from "./notifications.ts"
 import { quoteIdentifier, quoteLiteral } from "./quoting.ts"
 import { addressWith, dueUntil, endedStatuses, maxInlineRunBytes, messagesWithIds, namedId } from "./statements.ts"
 import { mayWrite } from "./tables.ts"
@@ -51,11 +51,13 @@ const send = (schema: string, channel: string, isDuplicate: string): string => `
     woken as (update ${schema}.sluice_run set wake_at = least(wake_at, $8) where n = (select run from sent, locked where wakes))
     select 'Sent' as tag, run::float8 as run, null::boolean as is_duplicate,
       case when sent.n < (select max(n) from ${schema}.sluice_message) then '${laggingSequenceMessage}' else sent.n::text end::float8 as n
-    from sent, locked where ${announceMessage(
-      channel,
-      "concat($1::integer, ' ', sent.n, ' ', case when not wakes then coalesce(owner, 0) end)",
-      { workflows: "array[$2::text]", message: "sent.n" }
-    )}`
+    from sent, locked where ${notifyDue(channel, {
+      sender: "$1::integer",
+      workflow: "$2::text",
+      message: "sent.n",
+      owner: "case when not wakes then coalesce(owner, 0) end",
+      isOnlyMessage: "true"
+    })} is not null`
 
 const take = (schema: string): string => `with due as materialized (
       select n, until from ${schema}.sluice_run, (select ${dueUntil} as until offset 0) as clock
