@@ -134,25 +134,19 @@ const deliver = async (
   }
 
   let ready = 0
-  let isUpgraded = false
+  let stopped = 0
 
-  /**
-   * Replaces a process of an earlier release. The first new process upgrades the tables while the old ones are still
-   * running, so their writes are rejected.
-   */
+  /** Replaces a process of an earlier release, once all of them have stopped. */
   const deploy = async (first: number, release: string) => {
     const old = begin(first, release)
     await old.says("ready")
     ready++
-    await old.until(() =>
-      first === 0 ? ready === size && statSync(ledger).size >= (parcels * minBytesPerParcel) / 5 : isUpgraded
-    )
+    await old.until(() => ready === size && statSync(ledger).size >= (parcels * minBytesPerParcel) / 5)
     old.kill("SIGKILL")
     await old.ended
-    const one = begin(first)
-    await one.says("ready")
-    isUpgraded = true
-    return one
+    stopped++
+    while (stopped < size && !isOver) await sleep(10)
+    return begin(first)
   }
 
   /**
@@ -172,13 +166,6 @@ const deliver = async (
       struck++
       if (how === "killed") await one.ended
       if (how !== "killed" && how !== "stopped") continue
-      if (earlier !== undefined) {
-        // The earlier release rejects the upgraded tables, so it never executes anything.
-        const back = begin(first, earlier)
-        await Promise.race([back.says("ready"), sleep(2 * lease)])
-        back.kill("SIGKILL")
-        await back.ended
-      }
       one = begin(first)
     }
     await one.says("delivered")

@@ -1,6 +1,6 @@
 /**
  * `npm run torture -- --kills 1000` kills a worker 1,000 times, and prints what happened to its durable runs. With
- * `--beside <commit>`, the worker from that commit starts first, and returns on every second restart. With `--async`,
+ * `--from <commit>`, the worker from that commit starts each round, until it is first killed. With `--async`,
  * the handlers are async functions.
  */
 import { parseArgs } from "node:util"
@@ -8,20 +8,20 @@ import { bundle, torture } from "./torture.ts"
 
 const {
   async: isAsync,
-  beside,
+  from,
   kills,
   parcels
 } = parseArgs({
   options: {
     async: { type: "boolean", default: false },
-    beside: { type: "string" },
+    from: { type: "string" },
     kills: { type: "string", default: "1000" },
     parcels: { type: "string", default: "200" }
   }
 }).values
 
 const { program, remove } = await bundle()
-const earlier = beside === undefined ? undefined : await bundle(beside)
+const earlier = from === undefined ? undefined : await bundle(from)
 const rows: Array<Readonly<Record<string, number>>> = []
 let survived = 0
 for await (const { faults, kills: killed, ...counts } of torture(program, Number(kills), Number(parcels), undefined, {

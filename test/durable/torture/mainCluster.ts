@@ -2,7 +2,7 @@
  * `npm run torture:cluster -- --minutes 10` disrupts processes that share a PostgreSQL server for ten minutes, and
  * prints what happened to their runs.
  *
- * - `--beside <commit>` starts with processes from that commit, and replaces them one by one.
+ * - `--from <commit>` starts with processes from that commit, and stops them all before the new ones start.
  * - `--pooler` connects through PgBouncer.
  * - `--async` uses async functions as handlers.
  * - `--lease` is in milliseconds. Raise it on a busy machine, because the check tolerates repeated work only after a
@@ -14,10 +14,10 @@ import { shortLease, tortureCluster } from "./cluster.ts"
 import { drill } from "./drill.ts"
 import { bundle } from "./torture.ts"
 
-const { beside, minutes, parcels, strikes, ...options } = parseArgs({
+const { from, minutes, parcels, strikes, ...options } = parseArgs({
   options: {
     async: { type: "boolean", default: false },
-    beside: { type: "string" },
+    from: { type: "string" },
     drill: { type: "boolean", default: false },
     lease: { type: "string", default: String(shortLease) },
     minutes: { type: "string", default: "10" },
@@ -30,7 +30,7 @@ const { beside, minutes, parcels, strikes, ...options } = parseArgs({
 if (options.drill && options.async) throw new Error("A drill has no async handlers: leave out `--async` or `--drill`")
 
 const { program, remove } = await bundle()
-const earlier = beside === undefined ? undefined : await bundle(beside)
+const earlier = from === undefined ? undefined : await bundle(from)
 const rows: Array<Readonly<Record<string, number>>> = []
 const reports = options.drill
   ? drill(program, Number(parcels ?? 3000))

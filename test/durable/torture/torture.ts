@@ -6,7 +6,6 @@ import { spawn } from "node:child_process"
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { rolldown } from "rolldown"
 import { hasEnded, limited } from "../../support/children.ts"
@@ -123,7 +122,7 @@ export interface Report extends Findings {
 
 /**
  * Delivers `parcels` parcels with a worker that is killed at most `maxKills` times, and returns the results. If an
- * earlier release is given, it starts first and returns on every second restart.
+ * earlier release is given, it works until the first kill.
  */
 const deliver = async (
   program: string,
@@ -143,7 +142,7 @@ const deliver = async (
       const at = boundaries[Math.floor((maxKills - life) / 2) % boundaries.length]!
       const count = 1 + random(at === "taken" ? 3 : 100)
       const halt = isLast || isAnyMoment ? undefined : ({ at, count, signal: "SIGKILL" } as const)
-      const { ended, kill, says } = start(isAnyMoment && !isLast ? earlier : program, {
+      const { ended, kill, says } = start(life === 0 && !isLast ? earlier : program, {
         folder,
         parcels,
         life,
@@ -152,10 +151,7 @@ const deliver = async (
       })
       const stop = () => kill("SIGKILL")
       signal.addEventListener("abort", stop)
-      // An earlier release refuses the tables of a later one, and is never ready then.
-      const mayRefuse = earlier !== program && life > 0
-      const isReady = mayRefuse ? Promise.race([says("ready"), sleep(500)]) : says("ready")
-      if (!isLast && isAnyMoment) void isReady.then(() => setTimeout(() => kill("SIGKILL"), random(100)))
+      if (!isLast && isAnyMoment) void says("ready").then(() => setTimeout(() => kill("SIGKILL"), random(100)))
       const isDone = (await ended) === undefined
       signal.removeEventListener("abort", stop)
       signal.throwIfAborted()
