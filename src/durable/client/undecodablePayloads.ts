@@ -8,6 +8,7 @@ import { isEncoded } from "../journal/encodedText.ts"
 import type { Journal, Visit } from "../journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../versions/fingerprint.ts"
 import type { Migrations } from "../versions/Migrations.ts"
+import { schemaIds } from "../versions/renamedFields.ts"
 
 /**
  * Returns a function that reads a step's payload as JSON. It hides every field that is secret in the step's version of
@@ -26,7 +27,10 @@ export const makeRawPayloadReader = (
     const oldGraph = migrations.definitionOf(version)
     if (oldGraph !== undefined) return redactUsingMigration(visit, oldGraph, graph, migrations)
     if (!fingerprints.has(version)) fingerprints.set(version, yield* readFingerprint(journal, graph.name, version))
-    const isSafeToShow = fingerprints.get(version)?.places[place]?.redacted === false && !hasSecrets(graph, place)
+    const { places, renamed } = fingerprints.get(version) ?? {}
+    // The fingerprint does not say whether a former field was a secret.
+    const hasFormerFields = renamed?.[schemaIds.payload(place)] !== undefined
+    const isSafeToShow = places?.[place]?.redacted === false && !hasFormerFields && !hasSecrets(graph, place)
     return isSafeToShow ? JSON.parse(payload) : redactedPlaceholder
   })
 }

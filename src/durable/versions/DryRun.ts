@@ -121,11 +121,11 @@ export class DryRun {
     return signals.some(({ name }) => name === signal) && !Object.hasOwn(kept, branchSchemaKey(part, run))
   }
 
-  /** Returns the problem that a parent would have in reading the outcome of a child that ended with `visit`. */
-  findObstacleForParent(visit: Visit): Obstacle | undefined {
+  /** Returns the problem that a parent would have in reading the outcome of a child that has ended. */
+  findObstacleForParent(child: Pick<LoadedRun, "id" | "visit">): Obstacle | undefined {
     try {
-      if (readExit(this.graph, this.codecs, this.migrations, visit) !== undefined) return undefined
-      return { to: "continue", error: new Error(`The exit '${visit.place}' no longer exists`) }
+      if (readExit(this.graph, this.codecs, this.migrations, child) !== undefined) return undefined
+      return { to: "continue", error: new Error(`The exit '${child.visit.place}' no longer exists`) }
     } catch (error) {
       return { to: "continue", error }
     }

@@ -2,9 +2,13 @@
  * Rejects stored data that would lose a field which `renamedFields.ts` has found. Its callers treat such data like any
  * other that does not match its schema, so a run is blocked, and continues after a revert.
  */
-import { Array, Effect, Predicate, Record } from "effect"
+import { Array, Cause, Effect, Iterable, Option, Predicate, Record, Schema, SchemaAST } from "effect"
+import { someReachable } from "../../core/base/graphSearch.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
+import { childSchemas } from "../../core/graph/schemaTraversal.ts"
+import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
+import { findUndeclaredKeys, shapeOf } from "../../core/graph/standardSchema/shape.ts"
 import { codecsOf, type ValueCodec } from "../encoding/codecs.ts"
 import { readSeparateStore } from "../encoding/migratedRun.ts"
 import type { Journal, LoadedRun, Visit } from "../journal/Journal.ts"
@@ -14,7 +18,14 @@ import type { AnyMigration } from "./Migration.ts"
 import { findRenamedFields, type RenamedFields, schemaIds } from "./renamedFields.ts"
 import { storageProblems } from "./storageProblems.ts"
 
-export class RenamedFieldError extends Error {}
+export class RenamedFieldError extends Error {
+  constructor(lost: string, remedy = "Restore that name, or raise the version and add a migration") {
+    super(`The code would lose ${lost}, which seems to have been renamed. ${remedy}`)
+  }
+}
+
+/** The remedy for an outcome, a reply or a failure. */
+export const restoreName = "No migration converts this value, so declare that name again"
 
 /** The definition that decodes the data of one version. For an older version, that is its migration's `from`. */
 interface RenamedVersion {
@@ -92,15 +103,35 @@ export class RenameCheck {
     }
   }
 
-  /**
-   * Checks data that the current schema decodes, whichever version has stored it: a signal, a branch's result or a
-   * run's outcome.
-   */
-  checkUnversioned(schemaId: string, codec: ValueCodec, text: string): void {
-    for (const { renamed } of this.versions.values()) {
-      const path = findDroppedField(renamed[schemaId], () => codec, text)
-      if (path !== undefined) throw this.makeError(this.version, describeField(path, schemaId))
-    }
+  /** Checks data that the current schema decodes, whichever version has stored it, such as a signal or a branch's result. */
+  checkUnversioned(schemaId: string, codec: ValueCodec, text: string, remedy?: string): void {
+    const path = findDroppedField(this.namesInAnyVersion(schemaId), () => codec, text)
+    if (path !== undefined) throw new RenamedFieldError(describeField(path, schemaId), remedy)
+  }
+
+  checkOutcome(runId: string, exit: string, codec: ValueCodec, text: string): void {
+    const remedy = `Run '${runId}' has ended, so no migration converts it. Declare that name again, or read the result from \`stored\` of \`get\``
+    this.checkUnversioned(schemaIds.payload(exit), codec, text, remedy)
+  }
+
+  checkReply(signal: string, codec: ValueCodec, text: string): void {
+    const remedy = `The run has handled the signal. ${restoreName}`
+    this.checkUnversioned(schemaIds.reply(signal), codec, text, remedy)
+  }
+
+  /** Checks a failure that is on its way to a `.catch`. */
+  checkFailure(graph: Graph, text: string): void {
+    const names = this.namesInAnyVersion(schemaIds.failure)
+    const path =
+      names && tryOr(() => findMissing(names, JSON.parse(text), JSON.parse(copyFailure(graph, text))), undefined)
+    // The path begins with the error's position in its `Cause`.
+    if (path !== undefined)
+      throw new RenamedFieldError(describeField(path.slice(2).join("."), schemaIds.failure), restoreName)
+  }
+
+  private namesInAnyVersion(schemaId: string): ReadonlyArray<string> | undefined {
+    const names = this.hasRenames ? [...this.versions.values()].flatMap(({ renamed }) => renamed[schemaId] ?? []) : []
+    return names.length === 0 ? undefined : names
   }
 
   private check(version: number, schemaId: string, codec: () => ValueCodec, text: string): void {
@@ -109,11 +140,11 @@ export class RenameCheck {
   }
 
   private makeError(version: number, lost: string): Error {
-    return new RenamedFieldError(
-      version === this.version
-        ? `The code would lose ${lost}, which seems to have been renamed. Restore that name, or raise the version and add a migration`
-        : `The migration from version ${version} would lose ${lost}: declare that name in the migration's old definition, and convert the data`
-    )
+    return version === this.version
+      ? new RenamedFieldError(lost)
+      : new Error(
+          `The migration from version ${version} would lose ${lost}: declare that name in the migration's old definition, and convert the data`
+        )
   }
 }
 
@@ -127,7 +158,31 @@ const findDroppedField = (
 ): string | undefined => {
   if (names === undefined) return undefined
   const compare = () => findMissing(names, JSON.parse(text), JSON.parse(codec().encodeLenient(codec().decode(text))))
-  return tryOr(compare, undefined)?.join(".")
+  return tryOr(() => compare() ?? findIgnored(names, codec(), JSON.parse(text)), undefined)?.join(".")
+}
+
+/** ArkType and Yup pass an undeclared field on, but it is as good as lost, because no handler reads it. */
+const findIgnored = (names: ReadonlyArray<string>, { ast }: ValueCodec, stored: unknown) => {
+  const source = getSourceSchema(Schema.make(ast))
+  if (source === undefined || !/^(arktype|yup)$/.test(source["~standard"].vendor)) return undefined
+  const isLost = (path: ReadonlyArray<string | number>) =>
+    names.includes(String(path.at(-1))) && path.reduce((parent, key) => Object(parent)[key], stored) !== null
+  return Option.getOrUndefined(Iterable.findFirst(findUndeclaredKeys(shapeOf(source), stored), isLost))
+}
+
+/**
+ * Decodes a stored `Cause` and encodes it again. A declared error that no longer matches its schema is read like an
+ * undeclared one, with all its old fields. A `.catch` for its tag would read none of them, so the copy omits them.
+ */
+const copyFailure = (graph: Graph, text: string): string => {
+  const { failure } = graph
+  const { decodeWhole, encodeWhole } = codecsOf(graph).cause
+  const isOutdated = (error: unknown): boolean => {
+    if (!Schema.isSchema(failure) || !Predicate.hasProperty(error, "_tag")) return false
+    const hasTag = (ast: SchemaAST.AST) => SchemaAST.isLiteral(ast) && ast.literal === error._tag
+    return someReachable(failure.ast, childSchemas, hasTag) && !Schema.is(failure)(error)
+  }
+  return encodeWhole(Cause.map(decodeWhole(text), (error) => (isOutdated(error) ? {} : error)))
 }
 
 /** Returns the path of a field with one of the `names` that `stored` has and `copy` lacks. A `null` holds no data. */

@@ -236,7 +236,7 @@ class RunsCheck {
         const child = yield* this.journal.find(workflowOf(step), step.name)
         if (child?.status !== "done") continue
         const obstacle = findWorkflowFor(this.served, child.workflow, child.version)?.dryRun.findObstacleForParent(
-          child.visit
+          child
         )
         if (obstacle !== undefined)
           return `it cannot read the outcome of its ended child run of '${child.workflow}': ${describeDecodeError(obstacle.error)}`

@@ -6,19 +6,31 @@
  * a clean-up, or the revert of an added field, must not stop any run.
  */
 import { Array, Equal, Record } from "effect"
+import type { Shape } from "../../core/graph/standardSchema/shape.ts"
 import { compareFieldNames, type NameChanges } from "./sameSchema.ts"
 
 /** The former field names of each schema, by its `schemaIds` entry. For `schemaIds.store`, they are store keys. */
 export type RenamedFields = Readonly<Record<string, ReadonlyArray<string>>>
 
-export type Schemas<More = unknown> = Readonly<Record<string, More & { readonly schema: unknown }>>
+export interface SchemaDescription {
+  readonly schema: unknown
+  /** Present if `schema` does not show all field names and dates. Releases up to 0.12.0 do not write this. */
+  readonly shape?: Shape | undefined
+}
+
+export type Schemas<More = unknown> = Readonly<Record<string, More & SchemaDescription>>
+
+type MaybeDescribed = Readonly<Record<string, Partial<SchemaDescription>>>
 
 /** The part of a `Fingerprint` that describes stored data. */
 interface StoredSchemas {
   readonly start: string
   readonly places: Schemas<{ readonly kept?: Schemas }>
-  readonly signals: Schemas
+  readonly signals: Schemas<{ readonly reply?: Partial<SchemaDescription> }>
   readonly cells: Schemas
+  readonly events?: MaybeDescribed | undefined
+  readonly streamed?: MaybeDescribed | undefined
+  readonly failure: unknown
   readonly renamed?: RenamedFields
 }
 
@@ -26,8 +38,11 @@ interface StoredSchemas {
 export const schemaIds = {
   input: "input",
   store: "store",
+  failure: "failure",
   payload: (place: string): string => `payload of '${place}'`,
   signal: (name: string): string => `signal '${name}'`,
+  reply: (signal: string): string => `reply to signal '${signal}'`,
+  event: (name: string): string => `event '${name}'`,
   storeValue: (key: string): string => `store key '${key}'`,
   /** `branch` is empty for the items of a `forEach`. */
   result: (state: string, branch: string): string =>
@@ -52,13 +67,21 @@ export const findRenamedFields = (before: StoredSchemas, now: StoredSchemas): Re
   return Record.filter(renamed, Array.isReadonlyArrayNonEmpty)
 }
 
-const schemasOf = ({ cells, places, signals, start }: StoredSchemas): ReadonlyMap<string, unknown> => {
-  const schemas = new Map([[schemaIds.input, places[start]?.schema]])
-  for (const [place, { kept = {}, schema }] of Object.entries(places)) {
-    schemas.set(schemaIds.payload(place), schema)
-    for (const [branch, result] of Object.entries(kept)) schemas.set(schemaIds.result(place, branch), result.schema)
+const schemasOf = (stored: StoredSchemas): ReadonlyMap<string, unknown> => {
+  const { cells, events, failure, places, signals, start, streamed } = stored
+  const schemas = new Map([[schemaIds.failure, failure]])
+  const add = (id: string, { schema, shape }: Partial<SchemaDescription> = {}) =>
+    schemas.set(id, shape === undefined ? schema : { schema: shape })
+  add(schemaIds.input, places[start])
+  for (const [name, place] of Object.entries(places)) {
+    add(schemaIds.payload(name), place)
+    for (const [branch, result] of Object.entries(place.kept ?? {})) add(schemaIds.result(name, branch), result)
   }
-  for (const [name, { schema }] of Object.entries(signals)) schemas.set(schemaIds.signal(name), schema)
-  for (const [key, { schema }] of Object.entries(cells)) schemas.set(schemaIds.storeValue(key), schema)
+  for (const [name, signal] of Object.entries(signals)) {
+    add(schemaIds.signal(name), signal)
+    add(schemaIds.reply(name), signal.reply)
+  }
+  for (const [name, event] of Object.entries({ ...events, ...streamed })) add(schemaIds.event(name), event)
+  for (const [key, value] of Object.entries(cells)) add(schemaIds.storeValue(key), value)
   return schemas
 }

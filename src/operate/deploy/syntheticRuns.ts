@@ -152,7 +152,7 @@ export class SyntheticRuns {
       isCompensated: false,
       tryLoad: (payload) =>
         kind === "exit"
-          ? this.withoutInput.findObstacleForParent(this.makeVisit(name, payload))
+          ? this.withoutInput.findObstacleForParent({ id: "", visit: this.makeVisit(name, payload) })
           : this.withoutInput.findObstacle(this.makeRun({ visit: this.makeVisit(name, payload) })),
       migrate: (payload) => this.chain.migrateVisit(this.makeVisit(name, payload))
     }

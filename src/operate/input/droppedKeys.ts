@@ -3,10 +3,12 @@
  * to reject them, so we look at what the schema does: a key is dropped if it is missing from the stored value, and if
  * its content makes no difference. The second condition spares a key that a transform reads and then leaves out.
  */
-import { Function, Predicate, Result } from "effect"
+import { Function, Iterable, Predicate, Result } from "effect"
 import { maxIssues } from "../../core/base/boundedIssues.ts"
 import type { ForeignSchema } from "../../core/graph/standardSchema/safeCalls.ts"
+import { findUndeclaredKeys, shapeOf } from "../../core/graph/standardSchema/shape.ts"
 import { decodeJson, encodeJson } from "../../core/graph/standardSchema/storedJson.ts"
+import { isYup } from "../../core/graph/standardSchema/yup.ts"
 
 type Path = ReadonlyArray<string | number>
 
@@ -18,6 +20,11 @@ interface MissingKey {
 
 /** Returns one path for each dropped key. The keys of `previous`, a value that the run already has, do not count. */
 export const findDroppedKeys = (source: ForeignSchema, json: unknown, previous: unknown): ReadonlyArray<Path> => {
+  // Yup passes undeclared keys on, like ArkType, but its option to remove them would also empty every record.
+  if (isYup(source)) {
+    const isNew = (path: Path) => path.map(String).reduce(childOf, previous) === undefined
+    return [...Iterable.take(Iterable.filter(findUndeclaredKeys(shapeOf(source), json), isNew), maxIssues)]
+  }
   const schema = withoutUndeclaredKeys(source)
   const toStored = (input: unknown): string | undefined => {
     const encoded = Result.flatMap(decodeJson(schema, input), (value) => encodeJson(schema, value))

@@ -38,7 +38,7 @@ export const decodeTypedInput = (
 }
 
 /** The same issue that Effect's own schemas report. */
-const unexpectedKey = (path: ReadonlyArray<PropertyKey>): SchemaIssue.Issue =>
+export const unexpectedKey = (path: ReadonlyArray<PropertyKey>): SchemaIssue.Issue =>
   new SchemaIssue.Pointer(path, new SchemaIssue.UnexpectedKey(Schema.Unknown.ast, undefined))
 
 /** Parses JSON, or returns the runtime's description of the mistake. */

@@ -32,20 +32,18 @@ describe("undeclared keys", () => {
     lines: v.array(v.object({ sku: v.string() }))
   })
 
-  it.each<readonly [string, unknown, hasJsonSchema: boolean]>([
+  it.each<readonly [string, unknown]>([
     [
       "Effect",
       Schema.Struct({
         cents: Schema.Int,
         dryRun: Schema.optional(Schema.Boolean),
         lines: Schema.Array(Schema.Struct({ sku: Schema.String }))
-      }),
-      true
+      })
     ],
     [
       "Zod",
-      z.object({ cents: z.int(), dryRun: z.boolean().optional(), lines: z.array(z.object({ sku: z.string() })) }),
-      true
+      z.object({ cents: z.int(), dryRun: z.boolean().optional(), lines: z.array(z.object({ sku: z.string() })) })
     ],
     [
       "Zod 3",
@@ -53,28 +51,23 @@ describe("undeclared keys", () => {
         cents: z3.number(),
         dryRun: z3.boolean().optional(),
         lines: z3.array(z3.object({ sku: z3.string() }))
-      }),
-      false
-    ],
-    ["Valibot", valibot, false],
-    ["Valibot with a JSON Schema", toStandardJsonSchema(valibot), true],
-    ["ArkType", type({ cents: "number", "dryRun?": "boolean", lines: type({ sku: "string" }).array() }), true]
-  ])(
-    "every command and form rejects a misspelt key at any depth, and names it (%s)",
-    async (_, schema, hasJsonSchema) => {
-      await using probe = await serveProbe(schema, payout)
-      const type = async (json: Record<string, unknown>) => ({
-        ...(await probe.type(json)),
-        ...(hasJsonSchema && { "runs signal": await probe.cli("signal", probe.waiting, "Send", JSON.stringify(json)) })
       })
-      expectAll(await type({ ...payout, dryRun: true }), undefined)
-      expectAll(await type({ ...payout, dryrun: true }), "dryrun")
-      expectAll(await type({ ...payout, lines: [line, { ...line, colour: "red" }] }), "colour")
-      if (hasJsonSchema)
-        for (const stored of await storedSchemas(schema))
-          expect(objectionTo(stored, { ...payout, dryrun: 1 })).toContain("dryrun")
-    }
-  )
+    ],
+    ["Valibot", valibot],
+    ["Valibot with a JSON Schema", toStandardJsonSchema(valibot)],
+    ["ArkType", type({ cents: "number", "dryRun?": "boolean", lines: type({ sku: "string" }).array() })]
+  ])("every command and form rejects a misspelt key at any depth, and names it (%s)", async (_, schema) => {
+    await using probe = await serveProbe(schema, payout)
+    const type = async (json: Record<string, unknown>) => ({
+      ...(await probe.type(json)),
+      "runs signal": await probe.cli("signal", probe.waiting, "Send", JSON.stringify(json))
+    })
+    expectAll(await type({ ...payout, dryRun: true }), undefined)
+    expectAll(await type({ ...payout, dryrun: true }), "dryrun")
+    expectAll(await type({ ...payout, lines: [line, { ...line, colour: "red" }] }), "colour")
+    for (const stored of await storedSchemas(schema))
+      expect(objectionTo(stored, { ...payout, dryrun: 1 })).toContain("dryrun")
+  })
 
   it("over HTTP and in code, a schema that drops undeclared keys still accepts them", async () => {
     await using probe = await serveProbe(z.object({ cents: z.int() }), { cents: 9 })
@@ -143,6 +136,10 @@ describe("undeclared keys", () => {
     ["a record", z.record(z.string(), z.int())],
     ["`unknown`", z.unknown()],
     ["an intersection", A.describe("A").and(z.object({ more: z.int() }).describe("More"))],
+    ["Zod 3's `passthrough`", z3.object({ a: z3.number() }).passthrough()],
+    ["Zod 3's intersection", z3.object({ a: z3.number() }).and(z3.object({ more: z3.number() }))],
+    ["Zod 3's record", z3.record(z3.number())],
+    ["a plain Valibot `looseObject`", v.looseObject({ a: v.number() })],
     ["Valibot's `looseObject`", toStandardJsonSchema(v.looseObject({ a: v.number() }))],
     [
       "a struct with a rest",
@@ -167,7 +164,10 @@ describe("dates", () => {
   it.each<readonly [string, unknown, unknown]>([
     ["Date", Schema.Struct({ due: Schema.Array(Schema.Date) }), { due: [] }],
     ["DateTimeUtc", Schema.Struct({ due: Schema.Array(Schema.DateTimeUtc) }), { due: [] }],
-    ["z.coerce.date", z.object({ due: z.array(z.coerce.date()) }), { due: [] }]
+    ["z.coerce.date", z.object({ due: z.array(z.coerce.date()) }), { due: [] }],
+    ["z.coerce.date of Zod 3", z3.object({ due: z3.array(z3.coerce.date()) }), { due: [] }],
+    ["z.coerce.date of zod/mini", zm.object({ due: zm.array(zm.union([zm.null(), zm.coerce.date()])) }), { due: [] }],
+    ["v.toDate", v.object({ due: v.array(v.pipe(v.string(), v.toDate())) }), { due: [] }]
   ])("every interface rejects a date that `%s` would guess", async (_, schema, valid) => {
     await using probe = await serveProbe(schema, valid)
     const enter = async (due: string) => {
@@ -214,6 +214,24 @@ describe("dates", () => {
   ])("%s is read as %s", (typed, instant) => {
     expect(decode(Schema.Date, typed)).toEqual(Result.succeed(new Date(instant)))
     expect(decode(Schema.DateTimeUtc, typed)).toEqual(Result.succeed(DateTime.makeUnsafe(instant)))
+  })
+
+  const toIso = (text: unknown) => String(text).split(".").reverse().join("-")
+
+  it.each<readonly [string, unknown, unknown]>([
+    ["a preprocessor converts", z3.preprocess(toIso, z3.coerce.date()), "04.03.2027"],
+    ["a transform converts", z3.string().transform(toIso).pipe(z3.coerce.date()), "04.03.2027"],
+    ["is a literal of the union", z3.union([z3.literal("never"), z3.coerce.date()]), "never"],
+    [
+      "belongs to another member of the union",
+      z3.discriminatedUnion("is", [
+        z3.object({ is: z3.literal("date"), due: z3.coerce.date() }),
+        z3.object({ is: z3.literal("note"), due: z3.string() })
+      ]),
+      { is: "note", due: "04.03.2027" }
+    ]
+  ])("without a JSON Schema, a string that %s is accepted", async (_, schema, json) => {
+    for (const form of [schema, ...(await storedSchemas(schema))]) expect(objectionTo(form, json)).toBeUndefined()
   })
 
   it("a user's own codec decides which dates it reads", () => {

@@ -1,10 +1,11 @@
 /**
  * Works out the structure of a Standard Schema's output type, so that undeclared properties can be stripped before a
- * value is stored. It reads the internals of Zod and Valibot, and the JSON Schema of other libraries.
+ * value is stored. It reads the internals of Zod, Valibot and Yup, and the JSON Schema of other libraries.
  */
 import { Function, type JsonSchema, Predicate, Record, Result } from "effect"
 import type { ForeignSchema } from "./safeCalls.ts"
 import { resolveReference } from "./toJsonSchema.ts"
+import { isYup } from "./yup.ts"
 
 export type OutputType = UnionMember | UnionType
 
@@ -13,15 +14,22 @@ interface UnionType {
   readonly members: () => ReadonlyArray<OutputType>
   /** Set for the output of a codec, which is stored in another form. */
   readonly isEncoded?: boolean
+  /** Set for the output of a transform or a codec: the type that it reads from JSON. */
+  readonly input?: OutputType
 }
 
 /**
  * A type that is not a union. `Own` means that the value comes from a user function, such as a transform, so its
- * structure is unknown.
+ * structure is unknown. A Map or a Set is `Own` too, but has the types of its `elements`.
  */
 export type UnionMember =
-  | { readonly _tag: "Unknown" | "Own" }
-  | { readonly _tag: "Primitive"; readonly literals?: ReadonlyArray<unknown> }
+  | { readonly _tag: "Unknown" }
+  | { readonly _tag: "Own"; readonly elements?: ReadonlyArray<OutputType> }
+  | {
+      readonly _tag: "Primitive"
+      readonly literals?: ReadonlyArray<unknown>
+      readonly kind?: "string" | "date" | "other"
+    }
   | { readonly _tag: "List"; readonly items: ReadonlyArray<OutputType>; readonly rest: OutputType }
   | ObjectType
 
@@ -51,6 +59,8 @@ export const flattenUnion = Function.memoize((type: OutputType): ReadonlyArray<U
 
 export const outputTypeOf = Function.memoize((schema: ForeignSchema): OutputType => {
   const { vendor } = schema["~standard"]
+  // Yup keeps undeclared properties, and so do we.
+  if (isYup(schema)) return converted(readYupType(schema), opaque)
   if (vendor === "zod") return "_zod" in schema ? readZodType(schema) : readZod3Type(schema)
   return vendor === "valibot" && "kind" in schema ? readValibotType(schema) : readJsonSchemaType(schema)
 })
@@ -82,12 +92,31 @@ const objectType = (read: Read, fields: unknown, others: ObjectType["others"]): 
   others
 })
 
+const converted = (input: OutputType, output: OutputType): UnionType => ({
+  _tag: "Union",
+  members: () => [output],
+  input
+})
+
+const collection = (read: Read, ...nodes: ReadonlyArray<unknown>): UnionMember => ({
+  _tag: "Own",
+  elements: nodes.filter(Predicate.isNotUndefined).map(read)
+})
+
 const literals = (values: unknown): UnionMember => ({ _tag: "Primitive", literals: memberValues(values) })
 
 const callIfFunction = (getter: unknown): unknown => (Predicate.isFunction(getter) ? getter() : undefined)
 
 /** Matches the names of schema types whose values are never plain objects or arrays. */
 const primitives = /^(Zod)?(string|number|boolean|bigint|null|undefined|void|never|nan|date|template_literal)$/i
+
+const primitiveNamed = (name: unknown): UnionMember | undefined =>
+  primitives.test(String(name))
+    ? {
+        _tag: "Primitive",
+        kind: /date/i.test(String(name)) ? "date" : /string|template/i.test(String(name)) ? "string" : "other"
+      }
+    : undefined
 
 const readZodType: Read = lazyReader((schema) => {
   const field = (name: string): unknown => getProperty(getProperty(getProperty(schema, "_zod"), "def"), name)
@@ -120,9 +149,15 @@ const readZodType: Read = lazyReader((schema) => {
     case "unknown":
       return unknown
     case "pipe":
-      return { _tag: "Union", members: () => [readZodType(field("out"))], isEncoded: field("transform") !== undefined }
+      return {
+        ...converted(readZodType(field("in")), readZodType(field("out"))),
+        isEncoded: field("transform") !== undefined
+      }
+    case "map":
+    case "set":
+      return collection(readZodType, field("keyType"), field("valueType"))
     default:
-      return primitives.test(String(field("type"))) ? primitive : readZodType(field("innerType"))
+      return primitiveNamed(field("type")) ?? readZodType(field("innerType"))
   }
 })
 
@@ -154,11 +189,21 @@ const readZod3Type: Read = lazyReader((schema) => {
       return readZod3Type(callIfFunction(field("getter")))
     case "ZodBranded":
       return readZod3Type(field("type"))
-    case "ZodEffects":
+    case "ZodEffects": {
       // Zod 3 implements `z.custom` as a refinement of `z.any()`, so its structure is unknown, like a transform's.
-      return getProperty(field("effect"), "type") === "transform" || nameOf(field("schema")) === "ZodAny"
-        ? opaque
-        : readZod3Type(field("schema"))
+      if (nameOf(field("schema")) === "ZodAny") return opaque
+      const [effect, inner] = [getProperty(field("effect"), "type"), readZod3Type(field("schema"))]
+      return effect === "transform"
+        ? converted(inner, opaque)
+        : effect === "preprocess"
+          ? converted(opaque, inner)
+          : inner
+    }
+    case "ZodPipeline":
+      return converted(readZod3Type(field("in")), readZod3Type(field("out")))
+    case "ZodMap":
+    case "ZodSet":
+      return collection(readZod3Type, field("keyType"), field("valueType"))
     case "ZodLiteral":
     case "ZodEnum":
     case "ZodNativeEnum":
@@ -167,7 +212,7 @@ const readZod3Type: Read = lazyReader((schema) => {
     case "ZodUnknown":
       return unknown
     default:
-      return primitives.test(String(nameOf(schema))) ? primitive : readZod3Type(field("out") ?? field("innerType"))
+      return primitiveNamed(nameOf(schema)) ?? readZod3Type(field("innerType"))
   }
 })
 
@@ -178,10 +223,14 @@ const isTransform = (action: unknown): boolean =>
 
 const readValibotType: Read = lazyReader((schema) => {
   const field = (name: string): unknown => getProperty(schema, name)
-  const last = memberValues(field("pipe")).findLast(
-    (item) => getProperty(item, "kind") === "schema" || isTransform(item)
-  )
-  if (last !== undefined) return isTransform(last) ? opaque : readValibotType(last)
+  const pipe = memberValues(field("pipe"))
+  const last = pipe.findLast((item) => getProperty(item, "kind") === "schema" || isTransform(item))
+  if (last !== undefined) {
+    if (last === pipe[0]) return readValibotType(last)
+    // A `toDate` without an earlier check of the format accepts whatever `new Date` can parse.
+    const input = getProperty(pipe[1], "type") === "to_date" ? primitiveNamed("date")! : readValibotType(pipe[0])
+    return converted(input, isTransform(last) ? opaque : readValibotType(last))
+  }
   switch (field("type")) {
     case "object":
       return objectType(readValibotType, field("entries"), "dropped")
@@ -212,9 +261,29 @@ const readValibotType: Read = lazyReader((schema) => {
     case "any":
     case "unknown":
       return unknown
+    case "map":
+    case "set":
+      return collection(readValibotType, field("key"), field("value"))
     default:
-      return primitives.test(String(field("type"))) ? primitive : readValibotType(field("wrapped"))
+      return primitiveNamed(field("type")) ?? readValibotType(field("wrapped"))
   }
+})
+
+/** Returns the type that a Yup schema reads. An object is loose if it has no fields, or says `.unknown()`. */
+const readYupType: Read = lazyReader((schema) => {
+  const field = (name: string): unknown => getProperty(schema, name)
+  const [type, spec] = [field("type"), field("spec")]
+  // `when` may add fields, and a transform may rename them. A date always has Yup's own transform.
+  const isCustom = memberValues(field("transforms")).length > (type === "date" ? 1 : 0)
+  const structure = (): OutputType => {
+    if (type === "array") return listType(readYupType, [], field("innerType"))
+    if (type === "tuple") return listType(readYupType, getProperty(spec, "types"), undefined)
+    if (type !== "object") return primitiveNamed(type) ?? opaque
+    const isLoose = memberValues(field("fields")).length === 0 || getProperty(spec, "noUnknown") === false
+    return objectType(readYupType, field("fields"), isLoose ? unknown : "kept")
+  }
+  const mayChange = isCustom || (type !== "date" && memberValues(field("conditions")).length > 0)
+  return mayChange ? converted(opaque, structure()) : structure()
 })
 
 type Node = JsonSchema.JsonSchema

@@ -1,10 +1,11 @@
 /**
  * Rejects outside input that a Zod schema accepts through coercion, but that its published JSON Schema forbids. For
- * example, `z.coerce.date()` would read `null` as 1 January 1970.
+ * example, `z.coerce.date()` would read `null` as 1 January 1970. Of a schema without a JSON Schema, only the dates are checked.
  */
 import { Function, Predicate, Result, type SchemaAST, type SchemaIssue } from "effect"
 import { isIsoDate, isoDateDescription } from "../../base/isoDate.ts"
 import { type ForeignSchema, makeIssue, validate } from "./safeCalls.ts"
+import { findAmbiguousDate, hiddenShapeOf, type Shape } from "./shape.ts"
 import { decodeJson } from "./storedJson.ts"
 import { bigintPattern, describeZod, withoutReferences, type ZodOverrideContext } from "./toJsonSchema.ts"
 
@@ -64,7 +65,10 @@ export const findCoercionIssue = (
   json: unknown,
   options: SchemaAST.ParseOptions
 ): SchemaIssue.Issue | undefined => {
-  if (!(optionKey in options) || schema["~standard"].vendor !== "zod") return undefined
+  if (!(optionKey in options)) return undefined
+  const { jsonSchema, vendor } = schema["~standard"]
+  if (jsonSchema === undefined) return findDateIssue(hiddenShapeOf(schema), json)
+  if (vendor !== "zod") return undefined
   const document = getMarkedJsonSchema(schema)
   const found = findMismatch(document, json)
   if (found === undefined || Result.isFailure(decodeJson(schema, json))) return undefined
@@ -73,6 +77,11 @@ export const findCoercionIssue = (
   if (missing !== undefined && Result.isSuccess(missing) && (missing.success === undefined || "default" in document))
     return undefined
   return makeIssue(`Expected ${found.expected}`, found.path)
+}
+
+export const findDateIssue = (shape: Shape | undefined, json: unknown): SchemaIssue.Issue | undefined => {
+  const path = shape && findAmbiguousDate(shape, json)
+  return path && makeIssue(`Expected ${isoDateDescription}`, path)
 }
 
 interface Mismatch {
