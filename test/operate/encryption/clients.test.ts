@@ -74,8 +74,8 @@ it("a client without the codec stores no data through code, HTTP or the dashboar
   const post = (path: string, body: string | URLSearchParams, headers = {}) =>
     handler(new Request(`http://localhost${path}`, { method: "POST", body, headers }))
   const json = { "content-type": "application/json" }
-  expect((await post("/cards", '{"input":"secret"}', json)).status).toBe(500)
-  expect((await post("/cards/open/signals/Tell", '"secret"', json)).status).toBe(500)
+  for (const sent of [post("/cards", '{"input":"secret"}', json), post("/cards/open/signals/Tell", '"secret"', json)])
+    expect(await (await sent).json()).toMatchObject({ status: 500, detail: expect.stringMatching(refusal) })
   const form = await post("/runs/Card/open", new URLSearchParams({ do: "signal", signal: "Tell", payload: "secret" }))
   expect(await form.text()).toContain("would store plain text")
   expect(writes).toEqual([])
@@ -111,6 +111,23 @@ it.live("a running client follows the latest worker, and reads its record at mos
     expect(yield* Effect.delay(start, "9 seconds")).toMatch(refusal)
     yield* serve(memory)
     expect(yield* start).toBe("none")
+  })
+)
+
+it.live("a client without the codec records its actions, but not the operator's name", () =>
+  playWithoutServices(function* ({ memory }) {
+    const service = yield* Layer.build(Layer.provide(Durable.layer(card), journalOf(memory, codec)))
+    const breakRun = Durable.signal(Card, "c", { signal: "Tell", payload: "break" })
+    yield* Effect.provide(Effect.andThen(Durable.start(Card, "x", { id: "c" }), breakRun), service)
+    const web = yield* Layer.build(Layer.provide(Durable.client(Card), journalOf(memory)))
+    for (const act of [Durable.retry(Card, "c"), Durable.cancel(Card, "c")])
+      yield* act.pipe(Effect.provide(web), Effect.provideService(Durable.Operator, "ada"), Effect.delay("1 second"))
+    const actions = yield* Effect.provide(Effect.delay(Durable.actions(Card, "c"), "1 minute"), service)
+    const by = "an operator without the codec"
+    expect(actions).toMatchObject([
+      { action: "retry", by },
+      { action: "cancel", by }
+    ])
   })
 )
 
