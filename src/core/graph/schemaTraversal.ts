@@ -10,7 +10,7 @@ export const childSchemas = (ast: AST): ReadonlyArray<AST> => [
   ...membersOf(ast)
 ]
 
-const membersOf = (ast: AST): ReadonlyArray<AST> => {
+export const membersOf = (ast: AST): ReadonlyArray<AST> => {
   switch (ast._tag) {
     case "Declaration":
       return ast.typeParameters
@@ -30,8 +30,8 @@ const membersOf = (ast: AST): ReadonlyArray<AST> => {
   }
 }
 
-/** Applies `f` to the schemas of the members of `ast`, but not to those that it is encoded as. */
-export const mapMembers = (ast: AST, f: (member: AST) => AST): AST => {
+/** Applies `f` to the schemas of the members of `ast`, but not to those that it is encoded as. `mapKeys` gets those of a record's keys. */
+export const mapMembers = (ast: AST, f: (member: AST) => AST, mapKeys = f): AST => {
   switch (ast._tag) {
     case "Declaration":
       return withChanges(ast, { typeParameters: ast.typeParameters.map(f) })
@@ -41,7 +41,7 @@ export const mapMembers = (ast: AST, f: (member: AST) => AST): AST => {
       return withChanges(ast, {
         propertySignatures: ast.propertySignatures.map((property) => withChanges(property, { type: f(property.type) })),
         indexSignatures: ast.indexSignatures.map(
-          ({ parameter, type }) => new SchemaAST.IndexSignature(f(parameter), f(type))
+          ({ parameter, type }) => new SchemaAST.IndexSignature(mapKeys(parameter), f(type))
         )
       })
     case "Union":

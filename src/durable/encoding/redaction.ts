@@ -1,10 +1,12 @@
 /** Hides the `Redacted` values in payloads before they are shown over HTTP, in the dashboard or in the CLI. */
 
 import { Function, Predicate, Redacted, Schema, SchemaAST, SchemaGetter } from "effect"
+import { someReachable } from "../../core/base/graphSearch.ts"
 import { redactedPlaceholder } from "../../core/base/secrets.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
 import { withoutRefinements } from "../../core/graph/refinements/refinements.ts"
 import { schemaOf } from "../../core/graph/Store.ts"
+import { membersOf } from "../../core/graph/schemaTraversal.ts"
 import type { PayloadSchema } from "../../core/types/Place.ts"
 
 export { redactedPlaceholder }
@@ -64,28 +66,7 @@ const Hidden = Schema.declare(Redacted.isRedacted, {
 const isRedacted = ({ annotations }: SchemaAST.AST): boolean =>
   Predicate.hasProperty(annotations?.representation, "id") && annotations.representation.id === "effect/schema/Redacted"
 
-const containsRedacted = (ast: SchemaAST.AST, seen = new Set<SchemaAST.AST>()): boolean => {
-  if (seen.has(ast)) return false
-  seen.add(ast)
-  return isRedacted(ast) || childNodesOf(ast).some((child) => containsRedacted(child, seen))
-}
-
-const childNodesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> => {
-  switch (ast._tag) {
-    case "Declaration":
-      return ast.typeParameters
-    case "Arrays":
-      return [...ast.elements, ...ast.rest]
-    case "Objects":
-      return [...ast.propertySignatures, ...ast.indexSignatures].map(({ type }) => type)
-    case "Union":
-      return ast.types
-    case "Suspend":
-      return [ast.thunk()]
-    default:
-      return []
-  }
-}
+const containsRedacted = (ast: SchemaAST.AST): boolean => someReachable(ast, membersOf, isRedacted)
 
 /**
  * Replaces the `Redacted` nodes of a schema with `Hidden`. The nodes around them lose their own encodings and checks,

@@ -4,8 +4,9 @@
  * them.
  */
 
-import { Predicate, Schema, SchemaAST } from "effect"
+import { Function, Predicate, Schema, SchemaAST } from "effect"
 import { withChanges } from "../../core/base/withChanges.ts"
+import { mapMembers } from "../../core/graph/schemaTraversal.ts"
 import { placeholderCheck } from "../../durable/versions/schemaPlaceholders.ts"
 
 type AST = SchemaAST.AST
@@ -77,29 +78,9 @@ const acceptsAll = (ast: AST, encoded: AST): boolean => {
 }
 
 const mapChildren = (ast: AST, convert: (ast: AST) => AST): AST => {
-  switch (ast._tag) {
-    case "Suspend":
-      return withChanges(ast, { thunk: () => convert(ast.thunk()) })
-    case "Union":
-      return withChanges(ast, { types: ast.types.map(convert) })
-    case "Arrays":
-      return withChanges(ast, { elements: ast.elements.map(convert), rest: ast.rest.map(convert) })
-    case "Objects":
-      return withChanges(ast, {
-        propertySignatures: ast.propertySignatures.map((signature) =>
-          withChanges(signature, { type: convert(signature.type) })
-        ),
-        indexSignatures: ast.indexSignatures.map((signature) =>
-          withChanges(signature, { type: convert(signature.type) })
-        )
-      })
-    case "Declaration": {
-      if (Predicate.hasProperty(ast.annotations, "representation"))
-        return withChanges(ast, { typeParameters: ast.typeParameters.map(convert) })
-      const { ast: json } = Schema.toCodecJson(Schema.make<Schema.Codec<unknown, unknown>>(ast))
-      return json.encoding === undefined ? ast : withChanges(convert(json), { context: ast.context })
-    }
-    default:
-      return ast
+  if (SchemaAST.isDeclaration(ast) && !Predicate.hasProperty(ast.annotations, "representation")) {
+    const { ast: json } = Schema.toCodecJson(Schema.make<Schema.Codec<unknown, unknown>>(ast))
+    return json.encoding === undefined ? ast : withChanges(convert(json), { context: ast.context })
   }
+  return mapMembers(ast, convert, Function.identity)
 }
