@@ -139,6 +139,11 @@ it.effect("a codec's key can be rotated repeatedly while runs are in progress, a
       () => SqliteJournal.layer({ filename: "x.db", codec: [codecOf("a:b"), codecOf("c"), codecOf("c")] }),
       /must have 1 to 32 letters.*'a:b'[\s\S]*two codecs have the `key` 'c': change one/
     )
+    const misspelt = { id: "2027", ...codecOf() }
+    assert.throws(
+      () => SqliteJournal.layer({ filename: "x.db", codec: [misspelt, codecOf()] }),
+      /each but the last needs a `key`/
+    )
   })
 )
 
