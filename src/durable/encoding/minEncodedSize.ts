@@ -5,7 +5,7 @@
  * The result must never be too high, or a valid value would be rejected. So we count only what the schema is certain to
  * store: not the undeclared properties of a database row, nor the input of a codec, which may compress it.
  */
-import { Function, Predicate, Record, Schema, SchemaAST } from "effect"
+import { Chunk, Function, HashMap, HashSet, Predicate, Record, Schema, SchemaAST } from "effect"
 import { isPlainObject } from "../../core/graph/jsonDataLoss.ts"
 import { getSourceSchema } from "../../core/graph/standardSchema/convert.ts"
 import {
@@ -74,11 +74,19 @@ class Counter {
       if (tally.ancestors.includes(value)) tally.limit = -1
       tally.ancestors.push(value)
       if (Array.isArray(value)) countItems(members, value, tally)
+      else if (!members.isUntyped && isCollection(value)) countItems(members, Array.from(value), tally)
       else countProperties(members, value, tally)
       tally.ancestors.pop()
     }
   }
 }
+
+const isCollection = (value: object): value is Iterable<unknown> =>
+  value instanceof Map ||
+  value instanceof Set ||
+  Chunk.isChunk(value) ||
+  HashMap.isHashMap(value) ||
+  HashSet.isHashSet(value)
 
 const membersOf = (type: OutputType): Members => {
   const types = new Set([type])
@@ -137,6 +145,28 @@ const countProperties = ({ objects }: Members, value: object, tally: Tally): voi
   }
 }
 
+/** Describes the JSON of Effect's own containers, such as `Option` and `ReadonlyMap`. */
+const containerTypeOf = ({ annotations, encoding, typeParameters }: SchemaAST.Declaration): OutputType => {
+  const { representation } = annotations ?? {}
+  if (encoding !== undefined || !Predicate.hasProperty(representation, "id")) return opaque
+  const [first = opaque, second = opaque] = typeParameters.map(storedTypeOf)
+  switch (representation.id) {
+    case "effect/schema/Option":
+      return { _tag: "Fields", fields: { value: first }, others: "dropped" }
+    case "effect/schema/Result":
+      return { _tag: "Fields", fields: { success: first, failure: second }, others: "dropped" }
+    case "effect/schema/Chunk":
+    case "effect/schema/HashSet":
+    case "effect/schema/ReadonlySet":
+      return { _tag: "List", items: [], rest: first }
+    case "effect/schema/HashMap":
+    case "effect/schema/ReadonlyMap":
+      return { _tag: "List", items: [], rest: { _tag: "List", items: [first, second], rest: opaque } }
+    default:
+      return opaque
+  }
+}
+
 /** Describes what an Effect schema stores unchanged. */
 const storedTypeOf: (ast: SchemaAST.AST) => OutputType = Function.memoize((ast: SchemaAST.AST): OutputType => {
   if (SchemaAST.isDeclaration(ast)) {
@@ -146,7 +176,7 @@ const storedTypeOf: (ast: SchemaAST.AST) => OutputType = Function.memoize((ast: 
       ast.encoding?.length === 1 &&
       ast.encoding[0].to === fields &&
       "~constructor" in (ast.annotations ?? {})
-    return isClass ? storedTypeOf(fields) : ast === Schema.Json.ast ? unknown : opaque
+    return isClass ? storedTypeOf(fields) : ast === Schema.Json.ast ? unknown : containerTypeOf(ast)
   }
   if (ast.encoding !== undefined) return opaque
   switch (ast._tag) {

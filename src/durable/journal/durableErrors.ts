@@ -76,8 +76,8 @@ export class PayloadNotStorable extends Data.TaggedError("PayloadNotStorable")<{
 }
 
 /**
- * An encoded value has `size` bytes, which exceeds `limit`, so it was not stored. For a payload, reply or store value, the
- * run dies with this error. For a new run's input or a signal, the call that sends it dies. Store large data elsewhere
+ * An encoded value has `size` bytes, which exceeds `limit`, so it was not stored. For a payload, reply, store value or
+ * branch result, the run dies with this error. For a new run's input or a signal, the call that sends it dies. Store large data elsewhere
  * and pass a reference to it, or raise `payloadLimit`.
  */
 export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
@@ -85,14 +85,14 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
   readonly runId: string
   /** The run's current state, or the start state for a new run's input. Empty if the value is a signal's payload. */
   readonly state: string
-  /** The name of the state, exit, signal or store key that the value was meant for. */
+  /** The name of the state, exit, signal, store key, branch or item that the value belongs to. */
   readonly target: string
   readonly size: number
   /** Present if Sluice stopped measuring the value, so that its real size may exceed `size`. */
   readonly isLowerBound?: true
   readonly limit: number
   /** Which kind of value is too large. Default: `payload`. */
-  readonly kind?: "payload" | "input" | "signal" | "reply" | "value"
+  readonly kind?: "payload" | "input" | "signal" | "reply" | "value" | "result"
 }> {
   override get message(): string {
     const { limit, runId, size, workflow } = this
@@ -108,6 +108,8 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
         return `The payload of signal '${target}'`
       case "reply":
         return `The reply to signal '${target}', given in state '${state}',`
+      case "result":
+        return `The result of '${target}', in state '${state}',`
       case "value":
         return `The value of store key '${target}', set in state '${state}',`
       default:

@@ -1,6 +1,6 @@
 /** `payloadLimit` rejects a huge value before it is encoded, and never rejects a value whose JSON would fit. */
 import { type } from "arktype"
-import { Layer, Schema, SchemaTransformation } from "effect"
+import { Chunk, HashMap, HashSet, Layer, Option, Result, Schema, SchemaTransformation } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -36,6 +36,13 @@ describe("the size of a value before it is encoded", () => {
     ["a class", Batch, new Batch({ items: halves })],
     ["a record", Schema.Record(Schema.String, Schema.NullOr(Schema.Any)), { halves }],
     ["a tagged union", Tagged, { _tag: "Some", items: halves }],
+    ["an `Option`", Schema.Option(Schema.Unknown), Option.some(halves)],
+    ["a `Result`", Schema.Result(Schema.Int, Schema.Unknown), Result.fail(halves)],
+    ["a map", Schema.ReadonlyMap(Schema.Int, Schema.Unknown), new Map([[1, halves]])],
+    ["a set", Schema.ReadonlySet(Schema.Unknown), new Set([halves])],
+    ["a `Chunk`", Schema.Chunk(Schema.Unknown), Chunk.of(halves)],
+    ["a `HashMap`", Schema.HashMap(Schema.Int, Schema.Unknown), HashMap.make([1, halves])],
+    ["a `HashSet`", Schema.HashSet(Schema.String), HashSet.make("a".repeat(2 ** 21))],
     ["Zod's array", z.object({ numbers: z.array(z.number()).optional() }), { numbers }],
     ["`z.json`", z.json(), halves],
     ["Valibot", v.object({ halves: v.unknown() }), { halves }],
@@ -65,6 +72,8 @@ describe("the size of a value before it is encoded", () => {
       some
     ],
     ["the input of Zod's codec", z.codec(z.int(), z.array(z.int()), toLength), some],
+    ["the key of an `Option` that is stored without it", Schema.OptionFromNullOr(Schema.Int), Option.some(1)],
+    ["more than a map's JSON", Schema.ReadonlyMap(Schema.Int, Schema.Int), new Map([[1, 2]])],
     ["missing values", Schema.Unknown, { aLongName: undefined, list: [[], {}, "", 0, null] }]
   ])("does not count %s", (_, schema, value) => {
     const { length } = textCodec(convert(schema)).encode(value)
