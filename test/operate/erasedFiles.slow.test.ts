@@ -63,6 +63,33 @@ it("a deletion in the dashboard erases the run from the database file and its lo
   expect(await customersInFiles()).toEqual(["bob"])
 })
 
+/** A connection without `secure_delete` leaves a stray copy, as SQLite sometimes does when it moves a row. */
+const leaveStrayCopy = (filename: string, sql = "") => {
+  using db = new DatabaseSync(filename)
+  db.exec(`pragma secure_delete = off; ${sql}
+    insert into sluice_note values ('stray', '${"eve@example.com ".repeat(5000)}');
+    delete from sluice_note where name = 'stray'`)
+}
+
+it("a purge removes stray copies, and the service continues its runs", async () => {
+  const { customersInFiles, filename, orders, purge } = await setUp()
+  leaveStrayCopy(filename)
+  expect(await purge("o-1")).toMatchObject({ code: 0, stderr: "" })
+  expect(await customersInFiles()).toEqual(["bob"])
+  await orders.signal("o-2", { signal: "Close" })
+  expect(await orders.wait("o-2")).toMatchObject({ payload: "bob@example.com" })
+})
+
+it.each([
+  ["has the application's tables", "create table own (item text);"],
+  ["is large", "insert into sluice_note values ('large', hex(zeroblob(17000000)));"]
+])("a purge does not rewrite a file that %s, and says what may remain", async (_, sql) => {
+  const { customersInFiles, filename, purge } = await setUp()
+  leaveStrayCopy(filename, sql)
+  expect(await purge("o-1")).toMatchObject({ code: 0, stderr: expect.stringMatching(/stray copies.*`vacuum;/) })
+  expect(await customersInFiles()).toEqual(["bob", "eve"])
+})
+
 long.it("a purge fails if another program's transaction keeps the data in the log", async () => {
   const { filename, purge } = await setUp()
   using reader = new DatabaseSync(filename)

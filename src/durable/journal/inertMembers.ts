@@ -9,7 +9,7 @@ export const inertMembers = {
   shortcuts: undefined,
   remote: undefined,
   upgradeTables: Effect.void,
-  eraseDeleted: Effect.void,
+  eraseDeleted: Effect.undefined,
   stamps: () => Effect.succeed(new Map()),
   keepVisits: () => Effect.void,
   inTransaction: Effect.undefined,
