@@ -7,7 +7,7 @@ import { playWith } from "../../support/business.ts"
 import { book, Ledger } from "../worker/once/ledger.ts"
 
 /** Its JSON would have terabytes, so a test that encodes it does not end. */
-let halves: unknown = [1]
+let halves: unknown = ["a".repeat(1000)]
 for (let level = 0; level < 40; level++) halves = [halves, halves]
 
 class Crawl extends Workflow.durable("Crawl", { timeout: "1 day" })

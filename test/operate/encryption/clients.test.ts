@@ -117,15 +117,14 @@ it.live("a running client follows the latest worker, and reads its record at mos
 it.live("a client without the codec records its actions, but not the operator's name", () =>
   playWithoutServices(function* ({ memory }) {
     const service = yield* Layer.build(Layer.provide(Durable.layer(card), journalOf(memory, codec)))
-    const breakRun = Durable.signal(Card, "c", { signal: "Tell", payload: "break" })
-    yield* Effect.provide(Effect.andThen(Durable.start(Card, "x", { id: "c" }), breakRun), service)
+    yield* Effect.provide(Durable.start(Card, "x", { id: "c" }), service)
     const web = yield* Layer.build(Layer.provide(Durable.client(Card), journalOf(memory)))
-    for (const act of [Durable.retry(Card, "c"), Durable.cancel(Card, "c")])
+    for (const act of [Durable.pause(Card, "c"), Durable.cancel(Card, "c")])
       yield* act.pipe(Effect.provide(web), Effect.provideService(Durable.Operator, "ada"), Effect.delay("1 second"))
     const actions = yield* Effect.provide(Effect.delay(Durable.actions(Card, "c"), "1 minute"), service)
     const by = "an operator without the codec"
     expect(actions).toMatchObject([
-      { action: "retry", by },
+      { action: "pause", by },
       { action: "cancel", by }
     ])
   })
