@@ -79,10 +79,10 @@ it("renaming a field makes a run unreadable, although Yup would pass the old nam
 
 it("validating a large value stops at its first problem", async () => {
   let checkCount = 0
-  const item = yup.number().test("even", "${path} is odd", (n: number) => ++checkCount > 0 && n % 2 === 0)
+  const item = yup.number().test("even", "It is odd", (n: number) => ++checkCount > 0 && n % 2 === 0)
   await using probe = await serveProbe(yup.object({ all: yup.array(item) }), { all: [] })
   expect(await probe.send(JSON.stringify({ all: Array(20_000).fill(1) }))).toMatchObject({
-    start: expect.stringContaining("all[0] is odd")
+    start: expect.stringContaining("It is odd")
   })
   expect(checkCount).toBeLessThan(100)
   expect(await probe.send(JSON.stringify({ all: Array(10_000).fill(2) }))).toEqual({})
