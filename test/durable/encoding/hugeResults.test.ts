@@ -56,7 +56,7 @@ it.live.each(["payload", "store"])("`Durable.once` writes no SQL if its %s is hu
       Fetch: Durable.once(({ store, to }: Workflow.Context<typeof Crawl, "Fetch">) =>
         Effect.gen(function* () {
           yield* book("page")
-          if (kind === "store") yield* store.set("page", halves)
+          if (kind === "store") yield* store.set("page", new Array(20_000).fill("a".repeat(100_000)))
           return to.Done(kind === "payload" ? halves : null)
         })
       )
