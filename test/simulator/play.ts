@@ -14,6 +14,7 @@ import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
+import { Overtaking } from "./oracle/Overtaking.ts"
 import { hasOrphan } from "./oracle/orphans.ts"
 import { Pauses } from "./oracle/Pauses.ts"
 import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
@@ -126,6 +127,7 @@ export const simulate = async (
     runs,
     stops: new Stops(world, network, runs),
     pauses: new Pauses(world, network, runs, bank),
+    overtaking: new Overtaking(world),
     unloading: new Unloading(world, network, runs),
     timeouts: new Timeouts(world, network, runs, bank, (): Release => cluster.release),
     api: life.noJournal ? withoutJournal() : Durable

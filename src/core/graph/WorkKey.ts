@@ -6,3 +6,6 @@ export const WorkKey: unique symbol = Symbol.for("sluice/Calls")
 
 /** The property in which the result of `Durable.once` keeps the user's function, which may be such a placeholder. */
 export const WrappedKey: unique symbol = Symbol.for("sluice/Wrapped")
+
+/** The undo of an activity has the activity's `.with` function under this key. */
+export const ComputeInputKey = "~sluice/ComputeInput"

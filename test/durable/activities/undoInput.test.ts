@@ -1,4 +1,4 @@
-/** An activity's input is not stored. These tests show what its undo receives if something has changed since the work. */
+/** An activity's undo receives the input that its work had, whatever has changed since. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
@@ -52,14 +52,17 @@ const toCents = Durable.migrate(Sale, InCents, {
 })
 
 /** Charges five euros with the first version, and lets the deployed code roll the run back. */
-const rollBackAfterDeploy = <A, E>(deploy: (undo: Undo) => Layer.Layer<A, E, Durable.Journal>) =>
+const rollBackAfterDeploy = <A, E>(
+  deploy: (undo: Undo) => Layer.Layer<A, E, Durable.Journal>,
+  first?: ReturnType<typeof makeSale>
+) =>
   Effect.gen(function* () {
     const journal = Layer.effect(Durable.Journal, yield* memoryJournal)
     const refunds: Array<number> = []
     const undo: Undo = ({ input }) => void refunds.push(input)
     yield* Durable.start(Sale, { euros: 5 }, { id: "r" }).pipe(
       Effect.andThen(Effect.sleep("1 minute")),
-      Effect.provide(Layer.provide(Durable.layer(makeSale(undo)), journal))
+      Effect.provide(Layer.provide(Durable.layer(first ?? makeSale(undo)), journal))
     )
     yield* Effect.provide(Effect.sleep("2 days"), Layer.provide(deploy(undo), journal))
     const { status } = yield* Effect.provide(Durable.get(Sale, "r"), Layer.provide(Durable.client(Sale), journal))
@@ -74,21 +77,21 @@ describe("the input of an activity's undo, after a deploy", () => {
     })
   })
 
-  it("comes from the new `.with` if that has changed, which is a stated limit", async () => {
+  it("is still the input of the work if `.with` has changed", async () => {
     expect(await rollBackAfterDeploy((undo) => Durable.layer(makeSale(undo, () => 30)))).toEqual({
       status: "undone",
-      refunds: [530]
+      refunds: [500]
     })
   })
 
-  it.each(["payload", "input"] as const)("is computed from the migrated %s", async (source) => {
+  it.each(["payload", "input"] as const)("is the stored one after a migration of the %s", async (source) => {
     const result = await rollBackAfterDeploy((undo) =>
       Durable.layer(makeInCents(undo, source), { migrations: [toCents] })
     )
     expect(result).toEqual({ status: "undone", refunds: [500] })
   })
 
-  it("fails the rollback if the migration gives the activity's state no new payload", async () => {
+  it("is the stored one if the migration gives the activity's state no new payload", async () => {
     const skipCharge = Durable.migrate(Sale, InCents, {
       input: ({ input }) => ({ cents: input.euros * 100 }),
       states: { Charge: ({ to }) => to.Wait() }
@@ -96,22 +99,35 @@ describe("the input of an activity's undo, after a deploy", () => {
     const result = await rollBackAfterDeploy((undo) =>
       Durable.layer(makeInCents(undo, "payload"), { migrations: [skipCharge] })
     )
-    expect(result).toEqual({ status: "failed", refunds: [] })
+    expect(result).toEqual({ status: "undone", refunds: [500] })
   })
 
-  it("fails the rollback if the new `.with` throws", async () => {
+  it("is the stored one if the new `.with` throws", async () => {
     const result = await rollBackAfterDeploy((undo) => Durable.layer(makeSale(undo, unknownFee)))
-    expect(result).toEqual({ status: "failed", refunds: [] })
+    expect(result).toEqual({ status: "undone", refunds: [500] })
   })
 
-  it("is not needed by an undo that does not read it", async () => {
-    const keys: Array<string> = []
-    const sale = makeSale(({ run }) => void keys.push(run.workKey), unknownFee)
-    const { status } = await rollBackAfterDeploy(() => Durable.layer(sale))
-    expect([status, keys.length]).toEqual(["undone", 1])
+  it("is selected again from the migrated payload if it is a part of that payload", async () => {
+    const inputs: Array<unknown> = []
+    const card = Workflow.activity((_price: object) => {}, Schema.Void).undo(({ input }) => void inputs.push(input))
+    const sale = Sale.implement({
+      Charge: Workflow.perform(Sale, "Charge", { card: card.with(({ payload }) => payload) }).join(Join.all, ({ to }) =>
+        to.Wait()
+      ),
+      Wait: Sale.wait("Wait", {}).after("1 day", ({ to }) => to.Refused())
+    })
+    const inCents = InCents.implement({
+      Charge: Workflow.perform(InCents, "Charge", { card: card.with(({ payload }) => payload) }).join(
+        Join.all,
+        ({ to }) => to.Wait()
+      ),
+      Wait: InCents.wait("Wait", {}).after("1 day", ({ to }) => to.Refused())
+    })
+    await rollBackAfterDeploy(() => Durable.layer(inCents, { migrations: [toCents] }), sale)
+    expect(inputs).toEqual([{ cents: 500 }])
   })
 
-  it("is computed from the migrated payload if a migration changes only its meaning", async () => {
+  it("is the stored one if a migration changes only its meaning", async () => {
     const rescale = Durable.migrate(Sale, SameSchema, {
       states: { Charge: ({ payload, to }) => to.Charge({ euros: payload.euros * 100 }) }
     })
@@ -165,20 +181,9 @@ describe("the input of an activity's undo, after a mutation", () => {
     expect(refunds).toEqual([5])
   })
 
-  const refundsInMemory = async (mutator: (typeof mutators)[number]) => {
+  it.each(mutators)("is the very object that the work got in memory (mutated by: %s)", async (mutator) => {
     const refunds: Array<number> = []
     await Effect.runPromise(makeOrder(mutator, refunds).run({ euros: 5 }))
-    return refunds
-  }
-
-  it.each(["the work", "work that fails"] as const)("is unchanged in memory (mutated by: %s)", async (mutator) => {
-    expect(await refundsInMemory(mutator)).toEqual([5])
+    expect(refunds).toEqual([0])
   })
-
-  it.each(["another branch", "the join", "a later state"] as const)(
-    "changes in memory, as a stated limit (mutated by: %s)",
-    async (mutator) => {
-      expect(await refundsInMemory(mutator)).toEqual([0])
-    }
-  )
 })

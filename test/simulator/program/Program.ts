@@ -2,6 +2,7 @@
 import { Effect, Exit, Fiber } from "effect"
 import type { Step } from "../life/Life.ts"
 import { judgePrices } from "../oracle/conversions.ts"
+import type { Overtaking } from "../oracle/Overtaking.ts"
 import type { Pauses } from "../oracle/Pauses.ts"
 import { Slots } from "../oracle/Slots.ts"
 import type { Stops } from "../oracle/Stops.ts"
@@ -28,6 +29,7 @@ export interface Business {
   readonly runs: StoredRuns
   readonly stops: Stops
   readonly pauses: Pauses
+  readonly overtaking: Overtaking
   readonly unloading: Unloading
   readonly timeouts: Timeouts
   /** The functions that start, signal and read runs. */
@@ -147,11 +149,11 @@ export class Program {
 
   /** Makes the step's payment. With `.undo`, the request takes effect even if the handler is interrupted or aborted. */
   charge(step: Step, request: Omit<Request, "by" | "undo">): Operation {
-    const { bank, world } = this.business
+    const { bank, overtaking, world } = this.business
     const paying = bank.pay({ ...request, undo: undoOf(step), by: this.process })
-    return {
-      request: this.usesUndo(step) ? Effect.suspend(() => Fiber.join(world.fork(paying, this.process))) : paying
-    }
+    if (!this.usesUndo(step)) return { request: paying }
+    const answer = Effect.suspend(() => Fiber.join(world.fork(paying, this.process)))
+    return { request: overtaking.watch(request.key, this.process, answer) }
   }
 
   /**
@@ -178,6 +180,7 @@ export class Program {
         key: keyOf(context),
         isSure: isSure(context)
       }
+      business.overtaking.judgeRefund(context.run.workKey, process)
       yield { request: business.bank.refund(refund, process) }
     })
   }

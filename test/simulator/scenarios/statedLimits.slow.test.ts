@@ -282,48 +282,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "an undo by hand, for a request that was under way when an operator terminated the run",
-    {
-      steps: [{ id: "S1", undo: true, byKey: true }],
-      faults: [{ step: "S1", how: "late" }, { step: "S1" }],
-      events: [{ act: "suspend", step: "S1" }]
-    }
-  ],
-  [
-    "an undo by hand, for a request that was under way when an operator terminated the run",
-    {
-      steps: [{ id: "S1", kind: "wait", undo: true, request: "keep", byKey: true }],
-      faults: [{ step: "S1", how: "late" }],
-      events: [{ act: "suspend", step: "S1" }]
-    }
-  ],
-  [
-    "an undo by hand, for a request that was under way when an operator terminated the run",
-    {
-      steps: [
-        {
-          id: "S0",
-          child: {
-            steps: [
-              {
-                id: "S0a",
-                kind: "split",
-                child: {
-                  steps: [
-                    { id: "S0aa", kind: "split", undo: true, join: "within", byKey: true, until: "second" },
-                    { id: "S0ab", undo: true, byKey: true }
-                  ]
-                }
-              }
-            ]
-          }
-        }
-      ],
-      faults: [{ step: "S0ab", how: "late" }],
-      events: [{ act: "suspend", step: "S0ab" }]
-    }
-  ],
-  [
     "stored branches that a migration's new state cannot read",
     {
       steps: [

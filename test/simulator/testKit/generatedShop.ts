@@ -88,7 +88,14 @@ export const makeShop = (life: Life) => {
   const bank = new Bank(world)
   const books = new Books(bank)
   const table = new Table(life)
-  const oracles = { runs: noOracle, stops: noOracle, pauses: noOracle, unloading: noOracle, timeouts: noOracle }
+  const oracles = {
+    overtaking: noOracle,
+    runs: noOracle,
+    stops: noOracle,
+    pauses: noOracle,
+    unloading: noOracle,
+    timeouts: noOracle
+  }
   // The handlers only report to the oracles, and never call `api`.
   const business = { world, bank, books, table, diary: new Diary(), ...oracles } as unknown as Business
   const release = { steps: life.steps, version: 1 }

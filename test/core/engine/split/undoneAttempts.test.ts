@@ -61,7 +61,7 @@ const rows: ReadonlyArray<readonly [rule: string, answers: string, chain: Chain,
     "an attempt that timed out is not undone before its retry",
     "ok 90, ok 10",
     (card) => card.timeout(30).retry(once),
-    "0 charge 1, 131 charge 1, 141 card wins"
+    "0 charge 1, 130 charge 1, 140 card wins"
   ],
   [
     "a loser is undone while it waits for a retry",

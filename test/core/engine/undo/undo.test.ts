@@ -235,7 +235,7 @@ describe("`.undo` on an Effect handler", () => {
         Ship
       })
       expect(yield* bank.runForAnHour(order.run(cart, { id: "o" }))).toMatchObject({ value: { _tag: "Shipped" } })
-      expect(bank.calls).toEqual(["10s charge o/0", "11s charge o/0"])
+      expect(bank.calls).toEqual(["3s charge o/0", "10s charge o/0"])
     })
   )
 

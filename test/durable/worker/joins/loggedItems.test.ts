@@ -35,7 +35,7 @@ it.live.each([
     yield* Effect.sleep("1 minute")
     expect(log.lines).toEqual([
       expect.stringContaining(`Branch '${retried}' in state 'Each'`),
-      expect.stringContaining(`interrupts the Effect of branch '${shown}'`)
+      expect.stringContaining(`undoes branch '${shown}'`)
     ])
   })
 )

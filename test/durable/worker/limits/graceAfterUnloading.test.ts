@@ -88,7 +88,7 @@ it.live("a refund is immediate if the grace period has passed during a pause", (
   })
 )
 
-it.live("a refund is immediate once the charge has succeeded after the crash and a long delay", () =>
+it.live("a refund waits for the crashed charge, although a later one has succeeded after a long delay", () =>
   playShop(function* (world) {
     const { bank } = world
     const Pay = Shop.task("Pay", ({ run, to }) => Effect.as(bank.pay("a", run), giveUp({ to })))
@@ -96,6 +96,6 @@ it.live("a refund is immediate once the charge has succeeded after the crash and
       .undo(bank.refund)
     yield* Effect.all([crash(world, Pay), restart(Pay), untilSecond(5)])
     bank.down.clear()
-    expect(yield* refundSeconds(world)).toEqual([13])
+    expect(yield* refundSeconds(world)).toEqual([31])
   })
 )

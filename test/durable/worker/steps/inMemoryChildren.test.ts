@@ -66,7 +66,7 @@ it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled whi
     "a task with an undo",
     "is cancelled while it repeats",
     "cancelled +a -a",
-    "9 commit, 2 deletion, 2 entry, 3 row, 1 toUndo, 1 visits"
+    "9 commit, 2 deletion, 2 entry, 3 row, 1 toUndo"
   ],
   [
     "a task with a compensation",
@@ -87,10 +87,15 @@ it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled whi
     "items with an undo",
     "is cancelled while it repeats",
     "cancelled +a +b -a -b",
-    "15 commit, 4 deletion, 3 entry, 5 row, 1 toUndo, 2 visits"
+    "14 commit, 4 deletion, 3 entry, 5 row, 1 toUndo"
   ],
   ["durable children", "goes on", "done +a +b", "9 commit, 4 deletion, 1 entry, 2 find, 6 row"],
-  ["durable children", "is cancelled", "cancelled +a +b -a -b", "19 commit, 6 deletion, 6 find, 9 row, 5 toUndo"]
+  [
+    "durable children",
+    "is cancelled",
+    "cancelled +a +b -a -b",
+    "19 commit, 6 deletion, 6 find, 9 row, 5 toUndo, 2 visits"
+  ]
 ])(
   "a restarted child with %s that %s makes each refund once, with a fixed number of calls",
   ([form, event, ...expected]) =>

@@ -43,7 +43,7 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "a cancellation",
     false,
     "cancelled, parcel a",
-    "30 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 16 row, 5 toUndo, 3 visits"
+    "30 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 16 row, 5 toUndo, 6 visits"
   ],
   [
     "waits for all",
@@ -58,42 +58,42 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, parcel a",
-    "25 commit, 10 deletion, 2 entry, 9 find, 4 inbox, 17 row, 2 toUndo"
+    "25 commit, 10 deletion, 2 entry, 9 find, 4 inbox, 17 row, 2 toUndo, 2 visits"
   ],
   [
     "has a timeout",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo"
+    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timeout",
     "nothing",
     true,
     "GaveUp, parcel a",
-    "31 commit, 12 deletion, 5 entry, 16 find, 4 inbox, 17 row, 4 toUndo"
+    "31 commit, 12 deletion, 5 entry, 16 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timer",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "32 commit, 11 deletion, 5 entry, 13 find, 4 inbox, 16 row, 4 toUndo"
+    "32 commit, 11 deletion, 5 entry, 13 find, 4 inbox, 16 row, 4 toUndo, 3 visits"
   ],
   [
     "has branch timeouts",
     "nothing",
     false,
     "Done, a, parcel a",
-    "26 commit, 12 deletion, 3 entry, 11 find, 4 inbox, 18 row, 2 toUndo"
+    "26 commit, 12 deletion, 3 entry, 11 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
   ],
   [
     "handles a signal",
     "a signal",
     false,
     "GaveUp, parcel a",
-    "29 commit, 10 deletion, 4 entry, 11 find, 4 inbox, 16 row, 4 toUndo"
+    "29 commit, 10 deletion, 4 entry, 11 find, 4 inbox, 16 row, 4 toUndo, 3 visits"
   ]
 ])(
   "a cart that %s and meets %s makes a fixed number of calls (killed before: %s)",

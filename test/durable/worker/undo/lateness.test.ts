@@ -143,7 +143,7 @@ const endings = {
   "an operator": Durable.cancel(Cart, "c")
 }
 
-/** The insurance fails at once, and its refund takes five seconds. After a kill, it first waits for 30 more. */
+/** The insurance fails immediately, and its refund takes five seconds. If a kill makes it start again, it takes 35. */
 it.live.each<["a kill" | "a shutdown", keyof typeof endings, number, number, ReadonlyArray<string>]>([
   ["a kill", "its timer", 20, 25, ["17s"]],
   ["a kill", "its timer", 20, 500, []],
@@ -166,7 +166,9 @@ it.live.each<["a kill" | "a shutdown", keyof typeof endings, number, number, Rea
         .after(timerAt * 1000, giveUp)
       yield* start(line("a", shipsAt))
       const restart = yield* bootUntil(mishap, world, family.bothOf(bank, Cart.implement({ Buy })))
-      yield* Effect.all([untilSecond(2), restart, untilSecond(20), endings[ending], resultOf(bank)])
+      const slowDown = (millis: number) => Effect.sync(() => mishap === "a kill" && bank.slow.set("refund", millis))
+      yield* Effect.all([untilSecond(2), slowDown(35_000), restart, untilSecond(3), slowDown(5000)])
+      yield* Effect.all([untilSecond(20), endings[ending], resultOf(bank)])
       expect(latenessOf(warnings.filter((warning) => warning.includes("an undo after a crash")))).toEqual(lateness)
     })
 )
