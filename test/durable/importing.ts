@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 
 const Secret = Schema.RedactedFromValue(Schema.String)
 
-export class Import extends Workflow.define("Import")
+export class Import extends Workflow.durable("Import", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .event("Progress", Schema.Int, { keep: true })
   .events({ Session: { payload: Secret, keep: true }, Row: { payload: Schema.String } })

@@ -9,12 +9,15 @@ import * as Durable from "sluice/durable"
 const Row = Schema.Struct({ id: Schema.String, n: Schema.Int })
 const row = (n: number) => ({ id: `r-${n}`, n })
 
-class Child extends Workflow.define("Child").state("Work", Row, ["Done"]).exit("Done", Row).start("Work") {}
+class Child extends Workflow.durable("Child", { timeout: Infinity })
+  .state("Work", Row, ["Done"])
+  .exit("Done", Row)
+  .start("Work") {}
 
 const child = Child.implement({ Work: ({ payload, to }) => to.Done(payload) })
 
 /** The `n` of the input is the number of repetitions. */
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ count: Schema.Int, rows: Schema.Array(Row) }, { count: 0, rows: [] })
   .signal("Row", Row, { early: "keep" })

@@ -144,7 +144,7 @@ describe("the input of an activity's undo, after a deploy", () => {
 })
 
 describe("the input of an activity's undo, after a mutation", () => {
-  class Order extends Workflow.define("Order")
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
     .failure(CompensationFailed)
     .state("Charge", Euros, ["Ship", "Refused"])
     .state("Ship", Euros, ["Refused"])

@@ -131,7 +131,7 @@ describe("a form workflow in browser storage", () => {
 
 it.effect("if browser storage is full after a reload, a run resumes once space is freed", () =>
   Effect.gen(function* () {
-    class Upload extends Workflow.define("Upload")
+    class Upload extends Workflow.durable("Upload", { timeout: Infinity })
       .state("Send", Schema.Void, ["Sent"])
       .exit("Sent", Schema.Void)
       .start("Send") {}
@@ -360,7 +360,7 @@ describe("running out of browser storage", () => {
     "a run can be cancelled when a step's result does not fit in storage (way to finish the cancellation: %s)",
     (way) =>
       Effect.gen(function* () {
-        class Booking extends Workflow.define("Booking")
+        class Booking extends Workflow.durable("Booking", { timeout: Infinity })
           .failure(CompensationFailed)
           .state("Book", Schema.Void, ["Hold"])
           .exit("Held", Schema.Void)
@@ -369,9 +369,9 @@ describe("running out of browser storage", () => {
         const browser = new Browser()
         browser.room = 10_000
         const booking = Booking.implement({
-          Book: Booking.task("Book", ({ to }) => to.Hold("x".repeat(20_000))).compensate({
-            Hold: ({ run }) => void browser.released.push(run.id)
-          }),
+          Book: Booking.task("Book", ({ to }) => to.Hold("x".repeat(20_000))).undo(
+            ({ run }) => void browser.released.push(run.id)
+          ),
           Hold: ({ to }) => Effect.as(Effect.never, to.Held())
         })
         const live = Layer.provide(Durable.layer(booking), browser.journal())

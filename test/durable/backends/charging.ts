@@ -8,7 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 
-export class Sale extends Workflow.define("Sale")
+export class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .state("Charge", Schema.Void, ["Paid"])
   .exit("Paid", Schema.Void)
   .start("Charge") {}

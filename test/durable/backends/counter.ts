@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 
 const Total = Schema.Struct({ total: Schema.Int, ballast: Schema.String })
 
-export class Counter extends Workflow.define("Counter")
+export class Counter extends Workflow.durable("Counter", { timeout: Infinity })
   .signal("Add", Schema.Int)
   .state("Count", Total, ["Count"])
   .start("Count") {}
@@ -15,7 +15,7 @@ export const counter = Counter.implement({
   })
 })
 
-export class Job extends Workflow.define("Job")
+export class Job extends Workflow.durable("Job", { timeout: Infinity })
   .state("Work", Schema.Void, ["Done"])
   .exit("Done", Schema.Void)
   .start("Work") {}

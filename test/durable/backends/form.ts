@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 
-export class Form extends Workflow.define("Form")
+export class Form extends Workflow.durable("Form", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Name", Schema.String)
   .signal("Send")
@@ -16,9 +16,7 @@ export class Form extends Workflow.define("Form")
 /** `released` collects the ids of the runs whose reservation was released. */
 export const formWith = (released: Array<string>) =>
   Form.implement({
-    Begin: Form.task("Begin", ({ payload, to }) => to.Edit(payload)).compensate({
-      Edit: ({ run }) => void released.push(run.id)
-    }),
+    Begin: Form.task("Begin", ({ payload, to }) => to.Edit(payload)).undo(({ run }) => void released.push(run.id)),
     Edit: Form.wait("Edit", {
       Name: ({ signal, store, to }) =>
         Effect.gen(function* () {

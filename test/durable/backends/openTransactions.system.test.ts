@@ -18,7 +18,7 @@ const server = serverOfTests()
 
 const Way = Schema.Literals(["Charge", "Seal", "Await", "Pack"])
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Paid")
   .signal("Noted")
   .state("Begin", Way, ["Charge", "Seal", "Await", "Pack"])
@@ -66,8 +66,8 @@ const makeShop = Effect.gen(function* () {
   const charge = Effect.all([charging.open, charged.await, book(1)])
   const order = Order.implement({
     Begin: ({ payload, to }) => to[payload](),
-    Charge: Order.task("Charge", ({ to }) => Effect.as(charge, to.Shipped())).compensate({ Shipped: () => book(-1) }),
-    Seal: Order.task("Seal", ({ to }) => Effect.as(charge, to.Sealed())).compensate({ Sealed: () => book(-1) }),
+    Charge: Order.task("Charge", ({ to }) => Effect.as(charge, to.Shipped())).undo(() => book(-1)),
+    Seal: Order.task("Seal", ({ to }) => Effect.as(charge, to.Sealed())).undo(() => book(-1)),
     Sealed: ({ to }) => to.Shipped(),
     Await: Order.wait("Await", { Paid: ({ to }) => to.Shipped() }).after("1 hour", ({ to }) => to.Expired()),
     Pack: Order.task("Pack", () => Effect.andThen(charging.open, Effect.never))

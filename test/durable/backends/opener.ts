@@ -8,7 +8,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { sluice } from "../../../src/operate/cli/command.ts"
 import * as platform from "../../../src/operate/cli/platform.ts"
 
-class Greeting extends Workflow.define("Greeting")
+class Greeting extends Workflow.durable("Greeting", { timeout: Infinity })
   .state("Greet", Schema.String, ["Greeted"])
   .exit("Greeted", Schema.String)
   .start("Greet") {}

@@ -10,7 +10,10 @@ import { until } from "../postgres.ts"
 import { startServer } from "../server.ts"
 import { eventually, idsOf, program, query, started } from "./shop.ts"
 
-class Booking extends Workflow.define("Booking").state("Book", Schema.Void, ["Booked"]).exit("Booked").start("Book") {}
+class Booking extends Workflow.durable("Booking", { timeout: Infinity })
+  .state("Book", Schema.Void, ["Booked"])
+  .exit("Booked")
+  .start("Book") {}
 
 const booking = Booking.implement({
   Book: Booking.task(
@@ -77,7 +80,7 @@ describe("Durable.once", () => {
 })
 
 describe("signal replies during a database failover", () => {
-  class Desk extends Workflow.define("Desk")
+  class Desk extends Workflow.durable("Desk", { timeout: Infinity })
     .signal("Ask", Schema.Void, { reply: Schema.String })
     .state("Open", Schema.Void, ["Closed"])
     .exit("Closed")

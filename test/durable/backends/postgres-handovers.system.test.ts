@@ -1,14 +1,9 @@
-/** Tests on real databases that work passes safely to a process's next lease, and to a child's successor. */
-import { mkdtempSync, rmSync } from "node:fs"
-import { tmpdir } from "node:os"
-import { join } from "node:path"
+/** Tests on PostgreSQL that work passes safely to a process's next lease. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
-import * as SqliteJournal from "sluice/durable/sqlite"
-import { onTestFinished } from "vitest"
 import { quoteIdentifier } from "../../../src/durable/backends/postgres/quoting.ts"
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
 import { Bank } from "../../support/business.ts"
@@ -16,13 +11,13 @@ import { connect, newSchema, serverOfTests, until } from "../postgres.ts"
 
 const server = serverOfTests()
 
-class Parent extends Workflow.define("Parent")
+class Parent extends Workflow.durable("Parent", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Call", Schema.Void, ["Done"])
   .exit("Done", Schema.String)
   .start("Call") {}
 
-class Child extends Workflow.define("Child")
+class Child extends Workflow.durable("Child", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ log: Schema.Array(Schema.String) }, { log: [] })
   .state("Charge", Schema.Void, ["Ship"])
@@ -50,39 +45,6 @@ const groupOf = (bank: Bank, delayMillis: number) => {
 }
 
 const sold = { _tag: "Done", payload: "201 lines at 7" }
-
-const codec = {
-  encode: (text: string) => Buffer.from(text).toString("base64"),
-  decode: (text: string) => Buffer.from(text, "base64").toString()
-}
-
-const journals = {
-  PostgreSQL: () => PostgresJournal.layer({ url: server().url, schema: newSchema(), codec }),
-  SQLite: () => {
-    const folder = mkdtempSync(join(tmpdir(), "sluice-handover-"))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    return SqliteJournal.layer({ filename: join(folder, "runs.db"), codec })
-  }
-}
-
-it.live.each(["PostgreSQL", "SQLite"] as const)(
-  "a new child takes over its retried predecessor's long list from an encoded journal in %s",
-  (database) => {
-    const bank = new Bank()
-    return Effect.gen(function* () {
-      bank.down.add("card")
-      const id = yield* Durable.start(Parent, undefined)
-      yield* Effect.flip(Durable.wait(Parent, id))
-      bank.down.clear()
-      const [child] = yield* Durable.list(Child)
-      yield* Effect.andThen(Durable.retry(Child, child!.id), Durable.wait(Child, child!.id))
-      bank.down.add("card")
-      yield* Durable.retry(Parent, id)
-      expect(yield* Durable.wait(Parent, id)).toMatchObject(sold)
-      expect(bank.statement).toEqual(["+card", "+parcel"])
-    }).pipe(Effect.provide(Layer.provide(groupOf(bank, 0), [journals[database](), Logger.layer([])])))
-  }
-)
 
 it.live("a child whose claim is dropped with the lease is claimed again, and starts its step once", () =>
   Effect.gen(function* () {

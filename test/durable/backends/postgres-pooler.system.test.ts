@@ -123,7 +123,7 @@ describe("running behind a connection pooler", () => {
     Effect.gen(function* () {
       const options = { schema: newSchema() }
       const partner = new Partner()
-      class Meal extends Workflow.define("Meal")
+      class Meal extends Workflow.durable("Meal", { timeout: Infinity })
         .signal("Stop", Schema.String)
         .state("Cook", Schema.Void, ["Stopped"])
         .exit("Stopped", Schema.String)
@@ -171,7 +171,10 @@ describe("running behind a connection pooler", () => {
       Effect.gen(function* () {
         const options = { schema: newSchema() }
         const define = (Size: Schema.Codec<string>) =>
-          Workflow.define("Shirt").state("Sew", Size, ["Sewn"]).exit("Sewn", Schema.String).start("Sew")
+          Workflow.durable("Shirt", { timeout: Infinity })
+            .state("Sew", Size, ["Sewn"])
+            .exit("Sewn", Schema.String)
+            .start("Sew")
         const [Old, New] = [define(Schema.Literal("small")), define(Schema.String)]
         const sewing = (Shirt: typeof New) => Shirt.implement({ Sew: ({ payload, to }) => to.Sewn(payload) })
         const partner = new Partner()

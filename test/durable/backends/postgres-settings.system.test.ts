@@ -32,7 +32,7 @@ beforeAll(async () => {
 })
 afterAll(() => pooler.end())
 
-class Booking extends Workflow.define("Booking")
+class Booking extends Workflow.durable("Booking", { timeout: Infinity })
   .tag("account", Schema.String, { concurrency: 1 })
   .signal("Note", Schema.String)
   .store({ note: Schema.String }, { note: "" })
@@ -56,7 +56,7 @@ const booking = Booking.implement({
 const book = (id: string, account: string, text: string) =>
   Durable.start(Booking, { account, text }, { id }).pipe(
     Effect.andThen(Durable.signal(Booking, id, { signal: "Note", payload: text })),
-    Effect.andThen(Durable.wait(Booking, id)),
+    Effect.andThen(Durable.wait(Booking, id, { unlessBlocked: true })),
     Effect.map(({ payload }) => payload),
     Effect.timeout("1 minute")
   )
@@ -140,7 +140,7 @@ describe.each(["directly", "through a pooler"] as const)(
           expect(yield* run(book("Zoë", "Zoë", "5 € 🙂"))).toBe("5 € 🙂 5 € 🙂")
           yield* run(Effect.exit(book("failing", "Ada", "error")))
           expect(yield* run(Durable.get(Booking, "failing"))).toMatchObject({
-            status: "failed",
+            status: "blocked",
             reason: expect.stringContaining("over 5 €")
           })
           if (encoding !== "LATIN1") return

@@ -106,7 +106,7 @@ describe("starting runs by signal in transactions", () => {
 })
 
 describe("characters outside the database's encoding", () => {
-  class Chat extends Workflow.define("Chat")
+  class Chat extends Workflow.durable("Chat", { timeout: Infinity })
     .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
     .signal("Say", Schema.String, { reply: Schema.Void, early: "keep" })
     .state("Listen", Schema.Void, ["Done"])

@@ -26,7 +26,7 @@ import { startPooler } from "../pooler.ts"
 import { newSchema, serverOfTests } from "../postgres.ts"
 import { program, query } from "./shop.ts"
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .signal("Pay", Schema.String)
   .signal("Nudge", Schema.Void, { early: "drop" })
   .signal("Ask", Schema.Void, { reply: Schema.String })

@@ -242,7 +242,7 @@ describe("run ownership between processes", () => {
   )
 })
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approval", Schema.Void)
   .state("Approve", Schema.String, ["Pay"])
   .state("Pay", Schema.String, ["Paid"])
@@ -279,7 +279,7 @@ describe("one workflow in several processes", () => {
 
 it.live("a newer worker resumes a run that an older worker blocked because of an unknown state", () =>
   Effect.gen(function* () {
-    class Longer extends Workflow.define("Order")
+    class Longer extends Workflow.durable("Order", { timeout: Infinity })
       .signal("Approval", Schema.Void)
       .state("Approve", Schema.String, ["Pack"])
       .state("Pack", Schema.String, ["Pay"])
@@ -728,7 +728,7 @@ describe("while an application transaction is open", () => {
   )
 })
 
-class Transfer extends Workflow.define("Transfer")
+class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .state("Book", Schema.Finite, ["Booked"])
   .exit("Booked", Schema.Finite)
   .start("Book") {}

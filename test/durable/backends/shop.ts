@@ -13,7 +13,7 @@ import type { PostgresOptions } from "sluice/types"
 import { connect, until } from "../postgres.ts"
 
 /** The payload begins as the id. Each state adds to it, so data of another run shows in the outcome. */
-export class Parcel extends Workflow.define("Parcel")
+export class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .signal("Go", Schema.String)
   .state("Pack", Schema.String, ["Wrap"])
   .state("Wrap", Schema.String, ["Await"])

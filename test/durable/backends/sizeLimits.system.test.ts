@@ -45,7 +45,7 @@ const fullList = (journals: Journals) =>
     }).pipe(inProcess(open, Durable.layer(archive)))
   })
 
-class Inbox extends Workflow.define("Inbox")
+class Inbox extends Workflow.durable("Inbox", { timeout: Infinity })
   .signal("Letter", Schema.String)
   .state("Read", Schema.Int, ["Read", "Empty"])
   .exit("Empty")
@@ -67,7 +67,7 @@ const signals = (journals: Journals, count: number, payload: string) =>
     expect((yield* Durable.wait(Inbox, "large").pipe(inProcess(open, Durable.layer(inbox))))._tag).toBe("Empty")
   })
 
-class Scan extends Workflow.define("Scan")
+class Scan extends Workflow.durable("Scan", { timeout: Infinity })
   .state("Pages", Schema.Int, ["Done"])
   .exit("Done", Schema.Int)
   .start("Pages") {}

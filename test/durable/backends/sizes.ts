@@ -11,7 +11,7 @@ export const full = `😀${'"'.repeat(512 * 1024 - 64)}`
 /** Also just below 1 MiB as JSON, but with as many characters as possible. */
 export const prose = `😀${"a".repeat(1024 * 1024 - 128)}`
 
-export class Archive extends Workflow.define("Archive")
+export class Archive extends Workflow.durable("Archive", { timeout: Infinity })
   .store({ lines: Schema.Array(Schema.String), last: Schema.String }, { lines: [], last: "" })
   .event("Line", Schema.String, { keep: "all" })
   .signal("Add", Schema.Int)

@@ -8,7 +8,10 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { logsOf } from "../../environments/logs.ts"
 import { newFile } from "../files.ts"
 
-class Job extends Workflow.define("Job").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
+class Job extends Workflow.durable("Job", { timeout: Infinity })
+  .state("Work", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Work") {}
 
 const job = Job.implement({ Work: ({ to }) => to.Done() })
 

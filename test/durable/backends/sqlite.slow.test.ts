@@ -386,7 +386,9 @@ describe("the journal's SQLite file", () => {
     Effect.gen(function* () {
       const filename = yield* newFile
       const define = <const Name extends string>(name: Name) =>
-        Workflow.define(name).state("Write", Schema.String, ["Done"]).exit("Done", Schema.String)
+        Workflow.durable(name, { timeout: Infinity })
+          .state("Write", Schema.String, ["Done"])
+          .exit("Done", Schema.String)
       class Letter extends define("Letter").start("Write") {}
       class Note extends define("Note").start("Write") {}
       const letters = Durable.layer(Letter.implement({ Write: ({ payload, to }) => to.Done(payload) }))

@@ -8,7 +8,7 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { Deeds, keepUp, passing } from "../../support/processes.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Charge", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Shipped"])
@@ -22,10 +22,9 @@ const orderOf = (where: string, undone: Array<string>) =>
   Order.implement({
     Charge: Order.task("Charge", ({ payload, state, to }) =>
       Effect.as(state === where ? cancel : Effect.void, to.Ship(payload))
-    ).compensate(
-      { Ship: ({ payload }) => void undone.push(payload) },
-      // The step finishes even though the run is cancelled.
-      { uninterruptible: true }
+    ).undo(
+      ({ result }) => result && void undone.push(result.payload), // The step finishes even though the run is cancelled.
+      { grace: Infinity }
     ),
     Ship: ({ payload, state, to }) => Effect.as(state === where ? cancel : Effect.void, to.Shipped(payload))
   })

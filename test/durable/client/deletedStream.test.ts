@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { passing } from "../../support/processes.ts"
 
-class Export extends Workflow.define("Export")
+class Export extends Workflow.durable("Export", { timeout: Infinity })
   .event("Row", Schema.Int, { keep: "all" })
   .state("Read", Schema.Void, ["Done"])
   .exit("Done")

@@ -17,15 +17,18 @@ const Basket = Schema.Struct({
   stops: Schema.Array(Schema.String)
 })
 
-class Cart extends Workflow.define("Cart").state("Buy", Basket, ["Done"]).exit("Done").start("Buy") {}
+class Cart extends Workflow.durable("Cart", { timeout: Infinity })
+  .state("Buy", Basket, ["Done"])
+  .exit("Done")
+  .start("Buy") {}
 
-class Old extends Workflow.define("Order")
+class Old extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Ok")
   .state("Wait", Schema.Struct({ euros: Schema.Int }), ["Done"])
   .exit("Done")
   .start("Wait") {}
 
-class Order extends Workflow.define("Order", { version: 2 })
+class Order extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .signal("Ok")
   .state("Wait", Schema.Struct({ cents: Schema.Int }), ["Done"])
   .exit("Done")

@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Count extends Workflow.define("Count")
+class Count extends Workflow.durable("Count", { timeout: Infinity })
   .signal("Go", Schema.Number)
   .state("Wait", Schema.Number, ["Step"])
   .state("Step", Schema.Number, ["Step", "Wait", "Done"])

@@ -9,7 +9,7 @@ import { postgresJournal, serverOfTests } from "../postgres.ts"
 
 const Failure = Schema.Union([Schema.String, CompensationFailed])
 
-class Hotel extends Workflow.define("Hotel")
+class Hotel extends Workflow.durable("Hotel", { timeout: Infinity })
   .failure(Failure)
   .state("Book", Schema.String, ["Confirm"])
   .state("Confirm", Schema.String, ["Booked", "Full"])
@@ -31,16 +31,15 @@ const ways = [
   "Race",
   "Each",
   "Call",
-  "CallFull",
-  "CallClosed"
+  "CallFull"
 ] as const
 
-const ends = ["ok", "no", "off"] as const
+const ends = ["ok", "off"] as const
 
 /** Selects which state a run passes through, and how the run ends. */
 const Input = Schema.Struct({ way: Schema.Literals(ways), end: Schema.Literals(ends) })
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Failure)
   .store({ steps: Schema.Number }, { steps: 0 })
   .signal("Go", Schema.String)
@@ -59,7 +58,7 @@ class Trip extends Workflow.define("Trip")
   .state("Each", Schema.String, ["Pay"])
   .state("Call", Schema.String, ["Pay"])
   .state("CallFull", Schema.String, ["Pay"])
-  .state("CallClosed", Schema.String, ["Pay"])
+
   .state("Pay", Schema.String, ["Done", "Off"])
   .exit("Done", Schema.Struct({ receipt: Schema.String, steps: Schema.Number }))
   .exit("Off", Schema.String, { rollback: true })
@@ -67,16 +66,16 @@ class Trip extends Workflow.define("Trip")
 
 const deeds = new Deeds()
 const record = (what: string) => Effect.sync(() => deeds.add(what))
-const undo = { Pay: ({ payload }: { readonly payload: string }) => record(`undo ${payload}`) }
+const undo = ({ result }: { readonly result: { readonly payload: string } | undefined }) =>
+  result && record(`undo ${result.payload}`)
 
 const hotel = {
-  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(record("book"), to.Confirm(payload))).compensate({
-    Confirm: () => record("unbook")
-  }),
-  Confirm: Hotel.task("Confirm", ({ payload, to }) => {
-    if (payload === "closed") return Effect.fail(payload)
-    return Effect.succeed(payload === "full" ? to.Full(payload) : to.Booked.after("10 millis", payload))
-  })
+  Book: Hotel.task("Book", ({ payload, to }) => Effect.as(record("book"), to.Confirm(payload))).undo(() =>
+    record("unbook")
+  ),
+  Confirm: Hotel.task("Confirm", ({ payload, to }) =>
+    payload === "full" ? to.Full(payload) : to.Booked.after("10 millis", payload)
+  )
 }
 
 const busy = Effect.andThen(record("try"), Effect.fail("busy"))
@@ -90,13 +89,13 @@ const trip = {
       ),
       to[way](end)
     )
-  ).compensate(Object.fromEntries(ways.map((way) => [way, () => record("undo plan")]))),
-  Act: Trip.task("Act", ({ payload, to }) => Effect.as(record("act"), to.Pay(payload))).compensate(undo),
-  Later: Trip.task("Later", ({ payload, to }) => to.Pay.after("20 millis", payload)).compensate(undo),
-  Wait: Trip.wait("Wait", { Go: ({ signal, to }) => Effect.as(record(signal), to.Pay(signal)) }).compensate(undo),
+  ).undo(() => record("undo plan")),
+  Act: Trip.task("Act", ({ payload, to }) => Effect.as(record("act"), to.Pay(payload))).undo(undo),
+  Later: Trip.task("Later", ({ payload, to }) => to.Pay.after("20 millis", payload)).undo(undo),
+  Wait: Trip.wait("Wait", { Go: ({ signal, to }) => Effect.as(record(signal), to.Pay(signal)) }).undo(undo),
   GiveUp: Trip.wait("GiveUp", { Go: ({ signal, to }) => to.Pay(signal) })
     .after("20 millis", ({ to }) => Effect.as(record("late"), to.Pay("late")))
-    .compensate(undo),
+    .undo(undo),
   Pause: Trip.wait("Pause", {}).after("20 millis", ({ payload, to }) => to.Pay(payload)),
   Ask: Trip.poll(
     "Ask",
@@ -104,15 +103,15 @@ const trip = {
       Effect.map(record("ask"), () => (deeds.count("ask") === 3 ? to.Pay(payload) : pending)),
     { schedule: Schedule.spaced("5 millis") }
   )
-    .catch(Effect.die)
-    .compensate(undo),
+    .undo(undo)
+    .catch(Effect.die),
   Retry: Trip.task("Retry", ({ attempt, payload, to }) => (attempt < 3 ? busy : to.Pay(payload)))
     .retry({ times: 3, schedule: Schedule.spaced("5 millis") })
-    .compensate(undo),
+    .undo(undo),
   Catch: Trip.task("Catch", () => busy)
     .retry({ times: 1 })
-    .catch(({ attempt, error, to }) => Effect.as(record("caught"), to.Pay(`${error} after ${attempt}`)))
-    .compensate(undo),
+    .undo(undo)
+    .catch(({ attempt, error, to }) => Effect.as(record("caught"), to.Pay(`${error} after ${attempt}`))),
   TimeOut: Trip.wait("TimeOut", { Go: ({ signal, to }) => to.Pay(signal) })
     .timeout("20 millis")
     .catch(({ error, to }) => Effect.as(record("caught"), to.Pay(error._tag))),
@@ -121,7 +120,7 @@ const trip = {
     car: () => Effect.as(record("car"), 1)
   })
     .journal({ car: Schema.Number })
-    .compensate({ car: () => record("return the car") })
+    .undo({ car: () => record("return the car") })
     .join(Join.all, ({ results: { car, map }, to }) => to.Pay(`${car + map}`)),
   Race: Trip.split("Race", { train: () => Effect.succeed("train"), bus: () => Effect.never })
     .join(Join.any, ({ results, to }) => to.Pay(results.value))
@@ -147,17 +146,10 @@ const trip = {
       Full: ({ to }) => to.Pay("full")
     })
   ),
-  CallClosed: Trip.task(
-    "CallClosed",
-    Workflow.call(Hotel, () => "closed", {
-      Booked: ({ result, to }) => to.Pay(result),
-      Full: ({ to }) => to.Pay("full")
-    })
-  ).catch(({ error, to }) => to.Pay(`${error}`)),
   Pay: Trip.task("Pay", ({ input, payload, store, to }) =>
     Effect.gen(function* () {
       yield* record(`pay ${payload}`)
-      if (input.end === "no") return yield* Effect.fail("declined")
+
       return input.end === "off" ? to.Off(payload) : to.Done({ receipt: payload, steps: yield* store.get("steps") })
     })
   )

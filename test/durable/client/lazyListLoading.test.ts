@@ -8,7 +8,7 @@ import { z } from "zod"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal, LoadedRun } from "../../../src/durable/journal/Journal.ts"
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .store({ lines: z.array(z.string()) }, { lines: ["x".repeat(2000)] })
   .signal("Bye")
   .state("Greet", z.void(), ["Listen"])

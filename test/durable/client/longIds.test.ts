@@ -6,9 +6,12 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { newRun } from "../journal/journal.ts"
 
-class Child extends Workflow.define("Child").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
+class Child extends Workflow.durable("Child", { timeout: Infinity })
+  .state("Work", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Work") {}
 
-class Parent extends Workflow.define("Parent")
+class Parent extends Workflow.durable("Parent", { timeout: Infinity })
   .signal("Go")
   .state("Wait", Schema.String, ["Call"])
   .state("Call", Schema.Void, ["Done"])

@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 
-class Sync extends Workflow.define("Sync")
+class Sync extends Workflow.durable("Sync", { timeout: Infinity })
   .tag("customer", Schema.String, { concurrency: 1, latest: true })
   .state("Copy", Schema.String, ["Copied"])
   .exit("Copied")

@@ -8,7 +8,7 @@ import { postgresJournal, serverOfTests } from "../postgres.ts"
 
 const server = serverOfTests()
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Add")
   .signal("Close")
   .state("Count", Schema.Number, ["Count", "Done"])

@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 
-export class Order extends Workflow.define("Order")
+export class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .state("Charge", Schema.Int, ["Pack", "Declined"])
   .state("Pack", Schema.Int, ["Pack", "Send"])

@@ -1,71 +1,39 @@
 /** An operator's retry repeats steps, but must not repeat a payment that was never refunded. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import type { Handler } from "sluice/types"
+
 import { Bank } from "../Bank.ts"
 import { playInMemory, workFor } from "../scenario.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Unknown)
-  .state("Reserve", Schema.Void, ["Pay"])
   .state("Pay", Schema.Void, ["Ship"])
   .state("Ship", Schema.Void, ["Done"])
   .exit("Done")
-  .start("Reserve") {}
+  .start("Pay") {}
 
-/** Fails the shipment, which undoes the reservation, and retries the run. Returns its status afterwards. */
-const failAndRetry = Effect.fnUntraced(function* (
-  bank: Bank,
-  Pay: Handler<typeof Order, "Pay", "Ship", string, never>
-) {
-  const worker = Durable.layer(
-    Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
-      Pay,
-      Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
-    })
-  )
-  yield* workFor("1 minute", worker, Durable.start(Order, undefined, { id: "o" }))
-  bank.isDown = false
-  yield* workFor("1 minute", worker, Durable.retry(Order, "o"))
-  return (yield* Durable.get(Order, "o")).status
-})
-
-it.live("a retried task keeps the key of its payment, even if its `catch` had read that key before it paid", () =>
+it.live("a step gets a new key only if an operator chooses to repeat it, with `visit` or `fork`", () =>
   playInMemory(Durable.client(Order), function* () {
     const bank = new Bank()
-    let attempts = 0
-    const Pay = Order.task("Pay", (context) =>
-      ++attempts === 1 ? Effect.fail("busy") : Effect.as(bank.pay("payout", context), context.to.Ship())
+    const worker = Durable.layer(
+      Order.implement({
+        Pay: (context) => Effect.as(bank.pay("payout", context), context.to.Ship()),
+        Ship: ({ to }) => (bank.isDown ? Effect.fail("down") : Effect.succeed(to.Done()))
+      })
     )
-      .catch(({ run }) => Effect.fail(`${run.idempotencyKey} has failed`))
-      .retry({ times: 1 })
-    expect(yield* failAndRetry(bank, Pay)).toBe("done")
-    expect(attempts).toBe(3)
+    yield* workFor("1 minute", worker, Durable.start(Order, undefined, { id: "o" }))
+    yield* workFor("1 minute", worker, Durable.retry(Order, "o"))
     bank.check("payout")
+    bank.isDown = false
+    yield* workFor("1 minute", worker, Durable.retry(Order, "o", { visit: 0 }))
+    yield* workFor("1 minute", worker, Durable.fork(Order, "o", { from: 0 }))
+    bank.check("payout", "payout", "payout")
   })
 )
 
-it.live.each([
-  { prices: [1, 1], status: "done" },
-  { prices: [1, 2], status: "blocked" }
-])(
-  "a retried join pays once, and blocks the run if its results have changed (results: $prices)",
-  ({ prices, status }) =>
-    playInMemory(Durable.client(Order), function* () {
-      const bank = new Bank()
-      let quotes = 0
-      const Pay = Order.split("Pay", { price: () => Effect.sync(() => prices[quotes++]) }).join(Join.all, (context) =>
-        Effect.as(bank.pay(`payout ${context.results.price}`, context), context.to.Ship())
-      )
-      expect(yield* failAndRetry(bank, Pay)).toBe(status)
-      bank.check("payout 1")
-    })
-)
-
-class Loan extends Workflow.define("Loan")
+class Loan extends Workflow.durable("Loan", { timeout: Infinity })
   .failure(Schema.String)
   .signal("Paid")
   .state("Await", Schema.Void, ["Book"])

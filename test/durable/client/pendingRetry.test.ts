@@ -8,7 +8,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { formatRunLine } from "../../../src/operate/cli/describeRun.ts"
 import { describeDelay } from "../../../src/operate/page/runLabels.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Charge", Schema.Void, ["Refunded"])
   .exit("Refunded", Schema.Void, { rollback: true })
@@ -33,29 +33,14 @@ const chargeEach = (...works: ReadonlyArray<Effect.Effect<void, unknown>>) =>
     .policy((branch) => branch.retry(everyMinute))
     .join(Join.all, ({ to }) => to.Refunded())
 
-class Payment extends Workflow.define("Payment")
-  .failure(Schema.Unknown)
-  .state("Pay", Schema.Boolean, ["Paid", "Declined"])
-  .exit("Paid")
-  .exit("Declined", Schema.Void, { rollback: true })
-  .start("Pay") {}
-
-const payment = Payment.implement({
-  Pay: Payment.task("Pay", ({ payload, to }) => (payload ? to.Paid() : to.Declined())).undo(() => failing())
-})
-
 /** Looks at a run after five and a half minutes, which is halfway between its sixth and seventh attempts. */
-const observe = Effect.fnUntraced(function* (workflow: Workflow.Workflow<typeof Order, unknown, Payment>) {
+const observe = Effect.fnUntraced(function* (workflow: Workflow.Workflow<typeof Order, unknown, never>) {
   const warnings: Array<string> = []
   const logger = Logger.make(({ cause, logLevel, message }) => {
     if (logLevel === "Warn" && /retried/.test(`${message}`)) warnings.push(`${message} ${Cause.pretty(cause)}`)
   })
   const journal = make(new MemoryDatabase())
-  const services = Layer.mergeAll(
-    Workflow.layer(payment),
-    Layer.succeed(Durable.Journal, journal),
-    Logger.layer([logger])
-  )
+  const services = Layer.mergeAll(Layer.succeed(Durable.Journal, journal), Logger.layer([logger]))
   return yield* Effect.gen(function* () {
     yield* Durable.start(Order, undefined, { id: "o" })
     for (let n = 0; n < 33; n++) yield* TestClock.adjust("10 seconds")
@@ -68,10 +53,7 @@ const refund = Order.task("Charge", ({ to }) => to.Refunded())
 it.effect.each([
   ["State 'Charge'", Order.implement({ Charge: charge(failing()).retry(everyMinute) })],
   ["Branch '0' in state 'Charge'", Order.implement({ Charge: chargeEach(failing(), failing(), failing(1)) })],
-  [
-    "A compensation",
-    Order.implement({ Charge: refund.compensate({ Refunded: () => failing() }, { retry: everyMinute }) })
-  ]
+  ["A compensation", Order.implement({ Charge: refund.undo(() => failing(), { retry: everyMinute }) })]
 ] as const)("work that is retried without end is logged once, and shown to operators (%#)", ([subject, workflow]) =>
   Effect.map(observe(workflow), ({ run, stored, warnings }) => {
     expect(warnings).toEqual([expect.stringContaining(`${subject} of run 'o' of workflow 'Order' has failed 4 times`)])
@@ -98,24 +80,14 @@ it.effect.each([
   })
 )
 
-const callInMemory = (exit: "Paid" | "Declined") =>
-  Order.implement({
-    Charge: Workflow.call(Payment, () => exit === "Paid", {
-      Paid: ({ to }) => to.Refunded(),
-      Declined: ({ to }) => to.Refunded()
-    })
-  })
-
 it.effect.each([
   Order.implement({ Charge: refund.undo(() => failing()) }),
   Order.implement({
     Charge: charge(failing())
       .retry({ times: 5, delay: "3 seconds" })
       .undo(() => failing())
-  }),
-  callInMemory("Paid"),
-  callInMemory("Declined")
-])("a failing undo is logged once, also in a child or after its step logged the same error (%#)", (workflow) =>
+  })
+])("a failing undo is logged once, also after its step logged the same error (%#)", (workflow) =>
   Effect.map(observe(workflow), ({ warnings }) =>
     expect(warnings.filter((line) => line.startsWith("A compensation"))).toEqual([
       expect.stringContaining("no receipt for Ada")

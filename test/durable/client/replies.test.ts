@@ -151,7 +151,7 @@ describe("requests to a durable run", () => {
   it.effect.each(["works", "looks"] as const)(
     "a request fails promptly if its handler throws a defect (sender's Layer: %s)",
     (who) => {
-      class Order extends Workflow.define("Order")
+      class Order extends Workflow.durable("Order", { timeout: Infinity })
         .failure(CompensationFailed)
         .signal("Confirm", Schema.Void, { reply: Schema.Void })
         .state("Reserve", Schema.Void, ["Confirm"])
@@ -159,7 +159,7 @@ describe("requests to a durable run", () => {
         .exit("Placed", Schema.Void)
         .start("Reserve") {}
       const failing = Order.implement({
-        Reserve: Order.task("Reserve", ({ to }) => to.Confirm()).compensate({ Confirm: () => Effect.sleep("1 hour") }),
+        Reserve: Order.task("Reserve", ({ to }) => to.Confirm()).undo(() => Effect.sleep("1 hour")),
         Confirm: Order.wait("Confirm", {
           Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
         })
@@ -191,7 +191,7 @@ describe("requests to a durable run", () => {
   )
 
   it.effect("a request fails with `NotWaiting` if the worker cannot decode the payload", () => {
-    class Later extends Workflow.define("Onboarding")
+    class Later extends Workflow.durable("Onboarding", { timeout: Infinity })
       .signal("Confirm", Schema.Int, { reply: Schema.Void })
       .state("Send", Schema.Void, ["Created"])
       .exit("Created", Schema.Void)

@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 
-export class Order extends Workflow.define("Order")
+export class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Price", Schema.Void, { reply: Schema.Int, early: "keep" })
   .state("Pack", Schema.String, ["Quote", "Done"])
   .state("Quote", Schema.Void, ["Done"])

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { causeOf, defectsOf } from "../../support/runs.ts"
 
-class Note extends Workflow.define("Note")
+class Note extends Workflow.durable("Note", { timeout: Infinity })
   .state("Write", Schema.String, ["Done"])
   .exit("Done", Schema.String)
   .start("Write") {}
@@ -63,7 +63,7 @@ it.effect("interrupting the caller of `run` does not stop the durable run", () =
   }).pipe(Effect.provide(over({}, later)))
 )
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Say", Schema.String)
   .state("Greet", Schema.String, ["Listen"])

@@ -8,7 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .state("Wait", Schema.Void, ["Work"])
   .state("Work", Schema.Void, ["Done"])

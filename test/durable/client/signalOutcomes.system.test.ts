@@ -14,7 +14,7 @@ import { postgresJournal, serverOfTests, until } from "../postgres.ts"
 
 const server = serverOfTests()
 
-class Payment extends Workflow.define("Payment")
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
   .signal("Settled", Schema.Int, { reply: Schema.Int })
   .signal("Close")
   .state("Create", Schema.Void, ["Pending"])
@@ -22,7 +22,7 @@ class Payment extends Workflow.define("Payment")
   .exit("Closed")
   .start("Create") {}
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Paid", Schema.Int)
   .signal("Expire")
   .state("Reserve", Schema.Void, ["Await"])
@@ -33,7 +33,7 @@ class Order extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Reserve") {}
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .signal("Paid")
   .signal("Confirmed", Schema.Void, { reply: Schema.String })
   .store({ paid: Schema.Int })
@@ -44,7 +44,7 @@ class Sale extends Workflow.define("Sale")
   .failure(Schema.Union([CompensationFailed, Schema.Literal("no courier")]))
   .start("Reserve") {}
 
-class Loan extends Workflow.define("Loan")
+class Loan extends Workflow.durable("Loan", { timeout: Infinity })
   .signal("Paid", Schema.Literals(["Book", "Both", "Seal"]))
   .state("Await", Schema.Void, ["Book", "Both", "Seal"])
   .state("Book", Schema.Void, ["Mail"])
@@ -55,7 +55,7 @@ class Loan extends Workflow.define("Loan")
   .failure(Schema.Union([CompensationFailed, Schema.Literal("no mail")]))
   .start("Await") {}
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .signal("Approval", Schema.String)
   .state("Reserve", Schema.Void, ["Approve"])
   .state("Approve", Schema.Void, ["Pay"])
@@ -64,6 +64,7 @@ class Payout extends Workflow.define("Payout")
   .failure(Schema.Union([CompensationFailed, Schema.Literal("no bank")]))
   .start("Reserve") {}
 
+const isBlocked = ({ status }: { readonly status: string }): boolean => status === "blocked"
 const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
 describe.each([
@@ -177,7 +178,7 @@ describe.each([
       const [begun, ended] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
       const slow = Effect.andThen(begun.open, ended.await)
       const order = Order.implement({
-        Reserve: Order.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => slow }),
+        Reserve: Order.task("Reserve", ({ to }) => to.Await()).undo(() => slow),
         Await: Order.wait("Await", { Paid: ({ to }) => to.Ship(), Expire: ({ to }) => to.Expired() }),
         Ship: ({ to }) => Effect.as(slow, to.Shipped())
       })
@@ -226,9 +227,8 @@ describe.each([
   )
 
   const approvals = [
-    { failing: "Pay", retry: {}, isTaken: true },
-    { failing: "the join", retry: {}, isTaken: true },
     { failing: "Pay", retry: { visit: 1 }, isTaken: true },
+    { failing: "the join", retry: { visit: 1 }, isTaken: true },
     { failing: "Pay", retry: { from: { Approve: undefined } }, isTaken: false }
   ] as const
 
@@ -241,7 +241,7 @@ describe.each([
         where === failing && attempts++ === 0 ? Effect.fail("no bank" as const) : Effect.void
       const directors = ["ann", "bob"]
       const payout = Payout.implement({
-        Reserve: Payout.task("Reserve", ({ to }) => to.Approve()).compensate({ Approve: () => Effect.void }),
+        Reserve: Payout.task("Reserve", ({ to }) => to.Approve()).undo(() => Effect.void),
         Approve: Payout.forEach(
           "Approve",
           () => directors,
@@ -259,7 +259,7 @@ describe.each([
       return inProcess(Durable.layer(payout), (warnings) =>
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Payout, undefined, { id: "p" }), webhooks)
-          yield* Effect.flip(Durable.wait(Payout, "p"))
+          yield* until(Durable.get(Payout, "p"), isBlocked)
           yield* Effect.andThen(Durable.retry(Payout, "p", retry), webhooks)
           const { status } = yield* until(Durable.get(Payout, "p"), (run) => !isTaken || run.status === "done")
           expect([status, warnings.length]).toEqual(isTaken ? ["done", 0] : ["waiting", 2])
@@ -269,27 +269,24 @@ describe.each([
   )
 
   const instalments = [
-    { way: "Book", isRefunded: false, retry: { from: { Await: undefined } } },
-    { way: "Book", isRefunded: true, retry: { from: { Await: undefined } } },
-    { way: "Both", isRefunded: false, retry: { from: { Await: undefined } } },
-    { way: "Seal", isRefunded: false, retry: { from: { Await: undefined } } },
-    { way: "Seal", isRefunded: false, retry: { visit: 0 } }
+    { way: "Book", retry: { from: { Await: undefined } } },
+
+    { way: "Both", retry: { from: { Await: undefined } } },
+    { way: "Seal", retry: { from: { Await: undefined } } },
+    { way: "Seal", retry: { visit: 0 } }
   ] as const
 
   // The side effect belongs to the step that follows the signal's handler.
   it.live.each(kind === "memory" || isLong ? instalments : instalments.slice(0, 1))(
-    "resending a signal to a retried run does not duplicate the side effect that the signal triggered (next state, retry options and whether compensated: $way, $retry, $isRefunded)",
-    ({ isRefunded, retry, way }) => {
+    "resending a signal to a retried run does not duplicate the side effect that the signal triggered (next state and retry options: $way, $retry)",
+    ({ retry, way }) => {
       const bank = new Set<string>()
       let mails = 0
       const book = (key: string) => Effect.sync(() => bank.add(key))
       const mail = Effect.suspend(() => (mails++ === 0 ? Effect.fail("no mail" as const) : Effect.void))
-      const booking = Loan.task("Book", ({ run, to }) => Effect.as(book(run.idempotencyKey), to.Mail()))
       const loan = Loan.implement({
         Await: Loan.wait("Await", { Paid: ({ signal, to }) => to[signal]() }),
-        Book: isRefunded
-          ? booking.compensate({ Mail: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
-          : booking,
+        Book: ({ run, to }) => Effect.as(book(run.idempotencyKey), to.Mail()),
         Both: Loan.split("Both", { book: ({ run }) => Effect.asVoid(book(run.idempotencyKey)) }).join(
           Join.all,
           ({ to }) => Effect.as(mail, to.Done())
@@ -301,26 +298,26 @@ describe.each([
       return inProcess(Durable.layer(loan), (warnings) =>
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook)
-          yield* Effect.flip(Durable.wait(Loan, "l"))
+          yield* until(Durable.get(Loan, "l"), isBlocked)
           yield* Durable.retry(Loan, "l", retry)
           yield* Effect.andThen(until(Durable.get(Loan, "l"), isWaiting), webhook)
-          if (isRefunded) yield* Durable.wait(Loan, "l")
-          expect(warnings).toEqual(isRefunded ? [] : [expect.stringContaining("is ignored for its `id`")])
+
+          expect(warnings).toEqual([expect.stringContaining("is ignored for its `id`")])
           expect(bank.size).toBe(1)
         })
       )
     }
   )
 
-  const failedBookings = ["throws", "is cancelled", "had failed in place before", "fails in place again"] as const
+  const failedBookings = ["throws", "had failed in place before", "fails in place again"] as const
 
   // The `from` option sends the run back to the state that waits for the signal.
-  // The step performs its side effect, but dies or is cancelled before it finishes.
+  // The step performs its side effect, but dies before it finishes.
   it.live.each(kind === "memory" || isLong ? failedBookings : failedBookings.slice(0, 1))(
     "resending a signal to a retried run does not trigger a step again if it may have already taken effect (what happened to the step: %s)",
     (how) => {
       const bank = new Set<string>()
-      const booked = Latch.makeUnsafe()
+
       // The attempt in which the task pays. All other attempts fail before they read their idempotency key.
       const booking = how === "had failed in place before" ? 2 : 1
       let attempts = 0
@@ -330,7 +327,6 @@ describe.each([
         Book: ({ run, to }) => {
           if (isMended || ++attempts === booking) bank.add(run.idempotencyKey)
           if (isMended) return Effect.succeed(to.Mail())
-          if (how === "is cancelled") return Effect.andThen(booked.open, Effect.never)
           return Effect.die("The answer of the bank is lost")
         },
         Both: ({ to }) => to.Done(),
@@ -338,11 +334,10 @@ describe.each([
         Mail: ({ to }) => to.Done()
       })
       const webhook = Durable.signal(Loan, "l", { signal: "Paid", payload: "Book", id: "event-1" })
-      const end = until(Durable.get(Loan, "l"), ({ status }) => status === "failed" || status === "cancelled")
+      const end = until(Durable.get(Loan, "l"), isBlocked)
       return inProcess(Durable.layer(loan), (warnings) =>
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook)
-          if (how === "is cancelled") yield* Effect.andThen(booked.await, Durable.cancel(Loan, "l"))
           yield* end
           if (how.includes("in place")) yield* Effect.andThen(Durable.retry(Loan, "l"), end)
           isMended = true
@@ -357,12 +352,10 @@ describe.each([
 
   describe.each(["Paid", "Confirmed"] as const)("resending signals after a retry (signal: %s)", (signal) => {
     const cases = [
-      { handler: "sets", retry: {}, isTaken: true, captured: 0 },
       { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
       { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: true, captured: 0 },
-      { handler: "is refunded", retry: {}, isTaken: true, captured: 1 },
-      { handler: "captures", retry: {}, isTaken: false, captured: 1 },
-      { handler: "updates", retry: {}, isTaken: false, captured: 0 },
+      { handler: "captures", retry: { from: { Await: undefined } }, isTaken: false, captured: 1 },
+      { handler: "updates", retry: { from: { Await: undefined } }, isTaken: false, captured: 0 },
       { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }
     ] as const
 
@@ -373,7 +366,7 @@ describe.each([
         const bank = new Set<string>()
         let shipments = 0
         const pay = ({ run, store }: Pick<Workflow.SignalContext<typeof Sale, "Await", "Paid">, "run" | "store">) => {
-          if (handler === "captures" || handler === "is refunded") bank.add(run.idempotencyKey)
+          if (handler === "captures") bank.add(run.idempotencyKey)
           if (handler !== "updates") return store.set("paid", 1)
           return Effect.flatMap(store.getOption("paid"), (paid) =>
             store.set("paid", Option.getOrElse(paid, () => 0) + 1)
@@ -384,11 +377,8 @@ describe.each([
           Confirmed: (context) => Effect.as(pay(context), context.to.Ship().reply("thanks"))
         })
         const sale = Sale.implement({
-          Reserve: Sale.task("Reserve", ({ to }) => to.Await()).compensate({ Await: () => Effect.void }),
-          Await:
-            handler === "is refunded"
-              ? waiting.compensate({ Ship: ({ run }) => Effect.sync(() => bank.delete(run.workKey)) })
-              : waiting,
+          Reserve: ({ to }) => to.Await(),
+          Await: waiting,
           Ship: ({ to }) => (shipments++ === 0 ? Effect.fail("no courier" as const) : Effect.succeed(to.Shipped()))
         })
         const webhook = Durable.signal(Sale, "s", { signal, payload: undefined, id: "event-1" })
@@ -396,7 +386,7 @@ describe.each([
           Effect.gen(function* () {
             yield* Durable.start(Sale, undefined, { id: "s" })
             yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
-            yield* Effect.flip(Durable.wait(Sale, "s"))
+            yield* until(Durable.get(Sale, "s"), isBlocked)
             yield* Durable.retry(Sale, "s", retry)
             yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
             if (isTaken) yield* Effect.andThen(Durable.wait(Sale, "s"), webhook)

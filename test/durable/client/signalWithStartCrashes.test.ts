@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 import { playWith } from "../../support/business.ts"
 import { keepUp } from "../../support/processes.ts"
 
-class Till extends Workflow.define("Till")
+class Till extends Workflow.durable("Till", { timeout: Infinity })
   .signal("Pay")
   .signal("Look")
   .state("Open", Schema.Void, ["Closed"])

@@ -6,13 +6,13 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Note extends Workflow.define("Note")
+class Note extends Workflow.durable("Note", { timeout: Infinity })
   .signal("Seen", Schema.Void)
   .state("Show", Schema.Void, ["Done"])
   .exit("Done", Schema.Void)
   .start("Show") {}
 
-class Note2 extends Workflow.define("Note", { version: 2 })
+class Note2 extends Workflow.durable("Note", { version: 2, timeout: Infinity })
   .state("Show", Schema.Void, ["Done"])
   .exit("Done", Schema.Void)
   .start("Show") {}

@@ -8,7 +8,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import type { Journal } from "../../../src/durable/journal/Journal.ts"
 import { textsOf } from "../../support/streams.ts"
 
-const base = Workflow.define("Chat")
+const base = Workflow.durable("Chat", { timeout: Infinity })
   .signal("Say", Schema.String)
   .state("Think", Schema.String, ["Idle"])
   .state("Idle", Schema.Void, ["Think", "Done"])

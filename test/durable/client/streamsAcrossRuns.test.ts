@@ -6,7 +6,7 @@ import { afterAll, expect, it } from "vitest"
 import { z } from "zod"
 import { textsOf } from "../../support/streams.ts"
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .event("Token", z.string(), { keep: "all" })
   .signal("Say", z.string())
   .state("Greet", z.string(), ["Listen"])

@@ -9,7 +9,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.String)
   .signal("Paid", Schema.Boolean)
   .state("Pay", Schema.Void, ["Ship"])
@@ -23,7 +23,7 @@ const order = Order.implement({
 })
 
 /** The same workflow after someone has changed a payload without raising the version. */
-class Changed extends Workflow.define("Order")
+class Changed extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Paid", Schema.Boolean)
   .state("Pay", Schema.String, ["Shipped"])
   .exit("Shipped", Schema.Void)

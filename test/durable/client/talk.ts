@@ -8,7 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Open } from "../kinds.ts"
 
-export class Talk extends Workflow.define("Talk")
+export class Talk extends Workflow.durable("Talk", { timeout: Infinity })
   .signal("Say", Schema.Number)
   .signal("Knock", Schema.Number, { early: "drop" })
   .signal("Ask", Schema.Number, { reply: Schema.String })

@@ -15,7 +15,7 @@ it.effect.each([
   [z.string(), []]
 ] as const)("`Durable.layer` warns about a signal's schema only if the schema is asynchronous", ([schema, expected]) =>
   Effect.gen(function* () {
-    class Order extends Workflow.define("Order")
+    class Order extends Workflow.durable("Order", { timeout: Infinity })
       .signal("Note", schema as typeof alwaysAsync)
       .state("Pack", z.string(), ["Done"])
       .exit("Done")

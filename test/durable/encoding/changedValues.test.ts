@@ -20,7 +20,7 @@ describe("a schema that allows both `null` and `undefined`", () => {
 
   const startUp = (schema: unknown) => {
     // The workflow never runs, so the schema's type does not matter.
-    const Edit = Workflow.define("Edit")
+    const Edit = Workflow.durable("Edit", { timeout: Infinity })
       .state("Write", schema as Schema.String, ["Done"])
       .exit("Done")
       .start("Write")
@@ -45,7 +45,7 @@ describe("a schema that allows both `null` and `undefined`", () => {
   })
 
   it("is rejected in a signal, a reply, the store and the result of a branch", () => {
-    const Edit = Workflow.define("Edit")
+    const Edit = Workflow.durable("Edit", { timeout: Infinity })
       .store({ patch: Patch })
       .signal("Ask", Patch, { reply: Patch })
       .state("Write", Schema.Void, ["Done"])
@@ -72,7 +72,10 @@ describe("a schema that allows both `null` and `undefined`", () => {
   it("can be corrected without a new version, because the optional field reads every stored value", () => {
     const describeWith = (phone: Schema.Top) =>
       fingerprint(
-        Workflow.define("Edit").state("Write", Schema.Struct({ phone }), ["Done"]).exit("Done").start("Write").graph
+        Workflow.durable("Edit", { timeout: Infinity })
+          .state("Write", Schema.Struct({ phone }), ["Done"])
+          .exit("Done")
+          .start("Write").graph
       )
     const corrected = Schema.optional(Schema.NullOr(Schema.String))
     expect(needsNewVersion(describeWith(Phone), describeWith(corrected))).toBe(false)

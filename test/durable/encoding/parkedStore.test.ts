@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 
-class Import extends Workflow.define("Import")
+class Import extends Workflow.durable("Import", { timeout: Infinity })
   .store({ sums: Schema.Array(Schema.Int) }, { sums: [] })
   .state("Read", Schema.Void, ["Done"])
   .exit("Done")

@@ -25,7 +25,7 @@ const booking = { on: day, seats: 2, ref: "r" }
 const withdraw = Effect.sync(() => offer())
 const codecOf = (schema: unknown) =>
   textCodec(
-    Workflow.define("W")
+    Workflow.durable("W", { timeout: Infinity })
       .state("A", schema as BookingSchema, ["B"])
       .exit("B")
       .start("A")
@@ -166,7 +166,7 @@ describe("reading a stored value with refinements", () => {
 })
 
 describe.each(bookings)("durable runs with refinements and defaults (schema: %s)", (_, Booking) => {
-  const Trip = Workflow.define("Trip")
+  const Trip = Workflow.durable("Trip", { timeout: Infinity })
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .store({ kept: Booking }, { kept: { ...booking, on: otherDay } })
     .signal("Change", Booking)
@@ -179,7 +179,7 @@ describe.each(bookings)("durable runs with refinements and defaults (schema: %s)
     Trip.implement({
       Pay: Trip.task("Pay", ({ payload, store, to }) =>
         Effect.as(store.set("kept", payload), to.Wait.after("1 hour", payload))
-      ).compensate({ Wait: ({ payload }) => Effect.sync(() => void refunds.push(payload.on)) }),
+      ).undo(({ result }) => result && Effect.sync(() => void refunds.push(result.payload.on))),
       *Wait({ payload, store, to }) {
         yield* store.update("kept", (kept) => ({ ...kept, seats: 3 }))
         if (payload.ref === "fail") return yield* Effect.fail("full")
@@ -268,8 +268,11 @@ describe("making a schema's refinement stricter", () => {
 
   // The run passes the value through a `forEach` and a child workflow.
   it.effect("a run can keep using a value that it stored before the schema became stricter", () => {
-    const Child = Workflow.define("Child").state("Wait", Booking, ["Back"]).exit("Back", Booking).start("Wait")
-    const Parent = Workflow.define("Parent")
+    const Child = Workflow.durable("Child", { timeout: Infinity })
+      .state("Wait", Booking, ["Back"])
+      .exit("Back", Booking)
+      .start("Wait")
+    const Parent = Workflow.durable("Parent", { timeout: Infinity })
       .state("Plan", Booking, ["Each"])
       .state("Each", Booking, ["Call"])
       .state("Call", Booking, ["Done"])
@@ -305,8 +308,11 @@ describe("making a schema's refinement stricter", () => {
     "migrating a run checks its stored values against new refinements and skips those that already existed (origin of the refinement: %s)",
     ([, before, status]) => {
       const [old, now] = [z.object({ on: before }), z.object({ on: Day })]
-      const Old = Workflow.define("W").state("A", old, ["B"]).exit("B", old).start("A")
-      const New = Workflow.define("W", { version: 2 }).state("A", now, ["B"]).exit("B", now).start("A")
+      const Old = Workflow.durable("W", { timeout: Infinity }).state("A", old, ["B"]).exit("B", old).start("A")
+      const New = Workflow.durable("W", { version: 2, timeout: Infinity })
+        .state("A", now, ["B"])
+        .exit("B", now)
+        .start("A")
       const migrations = [Durable.migrate(Old, New, { input: ({ input }) => ({ ...input }) })]
       const layer = Durable.layer(New.implement({ A: ({ payload, to }) => to.B(payload) }), { migrations })
       return Effect.gen(function* () {
@@ -319,7 +325,11 @@ describe("making a schema's refinement stricter", () => {
   )
 
   it.live("a worker still handles a signal that was sent before the schema became too strict for its payload", () => {
-    const W = Workflow.define("W").signal("Go", Day).state("A", Day, ["B"]).exit("B", Day).start("A")
+    const W = Workflow.durable("W", { timeout: Infinity })
+      .signal("Go", Day)
+      .state("A", Day, ["B"])
+      .exit("B", Day)
+      .start("A")
     const layer = Durable.layer(W.implement({ A: W.wait("A", { Go: ({ signal, to }) => to.B(signal) }) }))
     const payload = otherDay.toISOString()
     return Effect.gen(function* () {
@@ -338,7 +348,11 @@ describe("making a schema's refinement stricter", () => {
     "a worker keeps a signal in the run's `setAside` list if its payload fails the worker's stricter schema",
     () => {
       const hearing = (on: z.ZodType<string, string>) =>
-        Workflow.define("W").signal("Go", on).state("A", Schema.Void, ["B"]).exit("B").start("A")
+        Workflow.durable("W", { timeout: Infinity })
+          .signal("Go", on)
+          .state("A", Schema.Void, ["B"])
+          .exit("B")
+          .start("A")
       const [Sender, W] = [hearing(z.string()), hearing(Day)]
       return Effect.gen(function* () {
         const id = yield* Durable.start(W, undefined)
@@ -357,7 +371,11 @@ it.effect("a `forEach` does not revalidate its whole input list each time an ite
     on: Schema.Date.check(Schema.makeFilter((on) => ++asked > 0 && isOffered(on)))
   })
   const Lines = Schema.Array(Line)
-  const W = Workflow.define("W").state("Wait", Lines, ["Pay"]).state("Pay", Lines, ["Done"]).exit("Done").start("Wait")
+  const W = Workflow.durable("W", { timeout: Infinity })
+    .state("Wait", Lines, ["Pay"])
+    .state("Pay", Lines, ["Done"])
+    .exit("Done")
+    .start("Wait")
   const workflow = W.implement({
     Wait: ({ payload, to }) => Effect.as(withdraw, to.Pay(payload)),
     Pay: W.forEach(

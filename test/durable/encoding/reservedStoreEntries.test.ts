@@ -23,8 +23,14 @@ it("the CLI does not show Sluice's reserved entries as part of a run's store", a
 })
 
 it("migrating a run does not rewrite Sluice's internal entries in the store", () => {
-  const Old = Workflow.define("W", { version: 1 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
-  const New = Workflow.define("W", { version: 2 }).state("A", Schema.Null, ["B"]).exit("B").start("A")
+  const Old = Workflow.durable("W", { version: 1, timeout: Infinity })
+    .state("A", Schema.Null, ["B"])
+    .exit("B")
+    .start("A")
+  const New = Workflow.durable("W", { version: 2, timeout: Infinity })
+    .state("A", Schema.Null, ["B"])
+    .exit("B")
+    .start("A")
   const migration = Durable.migrate(Old, New)
   const migrations = new Migrations(migration.to, [migration], codecsOf(migration.to))
   const before = Object.fromEntries(reserved.map((name) => [name, '{"seq":1}']))

@@ -87,7 +87,7 @@ const runPayouts = ({ list, row, values }: Case, pause: "1 second" | "1 minute",
   const see = (where: string, value: unknown, key = "") =>
     seen.add(`${where} ${key.replace(/^p\/\w+/, "")} ${inspect(value, { depth: null })}`)
 
-  class Payouts extends Workflow.define("Payouts")
+  class Payouts extends Workflow.durable("Payouts", { timeout: Infinity })
     .failure(Schema.String)
     .signal("More", list)
     .store({ kept: list, lines: list }, { lines: [] })

@@ -17,7 +17,8 @@ import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { fingerprint } from "../../../src/durable/versions/fingerprint.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 
-const definitionOf = (schema: StandardSchema) => Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+const definitionOf = (schema: StandardSchema) =>
+  Workflow.durable("W", { timeout: Infinity }).state("A", schema, ["B"]).exit("B").start("A")
 const codecOf = (schema: StandardSchema) => textCodec(definitionOf(schema).payload("A"))
 
 const at = new Date("2026-01-02T03:04:05.678Z")
@@ -202,7 +203,7 @@ describe("Standard Schemas in an in-memory workflow", () => {
 
   it.effect("with `check: true`, a payload that does not match its schema causes an `InvalidPayload` defect", () =>
     Effect.gen(function* () {
-      const W = Workflow.define("W")
+      const W = Workflow.durable("W", { timeout: Infinity })
         .state("A", z.int(), ["B"])
         .exit("B", v.object({ n: v.pipe(v.number(), v.minValue(1)) }))
         .start("A")
@@ -234,7 +235,7 @@ describe("definition fingerprints with Zod schemas", () => {
   })
 })
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .tag("shop", z.int())
   .store({ total: cents, seen: set }, { total: 0 })
   .signal("Approval", type({ at: "string.date.iso.parse" }), { reply: z.coerce.bigint() })

@@ -256,7 +256,7 @@ describe.each([
         const exits = Object.fromEntries(cases.map(([, kind]) => [kind, { payload: schemaOf(kind) }]))
         const to = Object.fromEntries(cases.map(([, kind]) => [kind, true]))
         // The names of the exits are computed, so the cast lets one exit stand for all of them.
-        const W = Workflow.define("W")
+        const W = Workflow.durable("W", { timeout: Infinity })
           .places({ Load: { payload: Schema.Int, to }, ...exits } as unknown as {
             Load: { payload: Schema.Int; to: { row: true } }
             row: { payload: Schema.Unknown }
@@ -297,7 +297,7 @@ describe.each(["input", "signal", "reply", "branch", "store"])("unstorable value
       // The cast is sound because both schemas accept any value.
       const schema = given as Schema.Unknown
       const valueAt = (here: string) => ({ total: here === where ? new Money(500) : 500 })
-      const W = Workflow.define("W")
+      const W = Workflow.durable("W", { timeout: Infinity })
         .store({ kept: schema })
         .signal("Go", schema, { reply: schema })
         .state("Wait", schema, ["Split"])
@@ -332,7 +332,7 @@ describe.each(["input", "signal", "reply", "branch", "store"])("unstorable value
 
 const codecOf = (schema: StandardSchema | Schema.Top) =>
   textCodec(
-    Workflow.define("W")
+    Workflow.durable("W", { timeout: Infinity })
       .state("A", schema as StandardSchema, ["B"])
       .exit("B")
       .start("A")

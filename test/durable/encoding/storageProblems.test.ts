@@ -7,13 +7,13 @@ import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { storageProblems } from "../../../src/durable/versions/storageProblems.ts"
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .state("Book", Schema.String, ["Pack"])
   .state("Pack", Schema.Array(Schema.String), ["Done"])
   .exit("Done", Schema.Number)
   .start("Book") {}
 
-const rooms = Trip.split("Book", { hotel: () => "h-1", flight: () => 7 }).compensate({
+const rooms = Trip.split("Book", { hotel: () => "h-1", flight: () => 7 }).undo({
   hotel: () => Effect.void,
   flight: () => Effect.void
 })
@@ -21,11 +21,11 @@ const bags = Trip.forEach(
   "Pack",
   ({ payload }) => payload,
   ({ item }) => item.length
-).compensate(() => Effect.void)
+).undo(() => Effect.void)
 
 describe("checking a workflow for storage problems", () => {
   it("`storageProblems` reports each payload, signal, store key and failure that lacks a schema", () => {
-    class Upload extends Workflow.define("Upload")
+    class Upload extends Workflow.durable("Upload", { timeout: Infinity })
       .store({ seen: Workflow.type<Date>(), count: Schema.Number }, { seen: new Date(0) })
       .signal("More", Workflow.type<Blob>())
       .failure(Workflow.type<Error>())

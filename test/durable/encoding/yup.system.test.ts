@@ -20,7 +20,10 @@ const yup = createRequire(join(folder, "index.js"))("yup")
 
 /** Yup's types are not installed, so Zod's stand in for them. */
 const roundTrip = async (schema: z.ZodType<{ item: string }, { item: string }>, item: string) => {
-  class Order extends Workflow.define("Order").state("Pack", schema, ["Done"]).exit("Done", schema).start("Pack") {}
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
+    .state("Pack", schema, ["Done"])
+    .exit("Done", schema)
+    .start("Pack") {}
   const order = Order.implement({ Pack: ({ payload, to }) => to.Done(payload) })
   await using runs = await open(order, { journal: MemoryJournal.layer, logger: false })
   return (await runs.wait(await runs.start({ item }))).payload

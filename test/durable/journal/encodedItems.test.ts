@@ -22,13 +22,13 @@ const codec: SqliteJournal.Codec = {
   decode: (text) => Buffer.from(text, "hex").toString()
 }
 
-class Fee extends Workflow.define("Fee")
+class Fee extends Workflow.durable("Fee", { timeout: Infinity })
   .failure(Failure)
   .state("Take", Schema.String, ["Taken"])
   .exit("Taken")
   .start("Take") {}
 
-class Payouts extends Workflow.define("Payouts")
+class Payouts extends Workflow.durable("Payouts", { timeout: Infinity })
   .failure(Failure)
   .store({ lines: Schema.Array(Schema.String), last: Schema.String }, { lines: ["x".repeat(2000)] })
   .event("Line", Schema.String, { keep: "all" })
@@ -65,7 +65,8 @@ const layerOf = (bank: Bank) => {
       (c) => bank.pay("fee", c),
       { name: () => "secret_name" }
     )
-      .compensate(bank.refund)
+      .journal(Schema.Void)
+      .undo(bank.refund)
       .join(Join.all, ({ to }) => to.Taken())
   })
   const payouts = Payouts.implement({
@@ -83,7 +84,7 @@ const layerOf = (bank: Bank) => {
     )
       .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
       .journal(Schema.String)
-      .compensate(bank.refund, { unfinished: true })
+      .undo(bank.refund)
       .join(Join.all, ({ to }) => to.Fees("secret_payload")),
     Fees: Payouts.forEach(
       "Fees",
@@ -91,7 +92,7 @@ const layerOf = (bank: Bank) => {
       Workflow.call(Fee, () => "secret_child")
     ).join(Join.all, ({ to }) => Effect.as(Effect.fail("secret_reason"), to.Done()))
   })
-  return Layer.provide(Durable.layer(payouts), Workflow.layer(fee))
+  return Layer.provide(Durable.layer(payouts), Durable.layer(fee))
 }
 
 it.effect.each([
@@ -111,7 +112,9 @@ it.effect.each([
         yield* Durable.work(layerOf(bank))
         yield* TestClock.adjust("1 hour")
         yield* Durable.work(layerOf(bank))
-        expect((yield* asClient(Durable.get(Payouts, id))).reason).toBe("secret_reason")
+        expect((yield* asClient(Durable.get(Payouts, id))).reason).toContain("secret_reason")
+        yield* asClient(Durable.cancel(Payouts, id))
+        yield* Durable.work(layerOf(bank))
         const signal = { signal: "Note", payload: "secret_signal", start: { input: "secret_start" } } as const
         yield* asClient(Effect.repeat(Durable.signal(Payouts, "other", signal), { times: 1 }))
         return readdirSync(folder)

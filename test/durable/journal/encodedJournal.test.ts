@@ -14,7 +14,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { encodedJournal } from "../../../src/durable/journal/encodedJournal.ts"
 import { newRun, standing, to } from "./journal.ts"
 
-class Diagnosis extends Workflow.define("Diagnosis")
+class Diagnosis extends Workflow.durable("Diagnosis", { timeout: Infinity })
   .failure(Schema.Union([CompensationFailed, Schema.String]))
   .signal("Result", Schema.String)
   .store({ notes: Schema.String })

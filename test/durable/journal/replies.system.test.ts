@@ -82,7 +82,7 @@ it("a journal can store a reply to a signal whose serial number exceeds 32 bits"
   assert.isTrue(seq >= firstReplySeq && seq < 2 ** 31 && n < 2 ** 31)
 })
 
-class Account extends Workflow.define("Account")
+class Account extends Workflow.durable("Account", { timeout: Infinity })
   .store({ count: Schema.Int }, { count: 0 })
   .signal("Count", Schema.Void, { reply: Schema.Int })
   .signal("Close")

@@ -8,7 +8,7 @@ import { JournalUnavailable } from "sluice/durable"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { journalStalled } from "../../../src/durable/journal/journalMetrics.ts"
 
-class Note extends Workflow.define("Note")
+class Note extends Workflow.durable("Note", { timeout: Infinity })
   .state("Write", Schema.String, ["Done"])
   .exit("Done", Schema.String)
   .start("Write") {}
@@ -53,7 +53,7 @@ it.effect("runs wait while the journal cannot be written, and the outage and the
 it.effect(
   "a caller waiting for a run's outcome still gets it after the journal has been temporarily unreadable",
   () => {
-    class Rest extends Workflow.define("Rest")
+    class Rest extends Workflow.durable("Rest", { timeout: Infinity })
       .state("Sleep", Schema.Void, ["Up"])
       .exit("Up", Schema.Void)
       .start("Sleep") {}
@@ -83,12 +83,12 @@ it.effect(
 it.effect.each(["the workflow that it calls is worked on here", "that is done elsewhere"])(
   "a parent waits for a journal outage to end before starting or compensating a child (location of the child's worker: %s)",
   (where) => {
-    class Hotel extends Workflow.define("Hotel")
+    class Hotel extends Workflow.durable("Hotel", { timeout: Infinity })
       .failure(CompensationFailed)
       .state("Book", Schema.Void, ["Booked"])
       .exit("Booked", Schema.Void)
       .start("Book") {}
-    class Trip extends Workflow.define("Trip")
+    class Trip extends Workflow.durable("Trip", { timeout: Infinity })
       .failure(CompensationFailed)
       .state("Plan", Schema.Void, ["Stay"])
       .state("Stay", Schema.Void, ["Pack"])
@@ -107,7 +107,7 @@ it.effect.each(["the workflow that it calls is worked on here", "that is done el
     const { create, find, revise, send } = journal
     const hotel = Durable.layer(
       Hotel.implement({
-        Book: Hotel.task("Book", ({ to }) => to.Booked()).compensate({ Booked: () => void log.push("not booked") })
+        Book: Hotel.task("Book", ({ to }) => to.Booked()).undo(() => void log.push("not booked"))
       })
     )
     const trip = Durable.layer(

@@ -15,7 +15,7 @@ import { newFile } from "../files.ts"
 import { testForeignTransactions } from "./foreignTransactions.ts"
 import { newRun, standing } from "./journal.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approval", Schema.Void)
   .state("Approve", Schema.String, ["Done"])
   .exit("Done", Schema.Number)
@@ -100,7 +100,7 @@ it.live("runs complete while the application makes its own transactions on the j
   )
 )
 
-class Transfer extends Workflow.define("Transfer")
+class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .failure(Schema.String)
   .store({ fee: Schema.Finite })
   .state("Book", Schema.Finite, ["Tell"])

@@ -96,7 +96,10 @@ it("a worker claims due runs while it is still reading the runs that another has
 it.each(["is full", "is finishing a step before it closes", "has closed only this workflow"])(
   "another worker takes over the timer of one that %s",
   async (condition) => {
-    class Job extends Workflow.define("Job").state("Work", z.boolean(), ["Done"]).exit("Done").start("Work") {}
+    class Job extends Workflow.durable("Job", { timeout: Infinity })
+      .state("Work", z.boolean(), ["Done"])
+      .exit("Done")
+      .start("Work") {}
     const finished = Latch.makeUnsafe()
     const job = Job.implement({
       Work: ({ payload, to }) =>

@@ -15,7 +15,7 @@ import { untyped } from "../../support/loose.ts"
 import { memoryJournal } from "../kinds.ts"
 
 const define = (version: number, item: Schema.Codec<unknown>) =>
-  Workflow.define("Cart", { version: untyped<1>(version) })
+  Workflow.durable("Cart", { version: untyped<1>(version), timeout: Infinity })
     .store({ items: Schema.Array(item) }, { items: [] })
     .store(untyped<{ coupon: Schema.String }>(version === 1 ? {} : { coupon: Schema.String }))
     .signal("Coupon", Schema.String)
@@ -58,7 +58,7 @@ const deploy = Effect.fnUntraced(function* (item: Schema.Codec<unknown>, cases: 
         Charge: Cart.task("Charge", ({ input, payload, to }) => {
           seen.charged = [input, payload]
           return to.Fill(payload)
-        }).compensate({ Fill: ({ payload }) => Effect.sync(() => Object.assign(seen, { refunded: payload })) }),
+        }).undo(({ result }) => result && Effect.sync(() => Object.assign(seen, { refunded: result.payload }))),
         Fill: Cart.wait("Fill", {
           Add: ({ signal, stay, store }) => Effect.as(store.append("items", signal), stay()),
           Coupon: ({ signal, stay, store }) => Effect.as(store.set("coupon", signal), stay()),

@@ -11,7 +11,7 @@ import { loadStoredGraphs } from "../../../src/operate/cli/storedGraphs.ts"
 import { storedClient } from "../storedClient.ts"
 
 const order = (payload: Schema.Codec<unknown, unknown>) =>
-  Workflow.define("Order", { version: 2 })
+  Workflow.durable("Order", { version: 2, timeout: Infinity })
     .signal("Approval", Schema.String)
     .store({ total: Schema.Number }, { total: 0 })
     .state("Charge", payload, ["Done"])
@@ -24,7 +24,7 @@ const storedFingerprint = ({ graph }: { readonly graph: Parameters<typeof finger
 
 describe("storing and comparing workflow definitions", () => {
   it("declaring the same states and fields in a different order does not change the fingerprint", () => {
-    const other = Workflow.define("Order", { version: 2 })
+    const other = Workflow.durable("Order", { version: 2, timeout: Infinity })
       .exit("Done", Schema.Void)
       .state("Charge", Schema.Struct({ at: Schema.Date, sum: Schema.Number }), ["Done"])
       .store({ total: Schema.Number })
@@ -42,7 +42,7 @@ describe("storing and comparing workflow definitions", () => {
       "the payload of 'Charge' changed",
       "'Send' is new"
     ])
-    class Other extends Workflow.define("Order", { version: 2 })
+    class Other extends Workflow.durable("Order", { version: 2, timeout: Infinity })
       .failure(Schema.String)
       .signal("Approval", Schema.Number)
       .signal("Withdrawal", Schema.Void)
@@ -70,7 +70,7 @@ describe("storing and comparing workflow definitions", () => {
   // That description is the fingerprint, which includes the schemas. The client lacks the workflow's source code.
   it.effect("a client can validate payloads using the schemas that are saved in the journal", () =>
     Effect.gen(function* () {
-      const { graph } = Workflow.define("Stock")
+      const { graph } = Workflow.durable("Stock", { timeout: Infinity })
         .signal("Count", Schema.Record(Schema.NonEmptyString, Schema.Int))
         .state("Open", Schema.Struct({ by: Schema.String }), ["Pay"])
         .state("Pay", Schema.Struct({ card: Schema.Redacted(Schema.String) }), ["Closed"])
@@ -92,7 +92,9 @@ describe("storing and comparing workflow definitions", () => {
       Effect.gen(function* () {
         const journal = make(new MemoryDatabase())
         for (const version of [1, 2, 3]) {
-          const Stock = Workflow.define("Stock", { version }).state("Open", Schema.Void, ["Closed"]).exit("Closed")
+          const Stock = Workflow.durable("Stock", { version, timeout: Infinity })
+            .state("Open", Schema.Void, ["Closed"])
+            .exit("Closed")
           const { graph } = Stock.start("Open")
           yield* new Client(graph, journal, () => ({})).begin(undefined, {})
           if (version < 3)
@@ -104,7 +106,7 @@ describe("storing and comparing workflow definitions", () => {
 
   // A schema is compared only if both the old and the new fingerprint include it.
   it("`describeChanges` reports a change to the schema of a branch's result", () => {
-    class Trip extends Workflow.define("Trip")
+    class Trip extends Workflow.durable("Trip", { timeout: Infinity })
       .state("Book", Schema.Void, ["Pack"])
       .state("Pack", Schema.Void, ["Done"])
       .exit("Done", Schema.Void)

@@ -6,7 +6,7 @@ import { z } from "zod"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../support/processes.ts"
 
-const Old = Workflow.define("Job")
+const Old = Workflow.durable("Job", { timeout: Infinity })
   .store({ batch: z.int() }, { batch: 0 })
   .state("Begin", z.int().nullable(), ["Report"])
   .state("Report", z.void(), ["Done"])
@@ -30,7 +30,7 @@ it.effect.each([
   "a migration keeps a value in a run's store only if the new schema accepts the value (stored value: %s)",
   ([, least, input, expected]) =>
     Effect.gen(function* () {
-      const Next = Workflow.define("Job", { version: 2 })
+      const Next = Workflow.durable("Job", { version: 2, timeout: Infinity })
         .store({ batch: z.int().min(least) }, { batch: 50 })
         .state("Begin", z.int().nullable(), ["Report"])
         .state("Report", z.void(), ["Done"])

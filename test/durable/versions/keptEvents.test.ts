@@ -6,7 +6,7 @@ import { untyped } from "../../support/loose.ts"
 import { minute, Office } from "../worker/office.ts"
 
 const define = (version: number) =>
-  Workflow.define("Upload", { version: untyped<1>(version) })
+  Workflow.durable("Upload", { version: untyped<1>(version), timeout: Infinity })
     .signal("Sent", Schema.Int)
     .event("Progress", Schema.Int, { keep: true })
     .state("Wait", Schema.Void, ["Wait"])

@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { playInMemory, workFor } from "../scenario.ts"
 
-class Before extends Workflow.define("Order")
+class Before extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Paid")
   .state("Pack", Schema.Void, ["Await"])
   .state("Await", Schema.Void, ["Sent"])
@@ -21,7 +21,7 @@ const before = Durable.layer(
 
 const start = Durable.start(Before, undefined, { id: "o" })
 
-class Dropping extends Workflow.define("Order")
+class Dropping extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Paid", Schema.Void, { early: "drop" })
   .state("Pack", Schema.Void, ["Await"])
   .state("Await", Schema.Void, ["Sent"])
@@ -40,7 +40,7 @@ it.live('an early signal that was accepted is still handled after a deploy decla
   })
 )
 
-class Moved extends Workflow.define("Order", { version: 2 })
+class Moved extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .signal("Paid")
   .state("Pack", Schema.Void, ["Await"])
   .state("Await", Schema.Void, ["Sent"])

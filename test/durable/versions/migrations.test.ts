@@ -14,7 +14,7 @@ import { untyped } from "../../support/loose.ts"
 
 class Item extends Schema.Class<Item>("Item")({ name: Schema.String }) {}
 
-class OrderV1 extends Workflow.define("Order")
+class OrderV1 extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approval", Schema.String)
   .signal("Withdrawal", Schema.Void)
   .store({ total: Schema.Number, note: Schema.String, old: Schema.String })
@@ -24,7 +24,7 @@ class OrderV1 extends Workflow.define("Order")
   .exit("Done", Schema.Void)
   .start("Reserve") {}
 
-class OrderV2 extends Workflow.define("Order", { version: 2 })
+class OrderV2 extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .signal("Approval", Schema.Struct({ by: Schema.String }))
   .store({ total: Schema.Struct({ sum: Schema.Number }), note: Schema.String })
   .state("Reserve", Item, ["Pay"])
@@ -33,7 +33,7 @@ class OrderV2 extends Workflow.define("Order", { version: 2 })
   .exit("Done", Schema.Void)
   .start("Reserve") {}
 
-class Order extends Workflow.define("Order", { version: 3 })
+class Order extends Workflow.durable("Order", { version: 3, timeout: Infinity })
   .signal("Approval", Schema.Struct({ by: Schema.String }))
   .store({ total: Schema.Struct({ sum: Schema.Number }), note: Schema.String })
   .state("Reserve", Item, ["Pay"])
@@ -177,19 +177,19 @@ describe("migrating a step that was completed in an older version", () => {
 describe("compensating branches after migrations", () => {
   const cents = Schema.Struct({ cents: Schema.Number })
   const euros = Schema.Struct({ euros: Schema.Number })
-  class TripV1 extends Workflow.define("Trip")
+  class TripV1 extends Workflow.durable("Trip", { timeout: Infinity })
     .state("Go", Schema.Void, ["Book"])
     .state("Book", cents, ["Rent"])
     .state("Rent", cents, ["Done"])
     .exit("Done", Schema.Void)
     .start("Go") {}
-  class TripV2 extends Workflow.define("Trip", { version: 2 })
+  class TripV2 extends Workflow.durable("Trip", { version: 2, timeout: Infinity })
     .state("Go", Schema.Void, ["Book"])
     .state("Book", euros, ["Hire"])
     .state("Hire", euros, ["Done"])
     .exit("Done", Schema.Void)
     .start("Go") {}
-  class Trip extends Workflow.define("Trip", { version: 3 })
+  class Trip extends Workflow.durable("Trip", { version: 3, timeout: Infinity })
     .state("Go", Schema.Void, ["Done"])
     .exit("Done", Schema.Void)
     .start("Go") {}
@@ -218,7 +218,10 @@ describe("compensating branches after migrations", () => {
 
 describe("validating a workflow's migrations", () => {
   it("`migrationProblems` reports gaps, duplicates, wrong target versions and migrations for another workflow", () => {
-    class Cart extends Workflow.define("Cart").state("A", Schema.Void, ["B"]).exit("B", Schema.Void).start("A") {}
+    class Cart extends Workflow.durable("Cart", { timeout: Infinity })
+      .state("A", Schema.Void, ["B"])
+      .exit("B", Schema.Void)
+      .start("A") {}
     expect(migrationProblems(Order.graph, [fromV1, fromV2])).toEqual([])
     expect(migrationProblems(Order.graph, [fromV1])).toEqual([
       "the migration from version 1 to 2: no migration from version 2 to 3: add one"

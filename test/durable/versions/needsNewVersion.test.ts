@@ -8,7 +8,7 @@ import { fingerprint, needsNewVersion } from "../../../src/durable/versions/fing
 import { boot, play } from "../../support/business.ts"
 
 const define = (payload: unknown) =>
-  Workflow.define("Plan")
+  Workflow.durable("Plan", { timeout: Infinity })
     .state("Hold", payload as Schema.Codec<unknown>, ["Done"])
     .exit("Done")
 

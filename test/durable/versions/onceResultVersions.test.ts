@@ -16,7 +16,7 @@ import { untyped } from "../../support/loose.ts"
 import { assertBlocked, Failure, minute, Office, options } from "../worker/office.ts"
 
 const define = (version: number) =>
-  Workflow.define("Order", { version: untyped<1>(version) })
+  Workflow.durable("Order", { version: untyped<1>(version), timeout: Infinity })
     .failure(Failure)
     .signal("Go")
     .state("Reserve", Schema.Void, ["Approve"])
@@ -64,10 +64,10 @@ const shop = (hasRefund = false) => {
       return Effect.tap(Effect.orDie(price(c)), end === "crashes" ? Effect.never : Effect.void)
     })
     const order = Order.implement({
-      Reserve: Order.task("Reserve", ({ to }) => to.Approve()).compensate({ Approve: () => Effect.void }),
+      Reserve: Order.task("Reserve", ({ to }) => to.Approve()).undo(() => Effect.void),
       Approve: Order.wait("Approve", { Go: ({ to }) => to.Price() }),
       Price: hasRefund
-        ? untyped<typeof Price>(Price.compensate({ Pay: ({ payload }) => Effect.sync(() => booked.push(-payload)) }))
+        ? untyped<typeof Price>(Price.undo(({ result }) => result && Effect.sync(() => booked.push(-result.payload))))
         : Price,
       *Pay({ payload, to }) {
         if (end === "fails") return yield* Effect.fail("down")
@@ -189,7 +189,7 @@ it.effect("a result whose field has been renamed within its version blocks the r
   Effect.gen(function* () {
     const [office, sql, paid] = [new Office(), yield* SqlClient.SqlClient, [] as Array<unknown>]
     const process = (field: string, act: "crash" | "wait" | "retry") => {
-      class Bill extends Workflow.define("Bill")
+      class Bill extends Workflow.durable("Bill", { timeout: Infinity })
         .state("Price", Schema.Void, ["Pay"])
         .state("Pay", Schema.Struct({ [field]: Schema.optional(Schema.Int) }), ["Done"])
         .exit("Done")

@@ -5,13 +5,13 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 
-class Before extends Workflow.define("Order")
+class Before extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Tip")
   .state("Pack", Schema.Void, ["Sent"])
   .exit("Sent")
   .start("Pack") {}
 
-class Order extends Workflow.define("Order", { version: 2 })
+class Order extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .state("Pack", Schema.Void, ["Sent"])
   .exit("Sent")
   .start("Pack") {}

@@ -12,7 +12,7 @@ const day = 86_400_000
 describe.each(["the wait's deadline", "a second timer"])("renaming a state (timer: %s)", (timer) => {
   const release = (version: number, name: string) => {
     const state = untyped<"Approve">(name)
-    const Offer = Workflow.define("Offer", { version: untyped<1>(version) })
+    const Offer = Workflow.durable("Offer", { version: untyped<1>(version), timeout: Infinity })
       .signal("Next")
       .signal("Save")
       .state(state, Schema.Int, ["Editing", "Expired"])

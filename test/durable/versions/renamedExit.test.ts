@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, play } from "../../support/business.ts"
 
-const unstarted = (version: number) => Workflow.define("Sale", { version }).failure(Schema.Unknown)
+const unstarted = (version: number) => Workflow.durable("Sale", { version, timeout: Infinity }).failure(Schema.Unknown)
 const rollback = { rollback: true } as const
 
 const Old = unstarted(1)

@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Office } from "../worker/office.ts"
 
-const Before = Workflow.define("Order")
+const Before = Workflow.durable("Order", { timeout: Infinity })
   .state("Pay", Schema.Int, ["Paid", "Refused"])
   .exit("Paid", Schema.Int)
   .exit("Refused", Schema.Int, { rollback: true })
@@ -22,7 +22,7 @@ it.effect.each(
   ({ payload, state, status, version }) =>
     Effect.gen(function* () {
       const office = new Office()
-      const Now = Workflow.define("Order", { version })
+      const Now = Workflow.durable("Order", { version, timeout: Infinity })
         .state("Pay", Schema.Int, ["Settled"])
         .exit("Settled", Schema.Int)
         .start("Pay")

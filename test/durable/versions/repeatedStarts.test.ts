@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, play } from "../../support/business.ts"
 
-class Old extends Workflow.define("Sale")
+class Old extends Workflow.durable("Sale", { timeout: Infinity })
   .signal("Ok")
   .state("Check", Schema.Int, ["Pay"])
   .state("Pay", Schema.Int, ["Confirm"])
@@ -13,7 +13,7 @@ class Old extends Workflow.define("Sale")
   .exit("Done")
   .start("Check", "Pay") {}
 
-class Sale extends Workflow.define("Sale", { version: 2 })
+class Sale extends Workflow.durable("Sale", { version: 2, timeout: Infinity })
   .signal("Ok")
   .state("Check", Schema.Int, ["Pay"])
   .state("Pay", Schema.Int, ["Confirm"])

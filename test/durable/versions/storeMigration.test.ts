@@ -17,7 +17,7 @@ type Values = Readonly<Record<string, number>>
 type Convert = (store: Values) => unknown
 
 const define = (version: number, keys: ReadonlyArray<string>) =>
-  Workflow.define("Tab", { version: untyped<1>(version) })
+  Workflow.durable("Tab", { version: untyped<1>(version), timeout: Infinity })
     .failure(CompensationFailed)
     .store(
       untyped<{ total: typeof Schema.Int }>(Object.fromEntries(keys.map((key) => [key, Schema.Int]))),
@@ -164,7 +164,7 @@ describe("a retry", () => {
     acts: Effect.Effect<unknown, unknown, Tab["prototype"]>
   ) => {
     const tab = Tab.implement({
-      Open: Tab.task("Open", ({ to }) => to.Tip()).compensate({ Tip: () => Effect.void }),
+      Open: Tab.task("Open", ({ to }) => to.Tip()).undo(() => Effect.void),
       Tip: Tab.wait("Tip", {
         Add: ({ signal, stay, store }) => Effect.as(addTo(store, signal.key, signal.amount), stay()),
         Next: ({ to }) => to.Pay()
@@ -209,11 +209,9 @@ it.effect.each(["crash", "failure"] as const)(
       const process = (Tab: Tab, acts: Effect.Effect<unknown, unknown, Tab["prototype"]>) => {
         const isOld = Tab === V1
         const tab = Tab.implement({
-          Open: Tab.task("Open", ({ store, to }) =>
-            Effect.as(addTo(store, isOld ? "tip" : "sum", 50), to.Tip())
-          ).compensate({
-            Tip: () => Effect.void
-          }),
+          Open: Tab.task("Open", ({ store, to }) => Effect.as(addTo(store, isOld ? "tip" : "sum", 50), to.Tip())).undo(
+            () => Effect.void
+          ),
           Tip: (context) => {
             const book = Durable.once(({ store, to }: typeof context) =>
               Effect.as(addTo(store, "total", 700), to.Pay())

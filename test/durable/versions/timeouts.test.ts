@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Mail extends Workflow.define("Mail")
+class Mail extends Workflow.durable("Mail", { timeout: Infinity })
   .signal("Answer", Schema.Void)
   .state("Ask", Schema.Void, ["Answered", "Remind", "Expired"])
   .exit("Answered", Schema.Void)

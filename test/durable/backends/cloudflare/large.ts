@@ -10,7 +10,7 @@ const scan = "é😀".repeat(1_500_000)
 const refunds: Array<boolean> = []
 const refund = (value: string) => Effect.sync(() => void refunds.push(value === scan))
 
-class Scan extends Workflow.define("Scan")
+class Scan extends Workflow.durable("Scan", { timeout: Infinity })
   .state("Choose", Schema.String, ["Whole", "Pages"])
   .state("Whole", Schema.Void, ["Refused"])
   .state("Pages", Schema.Void, ["Refused"])
@@ -20,10 +20,10 @@ class Scan extends Workflow.define("Scan")
 
 const scanning = Scan.implement({
   Choose: ({ payload, to }) => (payload === "branch" ? to.Pages() : to.Whole()),
-  Whole: Scan.task("Whole", ({ to }) => to.Refused(scan)).compensate({ Refused: ({ payload }) => refund(payload) }),
+  Whole: Scan.task("Whole", ({ to }) => to.Refused(scan)).undo(({ result }) => result && refund(result.payload)),
   Pages: Scan.split("Pages", { page: () => Effect.succeed(scan) })
     .journal({ page: Schema.String })
-    .compensate({ page: ({ value }) => refund(value) })
+    .undo({ page: ({ result }) => result && refund(result) })
     .join(Join.all, ({ to }) => to.Refused(""))
 })
 

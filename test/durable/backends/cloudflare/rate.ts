@@ -6,7 +6,7 @@ import * as ObjectJournal from "sluice/durable/cloudflare"
 import * as Guard from "sluice/guard"
 import { open, toPromise } from "sluice/promise"
 
-class Scan extends Workflow.define("Scan")
+class Scan extends Workflow.durable("Scan", { timeout: Infinity })
   .state("Read", Schema.Void, ["Done"])
   .exit("Done", Schema.Array(Schema.Int))
   .start("Read") {}

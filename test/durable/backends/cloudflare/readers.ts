@@ -5,7 +5,7 @@ import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .event("Token", Schema.String, { keep: "all" })
   .signal("Say", Schema.String)
   .state("Idle", Schema.Void, ["Idle", "Done"])

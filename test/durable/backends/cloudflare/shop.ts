@@ -13,7 +13,7 @@ import type { ObjectStorage } from "../../../../src/durable/backends/cloudflare/
 const tell = async (what: string, key: string): Promise<string> =>
   (await fetch(`http://bank.test/${what}?key=${encodeURIComponent(key)}`)).text()
 
-class Payment extends Workflow.define("Payment")
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
   .state("Charge", Schema.String, ["Paid"])
   .exit("Paid", Schema.String)
   .failure(Rejected)
@@ -21,15 +21,15 @@ class Payment extends Workflow.define("Payment")
   .start("Charge") {}
 
 const payment = Payment.implement({
-  Charge: Payment.task("Charge", async ({ run, to }) => to.Paid(await tell("charge", run.idempotencyKey))).compensate({
-    Paid: ({ run }) => tell("refund", run.workKey)
-  })
+  Charge: Payment.task("Charge", async ({ run, to }) => to.Paid(await tell("charge", run.idempotencyKey))).undo(
+    ({ run }) => tell("refund", run.workKey)
+  )
 })
 
 const Basket = Schema.Struct({ item: Schema.String })
 
 const orderOf = (version: 1) =>
-  Workflow.define("Order", { version })
+  Workflow.durable("Order", { version, timeout: Infinity })
     .signal("Decision", Schema.Boolean)
     .signal("Tip", Schema.Number)
     .signal("Total", Schema.Void, { reply: Schema.Number })
@@ -53,14 +53,12 @@ const orderFor = (definition: typeof Order, patience: number, closedUntil = 0) =
         await tell("charge", run.idempotencyKey)
         return to.Decide(0)
       })
-      .compensate(
-        {
-          Decide: async ({ run }) => {
-            await tell("refund", run.workKey)
-            if (Date.now() < closedUntil) throw new Error("closed")
-          }
+      .undo(
+        async ({ run }) => {
+          await tell("refund", run.workKey)
+          if (Date.now() < closedUntil) throw new Error("closed")
         },
-        { retry: { times: 1, delay: "1 minute" } }
+        { grace: 0, retry: { times: 1, delay: "1 minute" } }
       ),
     Decide: definition
       .wait("Decide", {
@@ -71,7 +69,7 @@ const orderFor = (definition: typeof Order, patience: number, closedUntil = 0) =
       .after(patience, ({ to }) => to.Refused())
   })
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .tag("customer", Schema.String, { concurrency: 1 })
   .signal("Decision", Schema.Boolean)
   .state("Pay", Schema.String, ["Decide"])
@@ -88,7 +86,7 @@ const trip = Trip.implement({
 })
 const tags = ({ input }: { input: string }) => ({ customer: input })
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .state("Work", Schema.String, ["Done"])
   .exit("Done", Schema.Void)
   .failure(Rejected)

@@ -12,7 +12,7 @@ import type { ObjectStorage } from "../../../../src/durable/backends/cloudflare/
 const tell = async (what: string, key: string): Promise<string> =>
   (await fetch(`http://bank.test/${what}?key=${encodeURIComponent(key)}`)).text()
 
-class Task extends Workflow.define("Task")
+class Task extends Workflow.durable("Task", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .state("Begin", Schema.String, ["Count", "Spin", "Grow", "Hold", "Tell"])
   .state("Count", Schema.Int, ["Count", "Done"])

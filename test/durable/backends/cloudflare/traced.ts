@@ -12,7 +12,7 @@ import { open, type Runs, work } from "sluice/promise"
 
 const trace = new AsyncLocalStorage<string>()
 
-class Probe extends Workflow.define("Probe")
+class Probe extends Workflow.durable("Probe", { timeout: Infinity })
   .signal("Ask", Schema.String, { reply: Schema.String })
   .state("Look", Schema.Void, ["Hold"])
   .state("Hold", Schema.String, ["Done"])

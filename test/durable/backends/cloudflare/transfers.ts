@@ -5,7 +5,7 @@ import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import { open } from "sluice/promise"
 
-class Transfer extends Workflow.define("Transfer")
+class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .tag("bank", Schema.String, { rate: { limit: 2, window: "1 hour" } })
   .state("Book", Schema.String, ["Booked"])
   .exit("Booked")
@@ -13,10 +13,7 @@ class Transfer extends Workflow.define("Transfer")
 
 let isDown = true
 
-const transfer = Transfer.implement(
-  { Book: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Booked())) },
-  { onFailure: "block" }
-)
+const transfer = Transfer.implement({ Book: ({ to }) => (isDown ? Effect.die("down") : Effect.succeed(to.Booked())) })
 
 const tags = () => ({ bank: "ACME" })
 

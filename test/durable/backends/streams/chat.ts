@@ -2,7 +2,7 @@
 import { Schema } from "effect"
 import { Rejected, Workflow } from "sluice"
 
-export class Chat extends Workflow.define("Chat")
+export class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .event("Token", Schema.String, { keep: "all" })
   .failure(Rejected)
   .state("Think", Schema.String, ["Done"])

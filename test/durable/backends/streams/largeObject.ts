@@ -8,7 +8,7 @@ import { open } from "sluice/promise"
 const Picture = Schema.Struct({ n: Schema.Int, data: Schema.String })
 const picture = (n: number, length: number) => ({ n, data: `🙂${"x".repeat(length)}` })
 
-class Album extends Workflow.define("Album")
+class Album extends Workflow.durable("Album", { timeout: Infinity })
   .store({ previews: Schema.Array(Picture) }, { previews: [] })
   .event("Picture", Picture, { keep: "all" })
   .state("Draw", Schema.Int, ["Draw", "Done"])

@@ -11,7 +11,7 @@ import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { type Open, sqliteJournal } from "../../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .state("Work", Schema.Boolean, ["Done"])
   .exit("Done", Schema.Void)
   .start("Work") {}
@@ -71,12 +71,12 @@ it.live.each([
 
 // After two crashes, a worker restarts the interrupted runs one at a time to find which one is to blame.
 describe("isolating the cause of repeated crashes", () => {
-  class Mail extends Workflow.define("Mail")
+  class Mail extends Workflow.durable("Mail", { timeout: Infinity })
     .state("Send", Schema.Void, ["Sent"])
     .exit("Sent", Schema.Void)
     .start("Send") {}
 
-  class Order extends Workflow.define("Order")
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
     .tag("customer", Schema.String, { concurrency: 1 })
     .state("Pack", Schema.Void, ["Packed"])
     .exit("Packed", Schema.Void)

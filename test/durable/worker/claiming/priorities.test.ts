@@ -6,12 +6,12 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Print extends Workflow.define("Print")
+class Print extends Workflow.durable("Print", { timeout: Infinity })
   .state("Print", Schema.String, ["Printed"])
   .exit("Printed", Schema.Void)
   .start("Print") {}
 
-class Letter extends Workflow.define("Letter")
+class Letter extends Workflow.durable("Letter", { timeout: Infinity })
   .state("Write", Schema.String, ["Sent"])
   .exit("Sent", Schema.Void)
   .start("Write") {}

@@ -120,7 +120,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
   it.live("a signal with an unknown name stays in the inbox, even across a migration", () =>
     Effect.gen(function* () {
       const { beside, journal } = yield* setUp(kind)
-      class Next extends Workflow.define("Invoice", { version: 2 })
+      class Next extends Workflow.durable("Invoice", { version: 2, timeout: Infinity })
         .signal("Pay", Schema.Int)
         .state("Open", Schema.Array(Schema.Int), ["Open"])
         .start("Open") {}
@@ -251,7 +251,10 @@ it.live("a client rejects a signal payload that its schema can encode but cannot
     const Halved = Schema.Int.pipe(
       Schema.decodeTo(Schema.Int, SchemaTransformation.transform({ decode: (n) => n / 2, encode: (n) => n }))
     )
-    class Odd extends Workflow.define("Odd").signal("Add", Halved).state("Open", Schema.Void, ["Open"]).start("Open") {}
+    class Odd extends Workflow.durable("Odd", { timeout: Infinity })
+      .signal("Add", Halved)
+      .state("Open", Schema.Void, ["Open"])
+      .start("Open") {}
     const journal = yield* yield* memoryJournal
     const live = Layer.provide(Durable.client(Odd), Layer.succeed(Durable.Journal, journal))
     const sending = Effect.andThen(

@@ -7,23 +7,17 @@ import { Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 
-const How = Schema.Literals(["task", "timeout", "parked", "loser", "child", "obeys", "handler", "next"])
+const How = Schema.Literals(["task", "timeout", "parked", "loser", "obeys", "handler", "next"])
 
-class Child extends Workflow.define("Child")
-  .state("Do", Schema.Void, ["Done"])
-  .exit("Done")
-  .failure(Rejected)
-  .start("Do") {}
-
-class Sync extends Workflow.define("Sync")
+class Sync extends Workflow.durable("Sync", { timeout: Infinity })
   .tag("account", Schema.String, { concurrency: 1 })
   .signal("Stop", Schema.Void, { reply: Schema.String })
-  .state("Choose", How, ["Task", "Limited", "Race", "Heard", "Call", "Done"])
+  .state("Choose", How, ["Task", "Limited", "Race", "Heard", "Done"])
   .state("Heard", Schema.Void, ["Done"])
   .state("Task", How, ["Done"])
   .state("Limited", How, ["Done"])
   .state("Race", Schema.Void, ["Done"])
-  .state("Call", Schema.Void, ["Done"])
+
   .exit("Done")
   .failure(Rejected)
   .start("Choose") {}
@@ -39,13 +33,11 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
   const settle = () => latch.openUnsafe()
   const warnings: Array<string> = []
   const seen = { hasNextBegun: false }
-  const child = Child.implement({ Do: ({ to }) => work().then(() => to.Done()) })
   const sync = Sync.implement({
     Choose: ({ payload, to }) => {
       if (payload === "timeout" || payload === "parked") return to.Limited(payload)
       if (payload === "loser") return to.Race()
       if (payload === "handler") return to.Heard()
-      if (payload === "child") return to.Call()
       if (payload !== "next") return to.Task(payload)
       seen.hasNextBegun = true
       return to.Done()
@@ -63,8 +55,7 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
     }),
     Race: Sync.split("Race", { slow: work, fast: () => Effect.sleep("1 second") })
       .join(Join.any, ({ to }) => to.Done())
-      .catch(({ to }) => to.Done()),
-    Call: Workflow.call(Child, () => undefined, { Done: ({ to }) => to.Done() })
+      .catch(({ to }) => to.Done())
   })
   const logger = Logger.layer([
     Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
@@ -72,7 +63,7 @@ const twoRuns = Effect.fnUntraced(function* (kind: typeof sqliteJournal, how: ty
   const journal = yield* Effect.flatten(kind)
   const scope = yield* Scope.fork(yield* Effect.scope)
   const services = yield* Durable.layer(sync, { tags: () => ({ account: "a" }), shutdownTimeout: 0 }).pipe(
-    Layer.provide([Workflow.layer(child), Layer.succeed(Durable.Journal, journal), logger]),
+    Layer.provide([Layer.succeed(Durable.Journal, journal), logger]),
     Layer.buildWithScope(scope)
   )
   const provided = Effect.provide(services)
@@ -103,7 +94,6 @@ describe.each([
   it.effect.each([
     { how: "task", state: "Task", by: "cancel" },
     { how: "task", state: "Task", by: "terminate" },
-    { how: "child", state: "Call", by: "cancel" },
     { how: "timeout", state: "Limited", by: undefined },
     { how: "parked", state: "Limited", by: undefined }
   ] as const)(

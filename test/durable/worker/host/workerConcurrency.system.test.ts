@@ -8,7 +8,7 @@ import { describe, expect, it } from "vitest"
 import { sqliteJournal } from "../../kinds.ts"
 import { newSchema, openIn, serverOfTests } from "../../postgres.ts"
 
-class Render extends Workflow.define("Render")
+class Render extends Workflow.durable("Render", { timeout: Infinity })
   .failure(Rejected)
   .state("Draw", Schema.Int, ["Draw", "Done"])
   .exit("Done")

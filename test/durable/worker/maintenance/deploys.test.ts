@@ -8,7 +8,11 @@ import { handlersNoteName } from "../../../../src/durable/journal/storedNames.ts
 import { manyOwners } from "../../../simulator/world/manyOwners.ts"
 import { memoryJournal } from "../../kinds.ts"
 
-class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
+class Job extends Workflow.durable("Job", { timeout: Infinity })
+  .signal("Go")
+  .state("Wait", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Wait") {}
 
 const Wait = Job.wait("Wait", { Go: ({ to }) => to.Done() })
 const [plain, timed] = [Job.implement({ Wait }), Job.implement({ Wait: Wait.after(1, ({ to }) => to.Done()) })]

@@ -8,13 +8,13 @@ import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/Me
 import { newRun } from "../../journal/journal.ts"
 import { sqliteJournal } from "../../kinds.ts"
 
-class Before extends Workflow.define("Order")
+class Before extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approval", Schema.Void)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid", Schema.Void)
   .start("Pay") {}
 
-class Order extends Workflow.define("Order", { version: 2 })
+class Order extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid", Schema.Void)
   .start("Pay") {}

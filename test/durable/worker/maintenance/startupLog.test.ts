@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { logsOf } from "../../../environments/logs.ts"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .signal("Go", Schema.String)
   .signal("Stop", Schema.String)
   .state("Wait", Schema.Int, ["Work"])

@@ -16,7 +16,7 @@ const kinds = { memory: memoryJournal, SQLite: sqliteJournal, PostgreSQL: postgr
 
 /** Run 0 ends once `gate` is open. The other runs wait for an approval, and so keep their slots. */
 const release = (journal: Journal, limits: TagOptions) => {
-  class Copy extends Workflow.define("Copy")
+  class Copy extends Workflow.durable("Copy", { timeout: Infinity })
     .tag("shop", Schema.String, limits)
     .signal("Approval", Schema.Void)
     .state("Work", Schema.Int, ["Approve", "Done"])

@@ -6,14 +6,17 @@ import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { playWith, type Scenario } from "../../../support/business.ts"
 
-class Document extends Workflow.define("Document")
+class Document extends Workflow.durable("Document", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Read", Schema.Int, ["File"])
   .state("File", Schema.Void, ["Done"])
   .exit("Done")
   .start("Read") {}
 
-class Cover extends Workflow.define("Cover").state("Draw", Schema.Void, ["Done"]).exit("Done").start("Draw") {}
+class Cover extends Workflow.durable("Cover", { timeout: Infinity })
+  .state("Draw", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Draw") {}
 
 const cover = Cover.implement({ Draw: ({ to }) => Effect.as(Effect.sleep("20 seconds"), to.Done()) })
 const File = Document.task("File", ({ to }) => to.Done())

@@ -11,7 +11,7 @@ import { keepUp } from "../../../support/processes.ts"
 
 const Input = Schema.Struct({ customer: Schema.String, takes: Schema.Finite })
 
-class Payment extends Workflow.define("Payment")
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
   .tag("customer", Schema.String, { concurrency: 1 })
   .signal("Approval", Schema.Void)
   .state("Book", Input, ["Approve"])
@@ -103,7 +103,7 @@ const Change = Schema.Struct({ shop: Schema.String, n: Schema.Int })
 
 /** Defines a workflow whose runs take a minute, with the given limits on its `shop` tag. */
 const changes = (name: string, options: TagOptions, version = 1) => {
-  class Copy extends Workflow.define(name, { version: version as 1 })
+  class Copy extends Workflow.durable(name, { version: version as 1, timeout: Infinity })
     .tag("shop", Schema.String, options)
     .failure(Schema.String)
     .state("Work", Change, ["Done"])
@@ -177,7 +177,7 @@ it.effect("old and new runs share one concurrency limit after a deploy reorders 
     const memory = new MemoryDatabase()
     const deploy = (first: "shop" | "customer", id: string) => {
       // The casts are sound because both orders declare the same tags, and so have the same type.
-      class Refund extends Workflow.define("Refund")
+      class Refund extends Workflow.durable("Refund", { timeout: Infinity })
         .tag(first as "shop", Schema.String, { concurrency: 1 })
         .tag((first === "shop" ? "customer" : "shop") as "customer", Schema.String, { concurrency: 1 })
         .signal("Approval", Schema.Void)

@@ -23,7 +23,7 @@ const tags = ({ input }: { readonly input: typeof Input.Type }) => ({ shop: inpu
  */
 const setUp = (journal: Journal, limits: TagOptions) =>
   Effect.gen(function* () {
-    class Copy extends Workflow.define("Copy")
+    class Copy extends Workflow.durable("Copy", { timeout: Infinity })
       .tag("shop", Schema.String, limits)
       .failure(Schema.String)
       .signal("Progress", Schema.Void, { reply: Schema.String })
@@ -205,10 +205,10 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
       Effect.gen(function* () {
         const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
         yield* gate.open
-        const failed = yield* Effect.scoped(working(Effect.tap(start(-1), (id) => reaches(id, "failed"))))
-        yield* outside(Durable.retry(Copy, failed))
+        const blocked = yield* Effect.scoped(working(Effect.tap(start(-1), (id) => reaches(id, "blocked"))))
+        yield* outside(Durable.retry(Copy, blocked))
         const next = yield* outside(start(1))
-        expect(next).not.toBe(failed)
+        expect(next).not.toBe(blocked)
         yield* working(reaches(next, "done"))
         expect(begun).toEqual([-1, -1, 1])
       })
@@ -281,7 +281,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
      */
     const calling = (concurrency: number, parents: number, childShop: string) =>
       Effect.gen(function* () {
-        class Tree extends Workflow.define("Tree")
+        class Tree extends Workflow.durable("Tree", { timeout: Infinity })
           .tag("shop", Schema.String, { concurrency })
           .signal("Go", Schema.Void)
           .state("Wait", Input, ["Call"])
@@ -361,7 +361,7 @@ it.effect.each<readonly [TagOptions, number]>([
   "`Workflow.layer` warns that it ignores the concurrency and rate limits that a workflow declares with `.tag` (tag options: %j)",
   ([limits, warnings]) =>
     Effect.gen(function* () {
-      class Copy extends Workflow.define("Copy")
+      class Copy extends Workflow.durable("Copy", { timeout: Infinity })
         .tag("shop", Schema.String, limits)
         .state("Work", Schema.Void, ["Done"])
         .exit("Done", Schema.Void)

@@ -20,13 +20,13 @@ import { memoryJournal, type Open, sqliteJournal } from "../../kinds.ts"
 
 const [second, minute, hour] = [1000, 60_000, 3_600_000]
 
-class Task extends Workflow.define("Task")
+class Task extends Workflow.durable("Task", { timeout: Infinity })
   .state("Do", Schema.Number, ["Done"])
   .exit("Done", Schema.Void)
   .failure(Schema.String)
   .start("Do") {}
 
-class Parent extends Workflow.define("Parent")
+class Parent extends Workflow.durable("Parent", { timeout: Infinity })
   .state("Call", Schema.Number, ["Done"])
   .exit("Done", Schema.Void)
   .failure(Schema.String)
@@ -109,7 +109,7 @@ describe.each(
   // The history is trimmed to the `keep.visits` limit.
   test("each `Durable.work` call trims the run history that the previous call wrote", () =>
     Effect.gen(function* () {
-      class Count extends Workflow.define("Count")
+      class Count extends Workflow.durable("Count", { timeout: Infinity })
         .state("Add", Schema.Number, ["Add", "Done"])
         .exit("Done", Schema.Void)
         .start("Add") {}
@@ -130,7 +130,7 @@ describe.each(
 
   test("`Durable.work` keeps deleting expired runs and old history while it is executing a step that never ends", () =>
     Effect.gen(function* () {
-      class Count extends Workflow.define("Count")
+      class Count extends Workflow.durable("Count", { timeout: Infinity })
         .state("Add", Schema.Number, ["Add", "Done"])
         .exit("Done", Schema.Void)
         .start("Add") {}
@@ -162,7 +162,10 @@ describe.each(
     Effect.gen(function* () {
       const journal = yield* Journal
       const taking = (payload: Schema.Codec<number>) =>
-        Workflow.define("Task").state("Do", payload, ["Done"]).exit("Done", Schema.Void).start("Do")
+        Workflow.durable("Task", { timeout: Infinity })
+          .state("Do", payload, ["Done"])
+          .exit("Done", Schema.Void)
+          .start("Do")
       const above = (least: number) => {
         const definition = taking(Schema.Number.check(Schema.isGreaterThan(least)))
         const workflow = definition.implement({ Do: ({ to }) => to.Done() })
@@ -187,7 +190,7 @@ describe.each(
 
   test("only the first call after a deploy warns about runs of a version that it cannot continue", () =>
     Effect.gen(function* () {
-      class Next extends Workflow.define("Task", { version: 2 })
+      class Next extends Workflow.durable("Task", { version: 2, timeout: Infinity })
         .state("Do", Schema.Number, ["Done"])
         .exit("Done")
         .start("Do") {}

@@ -9,7 +9,10 @@ import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { open } from "sluice/promise"
 
-class Report extends Workflow.define("Report").state("Render", Schema.Void, ["Done"]).exit("Done").start("Render") {}
+class Report extends Workflow.durable("Report", { timeout: Infinity })
+  .state("Render", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Render") {}
 
 const [marks = "", address = "", schema] = process.argv.slice(2)
 const lease = "1 second"

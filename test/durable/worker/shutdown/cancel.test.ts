@@ -8,7 +8,7 @@ import { firstSignals } from "../../../../src/durable/journal/Journal.ts"
 import { passing } from "../../../support/processes.ts"
 import { Bank } from "../../Bank.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .state("Plan", Schema.Void, ["Ship"])
   .state("Ship", Schema.Void, ["Shipped"])
   .exit("Shipped")
@@ -43,7 +43,7 @@ it.effect(
     })
 )
 
-class Tab extends Workflow.define("Tab")
+class Tab extends Workflow.durable("Tab", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Add")
   .state("Charge", Schema.Void, ["Open"])
@@ -59,7 +59,7 @@ it.effect("cancelling a run compensates its steps when a worker is still loading
     const tab = Tab.implement({
       Charge: Tab.task("Charge", (context) =>
         Effect.as(bank.pay("card", context), context.to.Open.after("1 day"))
-      ).compensate({ Open: bank.refund }),
+      ).undo(bank.refund),
       Open: Tab.task("Open", ({ to }) => to.Closed()).on({ Add: ({ stay }) => stay() })
     })
     const slow: Durable.Journal = {

@@ -245,7 +245,10 @@ describe("a parent during the shutdown of its group", () => {
       })
   )
 
-  class Round extends Workflow.define("Round").state("Ship", Schema.Void, ["Done"]).exit("Done").start("Ship") {}
+  class Round extends Workflow.durable("Round", { timeout: Infinity })
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Ship") {}
   const round = Round.implement({
     Ship: Round.split("Ship", { a: sendA, mail: () => work("mail", 0) })
       .join(Join.all, ({ to }) => to.Done())

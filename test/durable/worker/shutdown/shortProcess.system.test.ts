@@ -13,7 +13,11 @@ import { begin } from "../../processes.ts"
 
 const server = serverOfTests()
 
-class Job extends Workflow.define("Job").signal("Go").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
+class Job extends Workflow.durable("Job", { timeout: Infinity })
+  .signal("Go")
+  .state("Wait", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Wait") {}
 
 // The old process exits as soon as the run is waiting, and is slow to record the workflow's definition.
 it.live("a waiting run gets a timer when a deploy adds one to the run's current state", () =>

@@ -57,7 +57,7 @@ const forms: Record<string, Form> = {
 
 const payrollOf = (form: Form, isDurable: boolean) => {
   const due = form.of(["a", "b", "a"].map((to) => form.row?.({ to }) ?? { to }))
-  class Payroll extends Workflow.define("Payroll")
+  class Payroll extends Workflow.durable("Payroll", { timeout: Infinity })
     .failure(Schema.String)
     .signal("Go", Schema.Void)
     // The cast is sound because only `form` inspects the value.

@@ -14,7 +14,7 @@ import { passing } from "../../../support/processes.ts"
 const Line = z.object({ cents: z.int() })
 
 const defineBill = (first: number) =>
-  Workflow.define("Bill")
+  Workflow.durable("Bill", { timeout: Infinity })
     .signal("Line", Line)
     .store({ lines: z.array(Line) }, { lines: [{ cents: first }] })
     .state("Open", Line, ["Add"])
@@ -82,7 +82,7 @@ describe("a run's initial store values", () => {
   )
 
   it.effect("`store.get` returns a key's initial value even if that value does not match the key's schema", () => {
-    class Mail extends Workflow.define("Mail")
+    class Mail extends Workflow.durable("Mail", { timeout: Infinity })
       .store({ to: z.email() }, { to: "" })
       .state("Read", z.void(), ["Done"])
       .exit("Done", z.string())
@@ -95,7 +95,7 @@ describe("a run's initial store values", () => {
 })
 
 describe("`forEach` items with reordered properties", () => {
-  class Batch extends Workflow.define("Batch")
+  class Batch extends Workflow.durable("Batch", { timeout: Infinity })
     .failure(Schema.String)
     .state("Pay", Schema.Void, ["Paid"])
     .exit("Paid")
@@ -130,7 +130,7 @@ describe("`forEach` items with reordered properties", () => {
 })
 
 it.effect("a step keeps its idempotency key when it is retried with the same Set payload in a different order", () => {
-  class Order extends Workflow.define("Order")
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.Void, ["Pay"])
     .state("Pay", Schema.ReadonlySet(Schema.String), ["Done"])
@@ -138,10 +138,8 @@ it.effect("a step keeps its idempotency key when it is retried with the same Set
     .start("Reserve") {}
   const keys: Array<string> = []
   const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(new Set(keys.length === 0 ? ["a", "b"] : ["b", "a"]))).compensate(
-      {
-        Pay: () => Effect.void
-      }
+    Reserve: Order.task("Reserve", ({ to }) => to.Pay(new Set(keys.length === 0 ? ["a", "b"] : ["b", "a"]))).undo(
+      () => Effect.void
     ),
     Pay: ({ run, to }) => (keys.push(run.idempotencyKey) === 1 ? Effect.fail("lost answer") : Effect.succeed(to.Done()))
   })
@@ -155,7 +153,7 @@ it.effect("a step keeps its idempotency key when it is retried with the same Set
 
 describe.each(["10 millis", "1 minute"] as const)("values in a durable run's handlers (retry delay: %s)", (pause) => {
   const Row = Schema.Struct({ iban: Schema.String })
-  class Batch extends Workflow.define("Batch")
+  class Batch extends Workflow.durable("Batch", { timeout: Infinity })
     .failure(Schema.String)
     .signal("Ping", Schema.Void)
     .store({ rows: Schema.Array(Row) }, { rows: [] })
@@ -213,7 +211,7 @@ it.effect.each(["memory", "journal"] as const)(
   "each run gets its own copy of a class instance in the initial store (backend: %s)",
   (where) => {
     class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
-    class Shop extends Workflow.define("Shop")
+    class Shop extends Workflow.durable("Shop", { timeout: Infinity })
       .store({ cart: Cart }, { cart: new Cart({ lines: [] }) })
       .state("Add", Schema.String, ["Done"])
       .exit("Done", Cart)

@@ -15,7 +15,7 @@ import type { Share } from "./share.ts"
 const { file, log, name, starts, url }: Share = JSON.parse(process.argv[2]!)
 const write = (...line: ReadonlyArray<unknown>) => appendFileSync(log, `${line.join(" ")}\n`)
 
-class Serve extends Workflow.define("Serve")
+class Serve extends Workflow.durable("Serve", { timeout: Infinity })
   .tag("customer", Schema.String, { concurrency: 3 })
   .state("Work", Schema.Struct({ customer: Schema.String }), ["Done"])
   .exit("Done")
@@ -49,7 +49,7 @@ const serve = Serve.implement({
   }
 })
 
-class Call extends Workflow.define("Call")
+class Call extends Workflow.durable("Call", { timeout: Infinity })
   .tag("bank", Schema.String, { rate: { limit: 20, window: "400 millis" } })
   .state("Ask", Schema.Struct({ bank: Schema.String }), ["Answered"])
   .exit("Answered")
@@ -59,7 +59,7 @@ const call = Call.implement({ Ask: ({ to }) => to.Answered() })
 
 const Change = Schema.Struct({ shop: Schema.String, by: Schema.String, n: Schema.Int })
 
-class Sync extends Workflow.define("Sync")
+class Sync extends Workflow.durable("Sync", { timeout: Infinity })
   .tag("shop", Schema.String, { concurrency: 1, latest: true })
   .state("Copy", Change, ["Copied"])
   .exit("Copied", Change)
