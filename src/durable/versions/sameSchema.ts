@@ -164,12 +164,20 @@ const mergeNodes = (node: Node, part: Node): Node =>
 const membersOf = (node: Node): ReadonlyArray<Node> =>
   Array.isArray(node.anyOf) && Object.keys(node).length === 1 ? node.anyOf.filter(Predicate.isObject) : [node]
 
-/** Collapses a union of literals into one `enum`. Effect does so too, but only if no literal has an annotation. */
+/** Collapses adjacent literals of a union into one `enum`. Effect does so too, but only if none has an annotation. */
 const withAlternatives = (node: Node, alternatives: ReadonlyArray<Node>): Node => {
-  if (!Array.isReadonlyArrayNonEmpty(alternatives)) return node
-  const { type } = alternatives[0]
-  const isLiteral = (left: Node): boolean => left.type === type && "enum" in left && Object.keys(left).length === 2
-  return alternatives.every(isLiteral)
-    ? { ...Record.remove(node, "anyOf"), type, enum: alternatives.flatMap((left) => left.enum) }
-    : { ...node, anyOf: alternatives }
+  if (alternatives.length === 0) return node
+  const members: Array<Node> = []
+  for (const member of alternatives) {
+    const last = members.at(-1)
+    if (isLiteral(last) && isLiteral(member) && last.type === member.type)
+      members[members.length - 1] = { type: member.type, enum: [last.enum, member.enum].flat() }
+    else members.push(member)
+  }
+  return members.length === 1 && isLiteral(members[0])
+    ? { ...Record.remove(node, "anyOf"), ...members[0] }
+    : { ...node, anyOf: members }
 }
+
+const isLiteral = (node: Node | undefined): node is Node & { readonly enum: unknown } =>
+  node !== undefined && "enum" in node && "type" in node && Object.keys(node).length === 2

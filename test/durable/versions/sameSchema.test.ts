@@ -56,6 +56,11 @@ it.each<readonly [string, Given, Given]>([
     Struct({ a: Schema.optional(annotated(NullOr(Int))) })
   ],
   ["literals in a union", NullOr(Schema.Literals(["a", "b"])), NullOr(annotated(Schema.Literals(["a", "b"])))],
+  [
+    "a literal beside other members",
+    NullOr(Schema.Literals(["a", "b"])),
+    NullOr(Union([annotated(Literal("a")), Literal("b")]))
+  ],
   ["an identifier", Struct({ a: Int }), Struct({ a: Int.annotate({ identifier: "a/b c" }) })],
   ["a schema that contains itself", tree("One", Int), tree("Other", annotated(Int))]
 ])(
