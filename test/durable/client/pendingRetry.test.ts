@@ -86,6 +86,7 @@ it.effect.each([
     Charge: charge(failing())
       .retry({ times: 5, delay: "3 seconds" })
       .undo(() => failing())
+      .catch(({ to }) => to.Refunded())
   })
 ])("a failing undo is logged once, also after its step logged the same error (%#)", (workflow) =>
   Effect.map(observe(workflow), ({ warnings }) =>

@@ -147,7 +147,7 @@ describe("requests to a durable run", () => {
   })
 
   // The request is sent from the worker's own Layer ("works") or from a separate client ("looks").
-  // The defect starts a rollback that takes an hour. The sender gets `NotWaiting` without waiting for it.
+  // The defect blocks the run. The sender gets `NotWaiting` without waiting for an operator.
   it.effect.each(["works", "looks"] as const)(
     "a request fails promptly if its handler throws a defect (sender's Layer: %s)",
     (who) => {
@@ -159,7 +159,7 @@ describe("requests to a durable run", () => {
         .exit("Placed", Schema.Void)
         .start("Reserve") {}
       const failing = Order.implement({
-        Reserve: Order.task("Reserve", ({ to }) => to.Confirm()).undo(() => Effect.sleep("1 hour")),
+        Reserve: ({ to }) => to.Confirm(),
         Confirm: Order.wait("Confirm", {
           Confirm: ({ to }) => Effect.map(Effect.die("out of order"), () => to.Placed().reply())
         })
@@ -183,9 +183,7 @@ describe("requests to a durable run", () => {
         const refused = new NotWaiting({ workflow: "Order", runId: "o-1", signal: "Confirm" })
         const confirming = Effect.provide(Order.signal("o-1", "Confirm"), mine)
         assert.deepStrictEqual(yield* Effect.flip(soon(confirming)), refused)
-        assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "undoing")
-        yield* TestClock.adjust("1 hour")
-        assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "failed")
+        assert.strictEqual((yield* Durable.get(Order, "o-1")).status, "blocked")
       }).pipe(Effect.provide(works))
     }
   )

@@ -1,11 +1,11 @@
 /** Tests `run` and `fork` on a durable workflow, whose callers need not know that it is durable. */
 import { assert, it } from "@effect/vitest"
-import { Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
+import { Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, RunIdInUse, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { causeOf, defectsOf } from "../../support/runs.ts"
+import { defectsOf } from "../../support/runs.ts"
 
 class Note extends Workflow.durable("Note", { timeout: Infinity })
   .state("Write", Schema.String, ["Done"])
@@ -39,19 +39,6 @@ it.effect(
     }).pipe(Effect.provide(over({ create: () => Effect.fail(full) })))
   }
 )
-
-// The defect comes from the handler of the workflow's start state.
-it.effect("a workflow's `run` method dies with the same error object that a handler raised as a defect", () => {
-  const broken = new RangeError("no paper")
-  const failing = Note.implement({
-    Write: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.die(broken))
-  })
-  return Effect.gen(function* () {
-    const exit = yield* Effect.exit(Note.run("a"))
-    assert.strictEqual(defectsOf(exit)[0], broken)
-    assert.strictEqual(Option.getOrThrow(Workflow.failureContext(causeOf(exit))).state, "Write")
-  }).pipe(Effect.provide(over({}, failing)))
-})
 
 it.effect("interrupting the caller of `run` does not stop the durable run", () =>
   Effect.gen(function* () {

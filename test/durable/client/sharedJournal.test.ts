@@ -63,7 +63,7 @@ describe("a client that shares its journal instance with a worker", () => {
         yield* Durable.start(Job, undefined, { id: "j" })
         yield* until("waiting")
         yield* Job.signal("j", "Go")
-        yield* until("failed")
+        yield* until("blocked")
         yield* Durable.retry(Job, "j")
         yield* working.await
         yield* Job.signal("j", "Go")

@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
 class Order extends Workflow.durable("Order", { timeout: Infinity })
-  .failure(Schema.String)
+
   .signal("Paid", Schema.Boolean)
   .state("Pay", Schema.Void, ["Ship"])
   .state("Ship", Schema.Boolean, ["Shipped"])
@@ -19,7 +19,7 @@ class Order extends Workflow.durable("Order", { timeout: Infinity })
 
 const order = Order.implement({
   Pay: Order.wait("Pay", { Paid: ({ signal, to }) => to.Ship(signal) }),
-  Ship: ({ payload, to }) => (payload ? Effect.succeed(to.Shipped()) : Effect.fail("no courier"))
+  Ship: ({ payload, to }) => (payload ? Effect.succeed(to.Shipped()) : Effect.never)
 })
 
 /** The same workflow after someone has changed a payload without raising the version. */
@@ -37,7 +37,8 @@ it.effect(
       const journal = Layer.sync(Durable.Journal, () => make(memory))
       const ids = Array.from({ length: 20 }, (_, n) => `o-${n}`)
       yield* Effect.gen(function* () {
-        for (const id of [...ids, "open"]) yield* Durable.start(Order, undefined, { id })
+        for (const id of [...ids, "open"])
+          yield* Durable.start(Order, undefined, { id, ...(id === "o-7" && { timeout: "15 seconds" }) })
         for (const id of ids) {
           yield* TestClock.adjust("1 second")
           yield* Durable.signal(Order, id, { signal: "Paid", payload: id !== "o-7" })
@@ -46,7 +47,7 @@ it.effect(
         const { blocked, states, versions } = yield* Durable.summary(Order)
         const [pay, ship] = states
         assert.deepStrictEqual([pay!.state, pay!.p50, pay!.p95], ["Pay", Duration.seconds(10), Duration.seconds(19)])
-        assert.deepStrictEqual([ship!.state, ship!.failures], ["Ship", { "no courier": 1 }])
+        assert.deepStrictEqual([ship!.state, ship!.failures], ["Ship", { RunTimeout: 1 }])
         assert.deepStrictEqual([blocked, versions], [{}, { 1: 1 }])
         assert.deepStrictEqual(yield* Durable.counts(Order, { state: "Pay" }), { waiting: 1 })
       }).pipe(Effect.provide(Layer.provide(Durable.layer(order), journal)))

@@ -160,7 +160,7 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
     })
   )
 
-  it.live("a cancelled run cannot be retried after a new run has started with the same id", () =>
+  it.live("a cancelled run gets another id once a new run has started with the same id", () =>
     Effect.flatMap(processes, ({ worker }) =>
       Effect.gen(function* () {
         yield* Durable.start(Talk, "first", { id: "t" })
@@ -170,7 +170,6 @@ export const testStarts = (make: Effect.Effect<Open, never, Scope.Scope>): void 
         expect(yield* Durable.wait(Talk, "t")).toEqual({ _tag: "Heard", payload: 1 })
         const [former] = yield* Durable.list(Talk, { status: "cancelled" })
         expect(former!.id).toMatch(/^t~\d+$/)
-        expect((yield* Effect.flip(Durable.retry(Talk, former!.id))).message).toContain("another run with its id")
       }).pipe(Effect.provide(worker))
     )
   )

@@ -32,7 +32,7 @@ const retrying = Import.implement({
 
 // The step's next attempt is a minute later. The log message must not wait for it.
 it.effect.each([
-  { work: "poll", layer: Durable.layer(polling), status: "failed", line: "has failed" },
+  { work: "poll", layer: Durable.layer(polling), status: "blocked", line: "is blocked" },
   { work: "retry", layer: Durable.layer(retrying), status: "waiting", line: "store key 'sums'" }
 ])(
   "a worker warns right away when a step writes an invalid value to the run's store (kind of step: $work)",

@@ -212,15 +212,19 @@ describe.each(bookings)("durable runs with refinements and defaults (schema: %s)
       yield* TestClock.adjust("1 minute")
       yield* later
       expect(yield* Durable.get(Trip, "fail")).toMatchObject({
-        status: "failed",
+        status: "blocked",
         reason: expect.stringContaining("full")
       })
       expect((yield* Durable.get(Trip, "move")).reason).toContain("is not offered")
-      expect(refunds).toEqual([day, day])
       yield* Durable.retry(Trip, "fail")
-      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
       yield* later
-      expect(refunds).toEqual([day, day, day, day])
+      expect((yield* Durable.get(Trip, "fail")).reason).toContain("full")
+      for (const id of ["fail", "move"]) yield* Durable.cancel(Trip, id)
+      yield* later
+      expect(refunds).toEqual([day, day])
+      yield* Durable.fork(Trip, "fail", { from: 0, id: "fork" })
+      yield* Effect.all([later, Durable.cancel(Trip, "fork"), later])
+      expect(refunds).toEqual([day, day, day])
     }).pipe(Effect.provide(Durable.layer(trip(refunds))), inJournal)
   })
 

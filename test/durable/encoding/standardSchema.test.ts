@@ -240,7 +240,7 @@ class Order extends Workflow.durable("Order", { timeout: Infinity })
   .store({ total: cents, seen: set }, { total: 0 })
   .signal("Approval", type({ at: "string.date.iso.parse" }), { reply: z.coerce.bigint() })
   .events({ Progress: { payload: v.number(), keep: true } })
-  .failure(z.object({ _tag: z.literal("Late"), at: z.coerce.date() }))
+
   .places({
     Price: { payload: z.object({ shop: z.int(), price: cents }), to: { Approve: true } },
     Approve: { payload: v.pipe(v.string(), v.toDate()), to: { Close: true } },
@@ -258,10 +258,7 @@ const order = Order.implement({
   Approve: Order.wait("Approve", {
     Approval: ({ payload, signal, to }) => to.Close([payload, signal.at]).reply(7n)
   }),
-  Close: ({ payload, store, to }) =>
-    Effect.flatMap(store.get("total"), (total) =>
-      total === 0 ? Effect.fail({ _tag: "Late" as const, at }) : Effect.succeed(to.Done({ dates: payload, total }))
-    )
+  Close: ({ payload, store, to }) => Effect.map(store.get("total"), (total) => to.Done({ dates: payload, total }))
 })
 
 it.live.each([
@@ -286,7 +283,7 @@ it.live.each([
         expect(yield* approve("paid")).toBe(7n)
         expect(yield* Durable.wait(Order, "paid")).toEqual({ _tag: "Done", payload: { dates: [at, at], total: 250 } })
         yield* approve("free")
-        expect(yield* Effect.flip(Durable.wait(Order, "free"))).toEqual({ _tag: "Late", at })
+        expect(yield* Durable.wait(Order, "free")).toMatchObject({ payload: { total: 0 } })
         expect(yield* Durable.list(Order, { tags: { shop: 5 } })).toMatchObject([
           { events: { Progress: 1 } },
           { events: { Progress: 1 } }

@@ -76,7 +76,7 @@ const layerOf = (bank: Bank) => {
       function* (c) {
         yield* bank.pay(String(c.index), c)
         yield* c.emit.Line("secret_event")
-        if (c.index === 2 && c.attempt === 1) yield* Effect.fail("secret_error")
+        if (c.index === 2) yield* Effect.fail("secret_error")
         yield* c.store.append("lines", "secret_append")
         yield* c.store.set("last", "secret_value")
         return "secret_result"
@@ -85,11 +85,13 @@ const layerOf = (bank: Bank) => {
       .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
       .journal(Schema.String)
       .undo(bank.refund)
-      .join(Join.all, ({ to }) => to.Fees("secret_payload")),
+      .join(Join.allSettled, ({ to }) => to.Fees("secret_payload")),
     Fees: Payouts.forEach(
       "Fees",
       () => ["secret_caller"],
-      Workflow.call(Fee, () => "secret_child")
+      Workflow.call(Fee, () => "secret_child"),
+      // A child's id contains the name of its item, and ids are not encoded.
+      { name: () => "fee" }
     ).join(Join.all, ({ to }) => Effect.as(Effect.fail("secret_reason"), to.Done()))
   })
   return Layer.provide(Durable.layer(payouts), Durable.layer(fee))

@@ -40,7 +40,7 @@ const diagnosis = Diagnosis.implement({
 const examine = Effect.gen(function* () {
   yield* Durable.start(Diagnosis, "secret", { id: "d-1" })
   yield* Diagnosis.signal("d-1", "Result", "a secret result")
-  yield* Effect.exit(Durable.wait(Diagnosis, "d-1"))
+  yield* Effect.exit(Durable.wait(Diagnosis, "d-1", { unlessBlocked: true }))
   const operators = (yield* Durable.actions(Diagnosis, "d-1")).map(({ by }) => by)
   assert.deepStrictEqual(operators, ["a secret operator", "a secret operator"])
   return yield* Durable.get(Diagnosis, "d-1")

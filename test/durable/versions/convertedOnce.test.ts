@@ -42,7 +42,7 @@ const add =
     Durable.signal(Cart, "c", { signal: "Add", payload })
 const go: Act = (Cart) => Durable.signal(Cart, "c", { signal: "Go" })
 const cancel: Act = (Cart) => Durable.cancel(Cart, "c")
-const retry: Act = (Cart) => Durable.retry(Cart, "c")
+const retry: Act = (Cart) => Durable.retry(Cart, "c", { visit: 1 })
 
 /**
  * Parks a version 1 run with one item in its store. Returns workers and clients for its journal, and the values that
@@ -62,8 +62,9 @@ const deploy = Effect.fnUntraced(function* (item: Schema.Codec<unknown>, cases: 
         Fill: Cart.wait("Fill", {
           Add: ({ signal, stay, store }) => Effect.as(store.append("items", signal), stay()),
           Coupon: ({ signal, stay, store }) => Effect.as(store.set("coupon", signal), stay()),
-          *Go({ payload, store, to }) {
+          *Go({ input, payload, store, to }) {
             seen.items = yield* store.get("items")
+            seen.filled = [input, payload]
             return to.Confirm(payload)
           }
         }),
@@ -134,12 +135,12 @@ it.effect.each(
     Effect.gen(function* () {
       const processes = yield* deploy(Item, toCents)
       const { present, seen } = processes
-      yield* present(add({ sum: 250 }), ...(hasLeft ? [go] : []), cancel)
+      yield* present(add({ sum: 250 }), ...(hasLeft ? [go] : []))
       yield* processes[by](retry)
-      yield* present(cancel)
+      yield* present()
       yield* processes[by](retry)
-      yield* present(add({ sum: 5 }), go)
-      expect(seen).toEqual({ charged: [1200, 1200], refunded: 1200, items: [{ sum: 100 }, { sum: 250 }, { sum: 5 }] })
+      yield* present(add({ sum: 5 }), go, cancel)
+      expect(seen).toMatchObject({ filled: [1200, 1200], refunded: 1200, items: [{ sum: 5 }] })
     })
 )
 

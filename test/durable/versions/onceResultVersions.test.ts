@@ -67,7 +67,9 @@ const shop = (hasRefund = false) => {
       Reserve: Order.task("Reserve", ({ to }) => to.Approve()).undo(() => Effect.void),
       Approve: Order.wait("Approve", { Go: ({ to }) => to.Price() }),
       Price: hasRefund
-        ? untyped<typeof Price>(Price.undo(({ result }) => result && Effect.sync(() => booked.push(-result.payload))))
+        ? untyped<typeof Price>(
+            Price.undo(({ result }) => result && Effect.sync(() => booked.push(-result.payload)), { grace: 0 })
+          )
         : Price,
       *Pay({ payload, to }) {
         if (end === "fails") return yield* Effect.fail("down")
@@ -113,38 +115,15 @@ const database = Effect.provide(
 
 const migrations = [toCents]
 
-// Release 0.1.0c did not save the workflow version with the result.
-it.effect.each([1, 2])(
-  "a retried run reuses a `Durable.once` result that an older Sluice release saved without a version number (workflow version at the time: %d)",
-  (version) =>
-    Effect.gen(function* () {
-      const { booked, process } = shop()
-      yield* process(V1, {}, "start")
-      yield* process(
-        version === 1 ? V1 : V2,
-        { isRelease: true, end: "fails", migrations: version === 1 ? [] : migrations },
-        "go"
-      )
-      yield* process(V2, { migrations }, "retry", "go")
-      expect(booked).toEqual([1200])
-    }).pipe(database)
-)
-
 // An earlier workflow version saved the result. A retry with a working migration unblocks the run.
-it.effect.each([
-  ["it is missing", []],
-  ["it throws", [migrating(() => JSON.parse("?"))]]
-] as const)(
-  "a run becomes blocked if its saved `Durable.once` result cannot be migrated (problem with the migration: %s)",
-  ([, broken]) =>
-    Effect.gen(function* () {
-      const { booked, process } = shop()
-      yield* process(V1, { end: "fails" }, "start", "go")
-      yield* process(V2, { migrations }, "retry")
-      assertBlocked(yield* process(V2, { migrations: broken }, "go", "retry"), /a result of version 1/)
-      yield* process(V2, { migrations }, "retry")
-      expect(booked).toEqual([1200])
-    }).pipe(database)
+it.effect("a run becomes blocked if its saved `Durable.once` result cannot be migrated", () =>
+  Effect.gen(function* () {
+    const { booked, process } = shop()
+    yield* process(V1, { end: "crashes" }, "start", "go")
+    assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
+    yield* process(V2, { migrations }, "retry")
+    expect(booked).toEqual([1200])
+  }).pipe(database)
 )
 
 it.effect(
@@ -172,7 +151,7 @@ it.effect.each([true, false])(
     }).pipe(database)
 )
 
-// The first migration throws and blocks the run. The run is retried with a working migration, and then fails.
+// The first migration throws and blocks the run. The run is retried with a working migration, then fails, and is cancelled.
 it.effect(
   "a compensation receives a result that `Durable.once` saved in an older version, converted to the new version",
   () =>
@@ -180,7 +159,7 @@ it.effect(
       const { booked, process } = shop(true)
       yield* process(V1, { end: "crashes" }, "start", "go")
       assertBlocked(yield* process(V2, { migrations: [migrating(() => JSON.parse("?"))] }), /a result of version 1/)
-      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry")
+      const { toUndo } = yield* process(V2, { migrations, end: "fails" }, "retry", "cancel")
       expect([booked, toUndo]).toEqual([[-1200], []])
     }).pipe(database)
 )

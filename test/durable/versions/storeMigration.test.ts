@@ -156,78 +156,33 @@ describe("a retry", () => {
       expect((yield* serve(V2, [rename], ["next"])).store).toEqual({ sum: 700, tip: 0 })
     })
   )
-
-  /** `Open` has a compensation, so a retry goes back to it, past the signals of `Tip`. */
-  const serveWithUndo = (
-    Tab: Tab,
-    migrations: ReadonlyArray<unknown>,
-    acts: Effect.Effect<unknown, unknown, Tab["prototype"]>
-  ) => {
-    const tab = Tab.implement({
-      Open: Tab.task("Open", ({ to }) => to.Tip()).undo(() => Effect.void),
-      Tip: Tab.wait("Tip", {
-        Add: ({ signal, stay, store }) => Effect.as(addTo(store, signal.key, signal.amount), stay()),
-        Next: ({ to }) => to.Pay()
-      }),
-      Pay: ({ to }) => Effect.as(Effect.die("The bank is down"), to.Paid())
-    })
-    const acting = Effect.andThen(Effect.andThen(acts, Effect.sleep("1 second")), Durable.get(Tab, "t"))
-    return Effect.provide(
-      acting,
-      Durable.layer(untyped<ReturnType<typeof implement>>(tab), { migrations: untyped<[]>(migrations) })
-    )
-  }
-  const collect = Effect.all([
-    Durable.start(V1, undefined, { id: "t" }),
-    Effect.delay(Durable.signal(V1, "t", { signal: "Add", payload: { key: "total", amount: 700 } }), "1 second")
-  ])
-
-  it.live("of a run that is stored in the old version keeps what signals have added to a renamed key", () =>
-    playWithoutServices(function* () {
-      yield* serveWithUndo(V1, [], Effect.andThen(collect, Durable.signal(V1, "t", { signal: "Next" })))
-      expect((yield* serveWithUndo(V2, [rename], Durable.retry(V2, "t"))).store).toEqual({ sum: 700, tip: 0 })
-    })
-  )
-
-  it.live("of a migrated run is refused if it would lose what signals had added to a renamed key", () =>
-    playWithoutServices(function* () {
-      yield* serveWithUndo(V1, [], collect)
-      yield* serveWithUndo(V2, [rename], Durable.signal(V2, "t", { signal: "Next" }))
-      const error = yield* Effect.flip(serveWithUndo(V2, [rename], Durable.retry(V2, "t")))
-      expect(String(error)).toContain("would lose what signals have stored in the key 'total'")
-    })
-  )
 })
 
-it.effect.each(["crash", "failure"] as const)(
-  "the store changes of `Durable.once` are converted together with the other keys, after a %s",
-  (trouble) =>
-    Effect.gen(function* () {
-      const [office, sql] = [new Office(), yield* SqlClient.SqlClient]
-      const Next = define(2, ["sum"])
-      const merge = migrate(V1, Next, ({ tip, total }) => ({ sum: total! + tip! }))
-      const process = (Tab: Tab, acts: Effect.Effect<unknown, unknown, Tab["prototype"]>) => {
-        const isOld = Tab === V1
-        const tab = Tab.implement({
-          Open: Tab.task("Open", ({ store, to }) => Effect.as(addTo(store, isOld ? "tip" : "sum", 50), to.Tip())).undo(
-            () => Effect.void
-          ),
-          Tip: (context) => {
-            const book = Durable.once(({ store, to }: typeof context) =>
-              Effect.as(addTo(store, "total", 700), to.Pay())
-            )
-            return Effect.tap(Effect.orDie(book(context)), isOld && trouble === "crash" ? Effect.never : Effect.void)
-          },
-          Pay: ({ to }) => (isOld ? Effect.die("The bank is down") : to.Paid())
-        })
-        const worker = Durable.layer(tab, { ...options, migrations: untyped<[]>(isOld ? [] : [merge]) })
-        const acting = Effect.andThen(Effect.andThen(acts, minute), Durable.get(Tab, "t"))
-        return office.process(Layer.provide(worker, Layer.succeed(SqlClient.SqlClient, sql)), acting, "crash")
-      }
-      yield* process(V1, Durable.start(V1, undefined, { id: "t" }))
-      const run = yield* process(Next, trouble === "failure" ? Durable.retry(Next, "t") : Effect.void)
-      expect(run).toMatchObject({ status: "done", store: { sum: 750 } })
-    }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename: ":memory:" })))
+it.effect("the store changes of `Durable.once` are converted together with the other keys, after a crash", () =>
+  Effect.gen(function* () {
+    const [office, sql] = [new Office(), yield* SqlClient.SqlClient]
+    const Next = define(2, ["sum"])
+    const merge = migrate(V1, Next, ({ tip, total }) => ({ sum: total! + tip! }))
+    const process = (Tab: Tab, acts: Effect.Effect<unknown, unknown, Tab["prototype"]>) => {
+      const isOld = Tab === V1
+      const tab = Tab.implement({
+        Open: Tab.task("Open", ({ store, to }) => Effect.as(addTo(store, isOld ? "tip" : "sum", 50), to.Tip())).undo(
+          () => Effect.void
+        ),
+        Tip: (context) => {
+          const book = Durable.once(({ store, to }: typeof context) => Effect.as(addTo(store, "total", 700), to.Pay()))
+          return Effect.tap(Effect.orDie(book(context)), isOld ? Effect.never : Effect.void)
+        },
+        Pay: ({ to }) => to.Paid()
+      })
+      const worker = Durable.layer(tab, { ...options, migrations: untyped<[]>(isOld ? [] : [merge]) })
+      const acting = Effect.andThen(Effect.andThen(acts, minute), Durable.get(Tab, "t"))
+      return office.process(Layer.provide(worker, Layer.succeed(SqlClient.SqlClient, sql)), acting, "crash")
+    }
+    yield* process(V1, Durable.start(V1, undefined, { id: "t" }))
+    const run = yield* process(Next, Effect.void)
+    expect(run).toMatchObject({ status: "done", store: { sum: 750 } })
+  }).pipe(Effect.provide(SqliteJournal.sqlClient({ filename: ":memory:" })))
 )
 
 describe("the deploy check", () => {

@@ -83,18 +83,17 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
     })
   )
 
-  // The retry uses a more lenient schema, so the signal is finally delivered.
-  it.live("cancelling and retrying a run does not lose a signal that the run could not decode", () =>
+  // The next deploy has a more lenient schema, so the signal is finally delivered.
+  it.live("retrying a run from an earlier step does not lose a signal that the run could not decode", () =>
     Effect.gen(function* () {
       const { beside } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
-      yield* beside(strict, Effect.andThen(Durable.cancel(Invoice, "i"), Effect.exit(Durable.wait(Invoice, "i"))))
-      const continued = Effect.gen(function* () {
-        expect((yield* get).setAside).toHaveLength(1)
+      const retried = Effect.gen(function* () {
         yield* Durable.retry(Invoice, "i", { visit: 0 })
-        yield* hasPaid(1)
-        return yield* close
+        yield* hasAside(1)
       })
+      yield* beside(strict, retried)
+      const continued = Effect.andThen(hasPaid(1), close)
       expect(yield* beside(lenient, continued)).toEqual([20])
     })
   )

@@ -114,7 +114,7 @@ const changes = (name: string, options: TagOptions, version = 1) => {
       Effect.gen(function* () {
         log.push(`${(yield* Clock.currentTimeMillis) / 60_000}: ${payload.shop} ${payload.n}`)
         yield* Effect.sleep("1 minute")
-        return run.id === "fails" ? yield* Effect.fail("broken") : to.Done(payload)
+        return run.id === "late" ? yield* Effect.never : to.Done(payload)
       })
   })
   return { Copy, copy }
@@ -124,7 +124,7 @@ const shopTags = { tags: ({ input }: { readonly input: typeof Change.Type }) => 
 
 const minutes = (n: number) => TestClock.adjust(Duration.minutes(n))
 
-it.effect("a run frees its `concurrency` slot whether it succeeds, fails or is cancelled", () =>
+it.effect("a run frees its `concurrency` slot whether it succeeds, times out or is cancelled", () =>
   Effect.gen(function* () {
     log.length = 0
     const { Copy, copy } = changes("Copy", { concurrency: 2 })
@@ -132,8 +132,8 @@ it.effect("a run frees its `concurrency` slot whether it succeeds, fails or is c
     const kill = yield* keepUp(memory, Durable.layer(copy, shopTags))
     const outside = Layer.provide(Durable.client(Copy, shopTags), Layer.succeed(Durable.Journal, make(memory)))
     yield* Effect.gen(function* () {
-      for (const [n, id] of ["fails", "cancelled", "c", "d", "e"].entries())
-        yield* Durable.start(Copy, { shop: "s-1", n }, { id })
+      for (const [n, id] of ["late", "cancelled", "c", "d", "e"].entries())
+        yield* Durable.start(Copy, { shop: "s-1", n }, { id, ...(id === "late" && { timeout: "90 seconds" }) })
       yield* minutes(0)
       const [last] = yield* Durable.list(Copy)
       expect(last).toMatchObject({ status: "queued", queuedFor: 'other runs with shop "s-1": at most 2 at a time' })

@@ -111,7 +111,7 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
       })
   )
 
-  // Resuming, retrying and timing out each wake the queued run, which must not start it.
+  // Resuming, cancelling and timing out each wake the queued run, which must not start it.
   it.live("sending a signal to a queued run does not let the run bypass the concurrency limit", () =>
     Effect.gen(function* () {
       const { Copy, begun, gate, hasBegun, outside, reaches, start, working } = yield* limited({ concurrency: 1 })
@@ -125,12 +125,11 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
           yield* Durable.cancel(Copy, cancelled!)
           yield* Effect.all([reaches(paused!, "paused"), reaches(cancelled!, "cancelled"), reaches(late!, "failed")])
           yield* Durable.resume(Copy, paused!)
-          yield* Durable.retry(Copy, cancelled!)
-          yield* Effect.all([reaches(paused!, "queued"), reaches(cancelled!, "queued")])
+          yield* reaches(paused!, "queued")
           expect(begun).toEqual([0])
           yield* gate.open
-          yield* reaches(cancelled!, "done")
-          expect(begun).toEqual([0, 1, 2])
+          yield* reaches(paused!, "done")
+          expect(begun).toEqual([0, 1])
         })
       )
     })

@@ -252,7 +252,10 @@ describe.each(
       const at = (time: number) => Effect.andThen(TestClock.setTime(time), call(Durable.layer(failing), "4 seconds"))
       expect([yield* at(0), yield* at(3000), yield* at(6000)]).toEqual([3000, 6000, undefined])
       expect(attempts).toEqual([0, 3000, 6000])
-      expect(yield* Effect.flip(tasks(Durable.wait(Task, id)))).toBe("attempt 3")
+      expect(yield* tasks(Durable.get(Task, id))).toMatchObject({
+        status: "blocked",
+        reason: expect.stringContaining("attempt 3")
+      })
     }))
 
   test("`Durable.work` returns instead of waiting for a step's retry, even if a circuit breaker wraps the step", () =>
@@ -435,7 +438,11 @@ local.describe("misuse and the Promise API", () => {
         expect(yield* defectMessage(call(triggering))).toContain("its operations are not available")
 
         const nested = Task.implement({ Do: ({ to }) => Effect.as(Effect.orDie(call(layer)), to.Done()) })
-        const running = Effect.provide(Task.run(1), Durable.layer(nested))
+        const running = Durable.start(Task, 1).pipe(
+          Effect.flatMap((id) => Durable.wait(Task, id, { unlessBlocked: true })),
+          Effect.orDie,
+          Effect.provide(Durable.layer(nested))
+        )
         expect(yield* defectMessage(running)).toContain("within a run of workflow 'Task'")
       })
   )

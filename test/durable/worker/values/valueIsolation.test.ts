@@ -2,8 +2,8 @@
  * Runs never share mutable objects, and values are compared by content, regardless of the order of keys or set members.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Fiber, Layer, Logger, Option, Schedule, Schema, Stream } from "effect"
-import { CompensationFailed, Join, Workflow } from "sluice"
+import { Effect, Fiber, Layer, Option, Schedule, Schema, Stream } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
@@ -40,7 +40,6 @@ const implement = (Bill: ReturnType<typeof defineBill>) =>
 const Bill = defineBill(1)
 const durably = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.provide(layer, MemoryJournal.layer)
 const over = (memory: MemoryDatabase) => Layer.succeed(Durable.Journal, make(memory))
-const quietly = Effect.provide(Logger.layer([]))
 
 describe.each([
   ["in memory", Workflow.layer(implement(Bill))],
@@ -127,28 +126,6 @@ describe("`forEach` items with reordered properties", () => {
         expect(keys.size).toBe(3)
       })
   )
-})
-
-it.effect("a step keeps its idempotency key when it is retried with the same Set payload in a different order", () => {
-  class Order extends Workflow.durable("Order", { timeout: Infinity })
-    .failure(Schema.Union([Schema.String, CompensationFailed]))
-    .state("Reserve", Schema.Void, ["Pay"])
-    .state("Pay", Schema.ReadonlySet(Schema.String), ["Done"])
-    .exit("Done")
-    .start("Reserve") {}
-  const keys: Array<string> = []
-  const order = Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => to.Pay(new Set(keys.length === 0 ? ["a", "b"] : ["b", "a"]))).undo(
-      () => Effect.void
-    ),
-    Pay: ({ run, to }) => (keys.push(run.idempotencyKey) === 1 ? Effect.fail("lost answer") : Effect.succeed(to.Done()))
-  })
-  return Effect.gen(function* () {
-    yield* Effect.exit(Order.run(undefined, { id: "o" }))
-    yield* Durable.retry(Order, "o")
-    yield* Durable.wait(Order, "o")
-    expect(keys).toEqual([keys[0], keys[0]])
-  }).pipe(Effect.provide(durably(Durable.layer(order))), quietly)
 })
 
 describe.each(["10 millis", "1 minute"] as const)("values in a durable run's handlers (retry delay: %s)", (pause) => {
