@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 import { succeedAfter } from "./runs.ts"
 
 /** Creates an account once the email address has been confirmed with the right token. */
-export class Onboarding extends Workflow.durable("Onboarding", { timeout: Infinity })
+export class Onboarding extends Workflow.define("Onboarding")
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Schema.Literals(["welcome", "wrong token"]) })
   .signal("Resend", Schema.Void, { reply: Schema.Void })
   .signal("Withdraw", Schema.Void)

@@ -5,6 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import type { ActivityUndoContext } from "sluice/types"
+import { declare, inMemoryLayer } from "../../support/bothWays.ts"
 import { passing } from "../../support/processes.ts"
 import { memoryJournal } from "../kinds.ts"
 
@@ -144,23 +145,23 @@ describe("the input of an activity's undo, after a deploy", () => {
 })
 
 describe("the input of an activity's undo, after a mutation", () => {
-  class Order extends Workflow.durable("Order", { timeout: Infinity })
-    .failure(CompensationFailed)
-    .state("Charge", Euros, ["Ship", "Refused"])
-    .state("Ship", Euros, ["Refused"])
-    .exit("Refused", Schema.Void, { rollback: true })
-    .start("Charge") {}
-
   const mutators = ["the work", "work that fails", "another branch", "the join", "a later state"] as const
 
-  const makeOrder = (mutator: (typeof mutators)[number], refunds: Array<number>) => {
+  const refundsAfter = async (mutator: (typeof mutators)[number], isDurable: boolean) => {
+    const refunds: Array<number> = []
+    class Order extends declare("Order", isDurable)
+      .failure(CompensationFailed)
+      .state("Charge", Euros, ["Ship", "Refused"])
+      .state("Ship", Euros, ["Refused"])
+      .exit("Refused", Schema.Void, { rollback: true })
+      .start("Charge") {}
     const mutate = (by: typeof mutator, price: typeof Euros.Type) =>
       by === mutator ? Object.assign(price, { euros: 0 }) : price
     const card = Workflow.activity((price: typeof Euros.Type) => {
       mutate("the work", mutate("work that fails", price))
       return mutator === "work that fails" ? Effect.fail("504") : Effect.void
     }, Schema.Void).undo(({ input }) => refunds.push(input.euros))
-    return Order.implement({
+    const order = Order.implement({
       Charge: Workflow.perform(Order, "Charge", {
         card: card.with(({ payload }) => payload),
         other: ({ payload }) => mutate("another branch", payload)
@@ -172,11 +173,7 @@ describe("the input of an activity's undo, after a mutation", () => {
         return to.Refused()
       }
     })
-  }
-
-  it.each(mutators)("is unchanged in a durable run (mutated by: %s)", async (mutator) => {
-    const refunds: Array<number> = []
-    const worker = Layer.provide(Durable.layer(makeOrder(mutator, refunds)), MemoryJournal.layer)
+    const worker = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : inMemoryLayer(order)
     await Effect.runPromise(Effect.provide(Order.run({ euros: 5 }), worker))
     expect(refunds).toEqual([5])
   })

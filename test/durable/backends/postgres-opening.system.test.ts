@@ -139,7 +139,7 @@ describe("the journal's PostgreSQL schema", () => {
   )
 })
 
-class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
+class Transfer extends Workflow.define("Transfer")
   .state("Book", Schema.Finite, ["Booked"])
   .exit("Booked", Schema.Finite)
   .start("Book") {}

@@ -739,8 +739,12 @@ it.effect(
     Effect.gen(function* () {
       const client = yield* connect(server().url)
       yield* client`create table bookings (sum integer)`
+      class Booking extends Workflow.define("Booking")
+        .state("Book", Schema.Number, ["Booked"])
+        .exit("Booked", Schema.Number)
+        .start("Book") {}
       let tries = 0
-      const Book = Transfer.task(
+      const Book = Booking.task(
         "Book",
         Durable.once(function* ({ payload, to }) {
           const sql = yield* SqlClient.SqlClient
@@ -751,7 +755,7 @@ it.effect(
       )
         .retry({ times: 1 })
         .catchTag("SqlError", Effect.die)
-      const booked = Effect.provideService(Transfer.implement({ Book }).run(7), SqlClient.SqlClient, client)
+      const booked = Effect.provideService(Booking.implement({ Book }).run(7), SqlClient.SqlClient, client)
       expect(yield* booked).toEqual({ _tag: "Booked", payload: 7 })
       expect(yield* client`select sum from bookings`).toEqual([{ sum: 7 }])
     })

@@ -1,7 +1,8 @@
 /** Other processes can read a run's progress events and store, at the cost of only a few journal writes. */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Fiber, Layer, Logger, Redacted, Stream } from "effect"
+import { Effect, Fiber, Layer, Logger, Redacted, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change } from "../../../src/durable/journal/Journal.ts"
@@ -86,7 +87,22 @@ it.effect("an event that does not match its schema is dropped and logged once, a
 
 it.effect("without a journal, a run's `changes` stream still includes its progress events", () =>
   Effect.gen(function* () {
-    const run = yield* importing.fork(3)
+    class Count extends Workflow.define("Count")
+      .signal("Go")
+      .event("Progress", Schema.Int, { keep: true })
+      .state("Read", Schema.Void, ["Check"])
+      .state("Check", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Read") {}
+    const counting = Count.implement({
+      Read: ({ emit, to }) =>
+        Effect.as(
+          Effect.forEach([1, 2, 3], (row) => Effect.andThen(emit.Progress(row), Effect.sleep(100))),
+          to.Check()
+        ),
+      Check: Count.wait("Check", { Go: ({ to }) => to.Done() })
+    })
+    const run = yield* counting.fork()
     const seen = yield* Effect.forkChild(Stream.runCollect(Stream.map(run.changes, ({ events }) => events.Progress)))
     yield* TestClock.adjust("1 minute")
     yield* run.signal("Go")

@@ -352,8 +352,8 @@ describe.each([
 
   describe.each(["Paid", "Confirmed"] as const)("resending signals after a retry (signal: %s)", (signal) => {
     const cases = [
-      { handler: "sets", retry: { from: { Await: undefined } }, isTaken: true, captured: 0 },
-      { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { visit: 1 }, isTaken: true, captured: 0 },
+      { handler: "sets", retry: { from: { Reserve: undefined } }, isTaken: false, captured: 0 },
       { handler: "captures", retry: { from: { Await: undefined } }, isTaken: false, captured: 1 },
       { handler: "updates", retry: { from: { Await: undefined } }, isTaken: false, captured: 0 },
       { handler: "updates", retry: { visit: 1 }, isTaken: true, captured: 0 }

@@ -72,10 +72,7 @@ describe("a schema that allows both `null` and `undefined`", () => {
   it("can be corrected without a new version, because the optional field reads every stored value", () => {
     const describeWith = (phone: Schema.Top) =>
       fingerprint(
-        Workflow.durable("Edit", { timeout: Infinity })
-          .state("Write", Schema.Struct({ phone }), ["Done"])
-          .exit("Done")
-          .start("Write").graph
+        Workflow.define("Edit").state("Write", Schema.Struct({ phone }), ["Done"]).exit("Done").start("Write").graph
       )
     const corrected = Schema.optional(Schema.NullOr(Schema.String))
     expect(needsNewVersion(describeWith(Phone), describeWith(corrected))).toBe(false)

@@ -203,7 +203,7 @@ describe("Standard Schemas in an in-memory workflow", () => {
 
   it.effect("with `check: true`, a payload that does not match its schema causes an `InvalidPayload` defect", () =>
     Effect.gen(function* () {
-      const W = Workflow.durable("W", { timeout: Infinity })
+      const W = Workflow.define("W")
         .state("A", z.int(), ["B"])
         .exit("B", v.object({ n: v.pipe(v.number(), v.minValue(1)) }))
         .start("A")

@@ -249,7 +249,7 @@ describe.each([
   ["PostgreSQL", postgresJournal(() => server().url)]
 ] as const)("values across a restart (journal: %s)", (_, kind) => {
   it.live.each(libraries)(
-    "a value either survives a restart intact or fails its run with `PayloadNotStorable` (schema library: %s)",
+    "a value either survives a restart intact or blocks its run with `PayloadNotStorable` (schema library: %s)",
     ([library, schemaOf]) =>
       Effect.gen(function* () {
         const cases = [...accepted, ...refused]
@@ -268,7 +268,7 @@ describe.each([
         const layer = Layer.provide(Durable.layer(w), Layer.effect(Journal, yield* kind))
         const ends = Effect.forEach(
           cases,
-          ([name]) => Effect.catchCause(Durable.wait(W, name), Effect.succeed),
+          ([name]) => Effect.catchCause(Durable.wait(W, name, { unlessBlocked: true }), Effect.succeed),
           together
         )
         const starts = Effect.forEach(cases, ([id], index) => Durable.start(W, index, { id }), together)
@@ -319,7 +319,7 @@ describe.each(["input", "signal", "reply", "branch", "store"])("unstorable value
           "NotWaiting",
           () => Effect.void
         )
-        return yield* Durable.wait(W, id)
+        return yield* Durable.wait(W, id, { unlessBlocked: true })
       }).pipe(
         Effect.timeout("20 seconds"),
         Effect.exit,

@@ -7,7 +7,7 @@ import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { storageProblems } from "../../../src/durable/versions/storageProblems.ts"
 
-class Trip extends Workflow.durable("Trip", { timeout: Infinity })
+class Trip extends Workflow.define("Trip")
   .state("Book", Schema.String, ["Pack"])
   .state("Pack", Schema.Array(Schema.String), ["Done"])
   .exit("Done", Schema.Number)
@@ -25,7 +25,7 @@ const bags = Trip.forEach(
 
 describe("checking a workflow for storage problems", () => {
   it("`storageProblems` reports each payload, signal, store key and failure that lacks a schema", () => {
-    class Upload extends Workflow.durable("Upload", { timeout: Infinity })
+    class Upload extends Workflow.define("Upload")
       .store({ seen: Workflow.type<Date>(), count: Schema.Number }, { seen: new Date(0) })
       .signal("More", Workflow.type<Blob>())
       .failure(Workflow.type<Error>())

@@ -100,7 +100,7 @@ it.live("runs complete while the application makes its own transactions on the j
   )
 )
 
-class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
+class Transfer extends Workflow.define("Transfer")
   .failure(Schema.String)
   .store({ fee: Schema.Finite })
   .state("Book", Schema.Finite, ["Tell"])

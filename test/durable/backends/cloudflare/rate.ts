@@ -1,31 +1,39 @@
 /** A Worker whose runs share a rate limit. */
-import { Clock, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { Clock, Effect, Schema } from "effect"
+import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import * as Guard from "sluice/guard"
-import { open, toPromise } from "sluice/promise"
+import { open } from "sluice/promise"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 
-class Scan extends Workflow.durable("Scan", { timeout: Infinity })
-  .state("Read", Schema.Void, ["Done"])
-  .exit("Done", Schema.Array(Schema.Int))
-  .start("Read") {}
+const scanOf = (isDurable: boolean) => {
+  class Scan extends declare("Scan", isDurable)
+    .state("Read", Schema.Void, ["Done"])
+    .exit("Done", Schema.Array(Schema.Int))
+    .start("Read") {}
+  const Read = Scan.forEach(
+    "Read",
+    () => [1, 2, 3],
+    () => Clock.currentTimeMillis
+  )
+    .policy((page) => page.guard(Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: 300 } } }))))
+    .journal(Schema.Int)
+    .join(Join.all, ({ results, to }) => to.Done(results))
+  return { Scan, scan: Scan.implement({ Read }) }
+}
 
-const Read = Scan.forEach(
-  "Read",
-  () => [1, 2, 3],
-  () => Clock.currentTimeMillis
-)
-  .policy((page) => page.guard(Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: 300 } } }))))
-  .journal(Schema.Int)
-  .join(Join.all, ({ results, to }) => to.Done(results))
+const { Scan, scan } = scanOf(true)
 
-export class Scans extends ObjectJournal.make(() => Durable.layer(Scan.implement({ Read }))) {}
+export class Scans extends ObjectJournal.make(() => Durable.layer(scan)) {}
 
 export default {
   fetch: async ({ url }: Request, { SCANS }: { SCANS: Parameters<typeof ObjectJournal.layer>[0] }) => {
-    if (url.endsWith("/memory"))
-      return Response.json((await toPromise(Scan.implement({ Read }).run(undefined))).payload)
+    if (url.endsWith("/memory")) {
+      const { Scan, scan } = scanOf(false)
+      const running = Effect.provide(Scan.run(undefined), inMemoryLayer(scan))
+      return Response.json((await Effect.runPromise(running)).payload)
+    }
     await using scans = await open.client(Scan, { journal: ObjectJournal.layer(SCANS, "all") })
     const since = Date.now()
     const ends = await Promise.all([1, 2].map(async () => scans.wait(await scans.start(undefined))))

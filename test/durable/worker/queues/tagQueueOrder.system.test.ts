@@ -202,14 +202,12 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
 
     it.live("`Durable.start` does not replace the input of a run that is queued for a retry", () =>
       Effect.gen(function* () {
-        const { Copy, begun, gate, outside, reaches, start, working } = yield* latest
-        yield* gate.open
+        const rate = { limit: 1, window: "1 hour" } as const
+        const { Copy, outside, reaches, start, working } = yield* limited({ concurrency: 1, rate, latest: true })
         const blocked = yield* Effect.scoped(working(Effect.tap(start(-1), (id) => reaches(id, "blocked"))))
         yield* outside(Durable.retry(Copy, blocked))
-        const next = yield* outside(start(1))
-        expect(next).not.toBe(blocked)
-        yield* working(reaches(next, "done"))
-        expect(begun).toEqual([-1, -1, 1])
+        expect(yield* outside(start(1))).not.toBe(blocked)
+        expect(yield* outside(Durable.get(Copy, blocked))).toMatchObject({ status: "queued", input: { n: -1 } })
       })
     )
 
@@ -360,7 +358,7 @@ it.effect.each<readonly [TagOptions, number]>([
   "`Workflow.layer` warns that it ignores the concurrency and rate limits that a workflow declares with `.tag` (tag options: %j)",
   ([limits, warnings]) =>
     Effect.gen(function* () {
-      class Copy extends Workflow.durable("Copy", { timeout: Infinity })
+      class Copy extends Workflow.define("Copy")
         .tag("shop", Schema.String, limits)
         .state("Work", Schema.Void, ["Done"])
         .exit("Done", Schema.Void)

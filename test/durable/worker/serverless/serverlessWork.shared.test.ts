@@ -428,9 +428,15 @@ local.describe("misuse and the Promise API", () => {
         expect(yield* defectMessage(call(Durable.client(Task)))).toContain("its Layer executes no runs")
         expect(yield* defectMessage(call(layer, 0))).toContain("`timeout` must be")
 
+        class Chore extends Workflow.define("Chore").state("Do", Schema.Number, ["Done"]).exit("Done").start("Do") {}
+        class Chores extends Scheduler.define("Chores", {
+          task: Scheduler.job(Chore, { every: "1 hour", input: 1 })
+        }) {}
         class Jobs extends Scheduler.define("Jobs", { task: Scheduler.job(Task, { every: "1 hour", input: 1 }) }) {}
-        const inMemory = Layer.provide(Jobs.layer(), Workflow.layer(recordingTask([])))
-        expect(yield* defectMessage(call(inMemory))).toContain("job 'task' of scheduler 'Jobs' has its runs in memory")
+        const inMemory = Layer.provide(Chores.layer(), Workflow.layer(Chore.implement({ Do: ({ to }) => to.Done() })))
+        expect(yield* defectMessage(call(inMemory))).toContain(
+          "job 'task' of scheduler 'Chores' has its runs in memory"
+        )
         const triggering = Layer.effectDiscard(Jobs.trigger("task")).pipe(
           Layer.provide(Jobs.layer()),
           Layer.provide(layer)

@@ -8,6 +8,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 
 interface Row {
@@ -57,7 +58,7 @@ const forms: Record<string, Form> = {
 
 const payrollOf = (form: Form, isDurable: boolean) => {
   const due = form.of(["a", "b", "a"].map((to) => form.row?.({ to }) ?? { to }))
-  class Payroll extends Workflow.durable("Payroll", { timeout: Infinity })
+  class Payroll extends declare("Payroll", isDurable)
     .failure(Schema.String)
     .signal("Go", Schema.Void)
     // The cast is sound because only `form` inspects the value.
@@ -78,7 +79,7 @@ const payrollOf = (form: Form, isDurable: boolean) => {
       yield* Effect.ignore(Effect.delay(run.signal("Go"), "1 second"))
       expect((yield* Fiber.join(run.fiber)).payload).toBe(left)
     }).pipe(
-      Effect.provide(isDurable ? Layer.provide(Durable.layer(payroll), MemoryJournal.layer) : Workflow.layer(payroll)),
+      Effect.provide(isDurable ? Layer.provide(Durable.layer(payroll), MemoryJournal.layer) : inMemoryLayer(payroll)),
       passing
     )
   const without = (row: Row | undefined) => (value: unknown) => form.of(form.rows(value).filter((one) => one !== row))

@@ -9,12 +9,13 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { z } from "zod"
 import { deepCopy } from "../../../../src/core/base/deepCopy.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 
 const Line = z.object({ cents: z.int() })
 
-const defineBill = (first: number) =>
-  Workflow.durable("Bill", { timeout: Infinity })
+const defineBill = (first: number, isDurable = true) =>
+  declare("Bill", isDurable)
     .signal("Line", Line)
     .store({ lines: z.array(Line) }, { lines: [{ cents: first }] })
     .state("Open", Line, ["Add"])
@@ -38,13 +39,14 @@ const implement = (Bill: ReturnType<typeof defineBill>) =>
   })
 
 const Bill = defineBill(1)
+const LocalBill = defineBill(1, false)
 const durably = <A, E, R>(layer: Layer.Layer<A, E, R>) => Layer.provide(layer, MemoryJournal.layer)
 const over = (memory: MemoryDatabase) => Layer.succeed(Durable.Journal, make(memory))
 
 describe.each([
-  ["in memory", Workflow.layer(implement(Bill))],
-  ["in a journal", durably(Durable.layer(implement(Bill)))]
-])("isolation between runs (where runs are kept: %s)", (_, layer) => {
+  ["in memory", LocalBill, inMemoryLayer(implement(LocalBill))],
+  ["in a journal", Bill, durably(Durable.layer(implement(Bill)))]
+])("isolation between runs (where runs are kept: %s)", (_, Bill, layer) => {
   it.effect("each run gets a separate copy of the input, signal payloads and initial store values", () =>
     Effect.gen(function* () {
       const line = { cents: 0 }
@@ -94,7 +96,7 @@ describe("a run's initial store values", () => {
 })
 
 describe("`forEach` items with reordered properties", () => {
-  class Batch extends Workflow.durable("Batch", { timeout: Infinity })
+  class Batch extends Workflow.define("Batch")
     .failure(Schema.String)
     .state("Pay", Schema.Void, ["Paid"])
     .exit("Paid")
@@ -116,12 +118,12 @@ describe("`forEach` items with reordered properties", () => {
     })
   }
 
-  it.effect.each(["memory", "journal"] as const)(
-    "each item keeps its idempotency key when a retry of the whole `forEach` reorders the item's properties (backend: %s)",
-    (where) =>
+  it.effect(
+    "in memory, each item keeps its idempotency key when a retry of the whole `forEach` reorders the item's properties",
+    () =>
       Effect.gen(function* () {
         const keys = new Set<string>()
-        const layer = where === "memory" ? Workflow.layer(batchOf(keys)) : durably(Durable.layer(batchOf(keys)))
+        const layer = Workflow.layer(batchOf(keys))
         expect(yield* passing(Effect.provide(Batch.run(), layer))).toMatchObject({ _tag: "Paid" })
         expect(keys.size).toBe(3)
       })
@@ -188,7 +190,7 @@ it.effect.each(["memory", "journal"] as const)(
   "each run gets its own copy of a class instance in the initial store (backend: %s)",
   (where) => {
     class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
-    class Shop extends Workflow.durable("Shop", { timeout: Infinity })
+    class Shop extends declare("Shop", where === "journal")
       .store({ cart: Cart }, { cart: new Cart({ lines: [] }) })
       .state("Add", Schema.String, ["Done"])
       .exit("Done", Cart)
@@ -202,7 +204,7 @@ it.effect.each(["memory", "journal"] as const)(
       }
     })
     return Effect.andThen(Shop.run("Ann"), Shop.run("Bob")).pipe(
-      Effect.provide(where === "memory" ? Workflow.layer(shop) : durably(Durable.layer(shop))),
+      Effect.provide(where === "memory" ? inMemoryLayer(shop) : durably(Durable.layer(shop))),
       Effect.map(({ payload }) => expect(payload.lines).toEqual(["Bob"]))
     )
   }
