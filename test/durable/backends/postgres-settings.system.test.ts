@@ -132,7 +132,7 @@ describe.each(["directly", "through a pooler"] as const)(
     )
 
     it.live.each(isLong ? ["LATIN1", "SQL_ASCII"] : ["LATIN1"])(
-      "payloads and error messages keep their Unicode characters in a database that does not use UTF-8 (encoding: %s)",
+      "payloads and error messages lose no Unicode characters in a database that does not use UTF-8 (encoding: %s)",
       (encoding) =>
         Effect.gen(function* () {
           const { url } = yield* database([], `encoding '${encoding}' template template0`)
@@ -141,7 +141,8 @@ describe.each(["directly", "through a pooler"] as const)(
           yield* run(Effect.exit(book("failing", "Ada", "error")))
           expect(yield* run(Durable.get(Booking, "failing"))).toMatchObject({
             status: "blocked",
-            reason: expect.stringContaining("over 5 €")
+            // A block's reason is plain text, in which a character that the database lacks is escaped.
+            reason: expect.stringMatching(/over 5 (€|\\u20ac)$/)
           })
           if (encoding !== "LATIN1") return
           for (const refused of [book("€", "Ada", ""), book("tagged", "€", "")])

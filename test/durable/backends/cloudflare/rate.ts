@@ -4,7 +4,7 @@ import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as ObjectJournal from "sluice/durable/cloudflare"
 import * as Guard from "sluice/guard"
-import { open } from "sluice/promise"
+import { open, toPromise } from "sluice/promise"
 import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 
 const scanOf = (isDurable: boolean) => {
@@ -32,7 +32,7 @@ export default {
     if (url.endsWith("/memory")) {
       const { Scan, scan } = scanOf(false)
       const running = Effect.provide(Scan.run(undefined), inMemoryLayer(scan))
-      return Response.json((await Effect.runPromise(running)).payload)
+      return Response.json((await toPromise(running)).payload)
     }
     await using scans = await open.client(Scan, { journal: ObjectJournal.layer(SCANS, "all") })
     const since = Date.now()

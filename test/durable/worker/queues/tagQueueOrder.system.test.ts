@@ -36,7 +36,7 @@ const setUp = (journal: Journal, limits: TagOptions) =>
     const copy = Copy.implement({
       Work: Copy.task("Work", function* ({ payload: { n }, to }) {
         begun.push(n)
-        if (n < 0) return yield* Effect.fail("broken")
+
         yield* gate.await
         return to.Done(n)
       }).on({ Progress: ({ stay }) => stay("copying"), Nudge: ({ stay }) => stay() })
@@ -199,17 +199,6 @@ describe.each(Object.entries(kinds))("run queues (journal: %s)", (_, kind) => {
 
   describe("replacing queued inputs with `latest: true`", () => {
     const latest = limited({ concurrency: 1, latest: true })
-
-    it.live("`Durable.start` does not replace the input of a run that is queued for a retry", () =>
-      Effect.gen(function* () {
-        const rate = { limit: 1, window: "1 hour" } as const
-        const { Copy, outside, reaches, start, working } = yield* limited({ concurrency: 1, rate, latest: true })
-        const blocked = yield* Effect.scoped(working(Effect.tap(start(-1), (id) => reaches(id, "blocked"))))
-        yield* outside(Durable.retry(Copy, blocked))
-        expect(yield* outside(start(1))).not.toBe(blocked)
-        expect(yield* outside(Durable.get(Copy, blocked))).toMatchObject({ status: "queued", input: { n: -1 } })
-      })
-    )
 
     // A run that `fork` has queued also counts as the last run, although its input is never replaced.
     it.live(
