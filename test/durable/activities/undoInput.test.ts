@@ -175,12 +175,14 @@ describe("the input of an activity's undo, after a mutation", () => {
     })
     const worker = isDurable ? Layer.provide(Durable.layer(order), MemoryJournal.layer) : inMemoryLayer(order)
     await Effect.runPromise(Effect.provide(Order.run({ euros: 5 }), worker))
-    expect(refunds).toEqual([5])
+    return refunds
+  }
+
+  it.each(mutators)("is unchanged in a durable run (mutated by: %s)", async (mutator) => {
+    expect(await refundsAfter(mutator, true)).toEqual([5])
   })
 
   it.each(mutators)("is the very object that the work got in memory (mutated by: %s)", async (mutator) => {
-    const refunds: Array<number> = []
-    await Effect.runPromise(makeOrder(mutator, refunds).run({ euros: 5 }))
-    expect(refunds).toEqual([0])
+    expect(await refundsAfter(mutator, false)).toEqual([0])
   })
 })

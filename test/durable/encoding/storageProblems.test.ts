@@ -54,10 +54,10 @@ describe("checking a workflow for storage problems", () => {
   // The schemas are passed to the `.journal` method of a `split` or a `forEach`.
   it("`storageProblems` finds branch results that have no valid schema", () => {
     // The cast imitates untyped JavaScript.
-    const notSchemas = { hotel: "a text", flight: undefined } as never
+    const notSchemas = { hotel: Workflow.type<string>(), flight: Workflow.type<number>() } as never
     const untyped = Trip.implement({
       Book: rooms.journal(notSchemas).join(Join.all, ({ to }) => to.Pack([])),
-      Pack: bags.journal("a number" as never).join(Join.all, ({ to }) => to.Done(1))
+      Pack: bags.journal(Workflow.type<number>() as never).join(Join.all, ({ to }) => to.Done(1))
     })
     expect(storageProblems(untyped.graph)).toEqual([
       "state 'Book': `.journal` has no schema for branch 'hotel': add one",
