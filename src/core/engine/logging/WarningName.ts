@@ -96,7 +96,6 @@ export type WarningName =
   | "value-growing"
   | "version-not-read"
   | "version-not-served"
-  | "winner-discarded"
   | "work-timeout-too-short"
   | "worker-full"
   | "workflow-mistake"

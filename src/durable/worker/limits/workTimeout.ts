@@ -1,5 +1,6 @@
 /** Enforces a durable run's timeouts. They limit the work, so they leave out the time that it loses to the journal. */
 import { Clock, Duration, Effect, Option } from "effect"
+import type { JoinDecision } from "../../../core/engine/model/JoinDecision.ts"
 import { CurrentTimedWork, TimedWork } from "../../journal/TimedWork.ts"
 import { maxStallMillis, minRecheckMillis, type RunLocation, warnOfLongStall } from "./stalls.ts"
 
@@ -15,9 +16,10 @@ export const workTimeout = <A, E, R>(
   run: RunLocation,
   effect: Effect.Effect<A, E, R>,
   duration: Duration.Duration,
-  stored?: StoredLimit
+  stored?: StoredLimit,
+  joinDecision?: JoinDecision
 ): Effect.Effect<Option.Option<A>, E, R> =>
-  raceWithExpiry(effect, duration, stored, (work, endsAt) => {
+  raceWithExpiry(effect, duration, stored, joinDecision, (work, endsAt) => {
     work.onLoss = stored?.postpone
     const expire = (grantedMillis: number): Effect.Effect<void> => {
       const excessMillis = work.isWorking ? Math.max(0, work.stallMillis - maxStallMillis) : 0
@@ -41,12 +43,14 @@ export const raceWithExpiry = <A, E, R>(
   effect: Effect.Effect<A, E, R>,
   duration: Duration.Duration,
   stored: StoredLimit | undefined,
+  joinDecision: JoinDecision | undefined,
   overtime: (work: TimedWork, endsAt: number) => Effect.Effect<void>
 ): Effect.Effect<Option.Option<A>, E, R> =>
   Effect.withFiber((fiber) => {
     const work = new TimedWork(fiber.getRef(Clock.Clock), fiber.getRef(CurrentTimedWork))
     const endsAt = work.clock.currentTimeMillisUnsafe() + Duration.toMillis(duration)
-    const expiry = Effect.map(Effect.andThen(Effect.sleep(duration), overtime(work, endsAt)), () => {
+    const elapsed = Effect.andThen(Effect.sleep(duration), overtime(work, endsAt))
+    const expiry = Effect.map(joinDecision ? Effect.andThen(elapsed, joinDecision.overtime) : elapsed, () => {
       // Interrupted work may still write, but that must not revive the stored timeout.
       work.onLoss = undefined
       stored?.expire()
