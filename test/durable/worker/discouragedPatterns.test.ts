@@ -4,10 +4,9 @@
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Function, Layer, Logger, Option, Schema } from "effect"
-import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import * as Guard from "sluice/guard"
 import type { Graph } from "../../../src/core/graph/Graph.ts"
 import { findDiscouragedPatterns } from "../../../src/operate/cli/discouragedPatterns.ts"
 import { getWorkflowParts } from "../../../src/operate/cli/shadowedHandlers.ts"
@@ -126,77 +125,4 @@ describe("warnings about non-durable child workflows", () => {
     const pay = Pay.implement({ Work: Workflow.call(Local, () => 1, { Done: ({ to }) => to.Done() }) })
     expect(remarksOn(pay, local)).toEqual([expect.stringMatching(/state 'Work' calls 'Local'.* make it durable/)])
   })
-})
-
-describe("warnings about `.guard` wrappers around steps", () => {
-  const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
-  const again = <A, E, R>(work: Effect.Effect<A, E, R>) => work.pipe(Effect.repeat({ times: 2 }))
-  const slow = () => Effect.sleep("5 seconds")
-  const task = Pay.task("Work", ({ to }) => Effect.as(slow(), to.Done()))
-  const paying = task.compensate({ Done: Function.constVoid })
-  const split = Pay.split("Work", { charge: slow, look: slow })
-    .compensate({ charge: Function.constVoid })
-    .journal({ charge: Schema.Void })
-
-  // The warning appears both at run time and in `sluice check`.
-  it.effect.each([
-    ["races two copies of a compensated task", Pay.implement({ Work: paying.guard(hedge) })],
-    ["repeats a compensated task", Pay.implement({ Work: paying.guard(again) })],
-    [
-      "is shared by all states and repeats a compensated task",
-      Pay.implement({ Work: paying }, { policy: (step) => step.guard(again) })
-    ],
-    ["repeats a child workflow with compensations", Pay.implement({ Work: calling().guard(again) })],
-    [
-      "races two copies of a compensated branch",
-      Pay.implement({
-        Work: split.policy({ charge: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
-      })
-    ]
-  ] as const)(
-    "a warning is logged if a wrapper repeats a step that has a compensation (wrapper's behaviour: %s)",
-    ([_, pay]) =>
-      Effect.gen(function* () {
-        expect(yield* warningsOf(pay, compensated, [])).toEqual([
-          expect.stringContaining("A guard of state 'Work' in workflow 'Pay' starts work again that has a compensation")
-        ])
-        expect(remarksOn(pay, compensated)).toEqual([
-          expect.stringContaining("Repeat such work by `.timeout` and `.retry`")
-        ])
-      })
-  )
-
-  let attempts = 0
-  const flaky = Pay.task("Work", ({ to }) =>
-    attempts++ % 2 === 0 ? Effect.fail(new Rejected({ cause: "down" })) : Effect.succeed(to.Done())
-  ).compensate({ Done: Function.constVoid })
-
-  it.effect.each([
-    ["races two copies of a task without a compensation", Pay.implement({ Work: task.guard(hedge) })],
-    [
-      "races two copies of a branch while only another branch is compensated",
-      Pay.implement({
-        Work: split.policy({ look: (branch) => branch.guard(hedge) }).join(Join.all, ({ to }) => to.Done())
-      })
-    ],
-    [
-      "starts the task only once, in either of two ways",
-      Pay.implement({
-        Work: paying.guard((work, { payload }) => (payload.ids.length > 0 ? work : Effect.delay(work, 1)))
-      })
-    ],
-    [
-      "comes from `sluice/guard` and is wrapped in a retry",
-      Pay.implement({
-        Work: flaky
-          .guard(Guard.circuitBreaker({ key: "bank" }))
-          .guard(Guard.rateLimiter({ key: "bank", limit: 10, window: "1 second" }))
-          .retry({ times: 1 })
-          .guard((work) => Effect.orDie(Effect.provide(work, Guard.layer())))
-      })
-    ]
-  ] as const)(
-    "no warning is logged for a wrapper that never repeats a step with a compensation (wrapper's behaviour: %s)",
-    ([_, pay]) => Effect.map(warningsOf(pay), (warnings) => expect([warnings, remarksOn(pay)]).toEqual([[], []]))
-  )
 })

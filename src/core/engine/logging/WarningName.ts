@@ -29,7 +29,6 @@ export type WarningName =
   | "fork-shares-steps"
   | "fork-without-timeout"
   | "grace-expired"
-  | "guard-repeats"
   | "authorize-failed"
   | "items-changed"
   | "journal-slow"

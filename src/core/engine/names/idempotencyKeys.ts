@@ -149,18 +149,16 @@ const encodeName = (name: string): string =>
  */
 export type EndedGenerations = Readonly<Record<string, ReadonlyArray<number>>>
 
-/** One attempt by a `.guard` policy. `numbers` holds the idempotency key versions that the attempt has reserved. */
+/** What the attempts of one `.guard` policy have in common. */
 export interface GuardAttempt {
   /** The enclosing attempt, if guards are nested. */
   readonly outer: GuardAttempt | undefined
-  readonly numbers: Map<string, number>
   /**
    * Set if the `.guard` policy wraps a single branch. A branch's idempotency key includes the whole state's undo
    * counter. `state` fixes that counter for all attempts.
    */
   readonly branch?: { readonly state: number | undefined } | undefined
-  /** Whether any function in this attempt has been given an idempotency key. */
-  hasIssuedKey?: true
+  hasCalledChild: boolean
 }
 
 /**
@@ -169,13 +167,6 @@ export interface GuardAttempt {
  */
 export class Generations {
   private readonly ended: Map<string, ReadonlyArray<number>>
-  /**
-   * The attempts that `.guard` policies have in progress. They may run concurrently, so each reserves its own
-   * idempotency keys.
-   */
-  private readonly openAttempts = new Set<GuardAttempt>()
-  /** The open attempts that have reserved a value of each counter, so that a branch need not search all the others. */
-  private readonly attemptsByCounter = new Map<string, Set<GuardAttempt>>()
 
   constructor(ended: EndedGenerations = {}) {
     this.ended = new Map(Object.entries(ended))
@@ -196,16 +187,14 @@ export class Generations {
 
   /** Identifies the current version of the idempotency key for a branch, or for the state's own work. */
   current(branch: Named | undefined, attempt: GuardAttempt | undefined): WorkId {
-    let stateAttempt = attempt
-    while (stateAttempt?.branch !== undefined) stateAttempt = stateAttempt.outer
-    const state = attempt?.branch?.state ?? this.currentNumber("", stateAttempt)
+    const state = attempt?.branch?.state ?? this.currentNumber("")
     return branch === undefined
       ? { state, number: state }
-      : { state, branch, number: this.currentNumber(counterName(branch), attempt) }
+      : { state, branch, number: this.currentNumber(counterName(branch)) }
   }
 
   currentCallNumber(call: string): number {
-    return this.currentNumber(`/${call}`, undefined)
+    return this.currentNumber(`/${call}`)
   }
 
   hasEnded({ branch, number }: WorkId): boolean {
@@ -237,15 +226,10 @@ export class Generations {
    */
   endChildCall(generation: WorkId): ReadonlyArray<WorkId> {
     if (!this.end(generation)) return []
-    const { branch, number } = generation
-    const name = counterName(branch)
-    const next = withNumber(generation, number + 1)
-    const attemptNumbers = this.attemptsUsing(name).map(({ numbers }) => numbers)
-    // Normally, the caller moves to the next counter value and keeps its idempotency key. However, another attempt may
-    // have reserved or used up that value. The caller then gets a new key.
-    if (attemptNumbers.some((numbers) => numbers.get(name) === next.number)) return [generation]
+    const next = withNumber(generation, generation.number + 1)
+    // Normally, the caller moves to the next counter value and keeps its idempotency key. However, a stored hedge of an
+    // earlier release may have used up that value. The caller then gets a new key.
     if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
-    for (const numbers of attemptNumbers) if (numbers.get(name) === number) numbers.set(name, next.number)
     this.end(toContinuationMarker(generation))
     return [generation, toContinuationMarker(generation)]
   }
@@ -291,50 +275,16 @@ export class Generations {
     return this.hasNumberEnded(`/${toContinuationMarker(generation).call}`, generation.number)
   }
 
-  /** Registers an attempt by a `.guard` policy. Its idempotency keys stay reserved until `closeAttempt` is called. */
-  openAttempt(outer?: GuardAttempt, branch?: GuardAttempt["branch"]): GuardAttempt {
-    const attempt: GuardAttempt = { outer, numbers: new Map(), branch }
-    this.openAttempts.add(attempt)
-    return attempt
-  }
-
-  closeAttempt(attempt: GuardAttempt): void {
-    this.openAttempts.delete(attempt)
-    for (const name of attempt.numbers.keys()) {
-      const attempts = this.attemptsByCounter.get(name)
-      if (attempts?.delete(attempt) && attempts.size === 0) this.attemptsByCounter.delete(name)
-    }
-  }
-
-  private attemptsUsing(name: string): ReadonlyArray<GuardAttempt> {
-    return [...(this.attemptsByCounter.get(name) ?? [])]
-  }
-
-  /**
-   * Returns the current value of the counter `name`, for use in an idempotency key. Skips values that are used up or
-   * reserved by another `.guard` attempt.
-   */
-  private currentNumber(name: string, attempt: GuardAttempt | undefined): number {
-    const reserved = attempt?.numbers.get(name)
-    if (reserved !== undefined && !this.hasNumberEnded(name, reserved)) return reserved
-    let number =
-      attempt?.outer === undefined ? (this.ended.get(name)?.[0] ?? 0) + 1 : this.currentNumber(name, attempt.outer)
-    while (this.hasNumberEnded(name, number) || (attempt !== undefined && this.isTaken(name, number, attempt))) number++
-    attempt?.numbers.set(name, number)
-    if (attempt !== undefined && this.openAttempts.has(attempt))
-      this.attemptsByCounter.set(name, (this.attemptsByCounter.get(name) ?? new Set<GuardAttempt>()).add(attempt))
+  /** Returns the first value of the counter `name` that is not used up. */
+  private currentNumber(name: string): number {
+    let number = (this.ended.get(name)?.[0] ?? 0) + 1
+    while (this.hasNumberEnded(name, number)) number++
     return number
   }
 
   private hasNumberEnded(name: string, number: number): boolean {
     const [rangeEnd = 0, ...singles] = this.ended.get(name) ?? []
     return number <= rangeEnd || singles.includes(number)
-  }
-
-  private isTaken(name: string, number: number, requester: GuardAttempt): boolean {
-    return this.attemptsUsing(name).some(
-      (attempt) => attempt.numbers.get(name) === number && !isWithin(requester, attempt)
-    )
   }
 }
 
@@ -350,9 +300,6 @@ const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({
   call: continuationMarker(counterName(branch)),
   number
 })
-
-const isWithin = (attempt: GuardAttempt | undefined, outer: GuardAttempt): boolean =>
-  attempt !== undefined && (attempt === outer || isWithin(attempt.outer, outer))
 
 /** Returns the name of the counter in a branch's idempotency key. The state's own work uses the empty string. */
 const counterName = (branch: Named | undefined): string => (branch === undefined ? "" : `.${branch.name}`)

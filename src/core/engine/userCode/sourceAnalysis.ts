@@ -2,8 +2,8 @@
  * Reads a function's source text to find out which context properties it uses. If the source is hidden or unusual, we
  * assume that it uses all of them.
  *
- * This should only affect speed. docs/architecture.md lists the few places where it affects behaviour too. Do not add
- * more.
+ * Compilers and wrappers change the source, so this must only decide which context properties are built, and never a
+ * result.
  */
 import type { AnyFunction } from "../../types/Result.ts"
 

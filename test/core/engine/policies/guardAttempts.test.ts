@@ -39,19 +39,15 @@ const hedgedCalls = {
   }
 }
 
-it.effect.each([
-  ["nothing", 2],
-  ["a final exit", 1],
-  ["a signal", 1]
-] as const)(
-  "a hedge starts a child that reads no idempotency key twice, unless its definition implies side effects (it declares: %s)",
-  ([kind, expectedCalls]) =>
+it.effect.each(["nothing", "a final exit", "a signal"] as const)(
+  "a hedge starts a child once, even if that reads no idempotency key (it declares: %s)",
+  (kind) =>
     Effect.gen(function* () {
       let calls = 0
       const send: Send = (transition) =>
         Effect.sync(() => calls++).pipe(Effect.andThen(Effect.sleep(100)), Effect.as(transition))
       const { payload } = yield* valueOf(hedgedCalls[kind](send))
-      expect([payload, calls]).toEqual(["sent", expectedCalls])
+      expect([payload, calls]).toEqual(["sent", 1])
     }).pipe(quiet)
 )
 

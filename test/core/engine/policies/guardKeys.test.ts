@@ -28,6 +28,8 @@ type Work = Effect.Effect<unknown, unknown>
 type Keyed = { readonly run: { readonly idempotencyKey: string } }
 type Undoing = { readonly run: { readonly workKey: string } }
 
+const immediately = { grace: 0 }
+
 const paid = ({ to }: Pick<Workflow.Context<typeof Order, "Pay">, "to">) => to.Paid()
 
 /**
@@ -61,10 +63,9 @@ const makeShop = (answers: string, checks: ReadonlyArray<string>) => {
     refund,
     task,
     call,
-    compensated: task.compensate({ Paid: refund }),
-    undone: task.compensate({ Paid: refund }, { unfinished: refund }),
+    undone: task.undo(refund, immediately),
     card: Card.implement({ Check, Charge }),
-    refundableCard: Card.implement({ Check, Charge: Charge.compensate({ Charged: refund }) })
+    refundableCard: Card.implement({ Check, Charge: Charge.undo(refund, immediately) })
   }
 }
 
@@ -80,7 +81,6 @@ const guards = {
   retrying: (work: Work) => Effect.retry(work, { times: 1 }),
   firstOfBoth: (work: Work) => Effect.map(all(work, later(work)), ([first]) => first),
   lastOfBoth: (work: Work) => Effect.map(all(work, later(work)), ([, last]) => last),
-  hedgeTwice: (work: Work): Work => guards.twice(guards.hedge(work)),
   /** Drops the result of the state's first attempt. */
   dropping: (work: Work, { attempt }: { readonly attempt: number }) =>
     attempt === 1 ? Effect.andThen(work, Effect.fail("dropped")) : work,
@@ -88,7 +88,10 @@ const guards = {
   /** Interrupts the first attempt while the second is waiting. */
   impatientHedge: (work: Work) => Effect.race(Effect.timeout(work, 30), later(work)),
   /** Fails while its attempt is still running. */
-  abandoning: (work: Work) => Effect.andThen(Effect.forkDetach(work), later(Effect.fail("gave up")))
+  abandoning: (work: Work) => Effect.andThen(Effect.forkDetach(work), later(Effect.fail("gave up"))),
+  /** Returns while its first start is still running, or its second has yet to come. */
+  forking: (work: Work) => Effect.andThen(Effect.forkDetach(work), later(work)),
+  forkingLater: (work: Work) => Effect.andThen(Effect.forkDetach(later(work)), work)
 }
 
 const guarded = (handler: unknown, guard: keyof typeof guards) => untyped<LooseHandler>(handler).guard(guards[guard])
@@ -99,7 +102,7 @@ const undo = () => say("undo")
 const besideCompensation = ({ charge }: Shop, guard: keyof typeof guards) =>
   Order.split("Pay", { a: charge, b: () => Effect.void })
     .policy({ a: (a) => untyped<typeof a>(guarded(a, guard)) })
-    .compensate({ b: undo })
+    .undo({ b: undo })
     .journal({ b: Schema.Void })
     .join(Join.all, paid)
 
@@ -121,9 +124,7 @@ const expectStory =
     const shop = makeShop(answers, checks)
     const order = Order.implement({ Pay: untyped<Shop["call"]>(handler(shop)) })
     const program = Effect.provide(Effect.tap(run(order), Effect.sleep(1000)), Workflow.layer(shop[card]))
-    return Effect.map(storyOf(program), (told) =>
-      expect(told.replace(/(, )?\d+ Paid$/, "").replace("warning guard-repeats", "warning")).toBe(story)
-    )
+    return Effect.map(storyOf(program), (told) => expect(told.replace(/(, )?\d+ Paid$/, "")).toBe(story))
   }
 
 describe.each([
@@ -147,226 +148,175 @@ describe.each([
   ])("%s", expectStory(run))
 })
 
-describe("attempts whose compensation covers unfinished work", () => {
+describe.each([
+  ["in memory", inMemory],
+  ["in a journal", inJournal]
+])("%s", (_, run) => {
+  describe.each<[string, (shop: Shop, guard: keyof typeof guards) => unknown]>([
+    ["inside the guard", ({ undone }, guard) => guarded(undone, guard)],
+    ["outside the guard", ({ refund, task }, guard) => guarded(task, guard).undo(refund, immediately)],
+    [
+      "of a branch",
+      ({ charge, refund }, guard) =>
+        guarded(
+          Order.split("Pay", { a: charge })
+            .undo({ a: refund }, immediately)
+            .journal({ a: Schema.Void })
+            .join(Join.all, paid),
+          guard
+        )
+    ]
+  ])("work with an undo %s", (_, guardedWith) => {
+    it.live.each(["hedge", "threeWayHedge", "twice", "firstOfBoth", "lastOfBoth", "forking", "forkingLater"] as const)(
+      "charges once under the guard `%s`",
+      (guard) => expectStory(run)(["", (shop) => guardedWith(shop, guard), "ok 90, ok 10", "0 charge 1"])
+    )
+  })
+
   it.live.each<Row>([
     [
-      "overlap under separate keys, and the loser is undone",
-      ({ undone }) => guarded(undone, "hedge"),
-      "ok 90, ok 10",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 1"
+      "a guard that ends interrupts an attempt that it has forked, and waits for it",
+      ({ charge }) =>
+        guarded(
+          Order.task("Pay", (context) =>
+            Effect.as(
+              Effect.onInterrupt(charge(context), () => later(say("stopped"))),
+              paid(context)
+            )
+          ),
+          "abandoning"
+        ).catch((context: Parameters<typeof paid>[0]) => Effect.as(say("caught"), paid(context))),
+      "ok 90",
+      "0 charge 1, 40 stopped, 40 caught"
     ],
     [
-      "are undone if the guard picks an earlier success",
-      ({ undone }) => guarded(undone, "firstOfBoth"),
+      "a guard that has ended starts no attempt",
+      ({ task }) => guarded(task, "forkingLater"),
       "ok 10, ok 10",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 2"
+      "0 charge 1"
     ],
     [
-      "are undone if the guard picks a later success",
-      ({ undone }) => guarded(undone, "lastOfBoth"),
-      "ok 10, ok 10",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 1"
+      "a guard that ends spares the fiber that ran its attempt",
+      ({ task }) =>
+        task
+          .guard((work) =>
+            Effect.andThen(
+              Effect.forkDetach(Effect.andThen(Effect.exit(work), say("the worker goes on"))),
+              later(Effect.fail("gave up"))
+            )
+          )
+          .catch(paid),
+      "ok 90",
+      "0 charge 1, 20 the worker goes on"
     ],
+    [
+      "an attempt that the guard has abandoned is undone",
+      ({ undone }) => guarded(undone, "abandoning").catch(paid),
+      "ok 50",
+      "0 charge 1, 20 refund 1"
+    ]
+  ])("%s", expectStory(run))
+})
+
+describe("attempts of work that has an undo", () => {
+  const twoBranches = ({ charge, refund }: Shop) =>
+    Order.split("Pay", { a: charge, b: charge }).undo({ a: refund }, immediately).join(Join.all, paid)
+
+  it.live.each<Row>([
     [
       "are undone before the guard's next attempt if they fail",
       ({ undone }) => guarded(undone, "retrying"),
       "down 10, ok 10",
-      "0 charge 1, 10 refund 1, 10 warning, 10 charge 2"
+      "0 charge 1, 10 refund 1, 10 charge 2"
     ],
     [
-      "overlap even if an earlier compensation does not cover it",
-      ({ compensated, refund }) => guarded(compensated.compensate({}, { unfinished: refund }), "hedge"),
-      "ok 90, ok 10",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 1"
-    ],
-    [
-      "are undone by a compensation outside the guard if the first loses",
-      ({ refund, task }) => guarded(task, "hedge").compensate({ Paid: refund }, { unfinished: refund }),
-      "ok 90, ok 10",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 1"
-    ],
-    [
-      "are undone by a compensation outside the guard if the second loses",
-      ({ refund, task }) => guarded(task, "hedge").compensate({ Paid: refund }, { unfinished: refund }),
-      "ok 30, ok 90",
-      "0 charge 1, 20 warning, 20 charge 2, 30 refund 2"
-    ]
-  ])("%s", expectStory(inMemory))
-})
-
-describe("attempts whose compensation covers only completed work", () => {
-  it.live.each<Row>([
-    [
-      "take turns, and keep the key of one that failed",
-      ({ compensated }) => guarded(compensated, "threeWayHedge"),
+      "take turns, and keep the key of one that failed, if the undo is outside the guard",
+      ({ refund, task }) => guarded(task, "threeWayHedge").undo(refund),
       "down 90, down 10, ok 10",
-      "0 charge 1, 20 warning, 90 charge 1, 100 charge 1"
+      "0 charge 1, 90 charge 1, 100 charge 1"
     ],
     [
-      "take turns if the compensation is a branch's",
-      ({ charge, refund }) =>
-        guarded(Order.split("Pay", { a: charge }).compensate({ a: refund }).join(Join.all, paid), "hedge"),
+      "go on under the same key if the guard interrupts the one in progress",
+      ({ refund, task }) => guarded(task, "impatientHedge").undo(refund, immediately),
       "ok 90, ok 10",
-      "0 charge 1, 20 warning"
+      "0 charge 1, 30 charge 1"
     ],
     [
-      "share the result of an overlapping attempt that has used its key",
-      ({ compensated }) => guarded(compensated, "lastOfBoth"),
-      "ok 90, ok 10",
-      "0 charge 1, 20 warning"
-    ],
-    [
-      "do not share the result of an attempt that has used no key",
-      ({ check }) =>
-        guarded(Order.task("Pay", ({ to }) => Effect.as(check(), to.Paid())).compensate({ Paid: undo }), "lastOfBoth"),
+      "share a result even if it has used no key",
+      ({ check }) => guarded(Order.task("Pay", ({ to }) => Effect.as(check(), to.Paid())).undo(undo), "lastOfBoth"),
       "",
-      "0 check, 20 warning, 90 check, 100 undo",
+      "0 check",
       ["ok 90", "ok 10"]
     ],
     [
-      "get a new key after a success",
-      ({ compensated }) => guarded(compensated, "twice"),
-      "ok 10, ok 10",
-      "0 charge 1, 10 warning, 10 charge 2, 20 refund 1"
-    ],
-    [
       "get a new key after the guard has dropped a success",
-      ({ compensated }) => guarded(compensated, "dropping").retry(once),
+      ({ undone }) => guarded(undone, "dropping").retry(once),
       "ok 10, ok 10",
       "0 charge 1, 10 refund 1, 110 charge 2"
     ],
     [
       "have their completed branches undone before the next attempt, and keep the keys of the others",
-      ({ charge, refund }) =>
-        guarded(
-          Order.split("Pay", { a: charge, b: charge }).compensate({ a: refund }).join(Join.all, paid),
-          "retrying"
-        ),
+      (shop) => guarded(twoBranches(shop), "retrying"),
       "ok 10, down 20, ok 10, ok 10",
-      "0 charge 1, 0 charge 2, 20 refund 1, 20 warning, 20 charge 3, 20 charge 2"
+      "0 charge 1, 0 charge 2, 20 refund 1, 20 charge 3, 20 charge 2"
     ],
     [
       "have their completed branches undone before the next attempt if the guard interrupts them",
-      ({ charge, refund }) =>
-        guarded(
-          Order.split("Pay", { a: charge, b: charge }).compensate({ a: refund }).join(Join.all, paid),
-          "impatient"
-        ),
+      (shop) => guarded(twoBranches(shop), "impatient"),
       "ok 10, ok 90, ok 10, ok 10",
-      "0 charge 1, 0 charge 2, 30 warning, 30 refund 1, 30 charge 3, 30 charge 2"
-    ],
-    [
-      "are undone if they succeed after the guard has ended",
-      ({ compensated }) =>
-        guarded(compensated, "abandoning")
-          .catch(() => later(Effect.fail("later"), 100))
-          .catch(paid),
-      "ok 50",
-      "0 charge 1, 50 refund 1"
+      "0 charge 1, 0 charge 2, 30 refund 1, 30 charge 3, 30 charge 2"
     ]
   ])("%s", expectStory(inMemory))
 })
 
-describe("attempts that call a child without a compensation", () => {
+describe.each(["card", "refundableCard"] as const)("a call of the %s", (card) => {
+  it.live.each(["hedge", "threeWayHedge", "twice", "firstOfBoth", "lastOfBoth", "forking"] as const)(
+    "has one child under the guard `%s`",
+    (guard) =>
+      expectStory(inMemory, card)(["", ({ call }) => guarded(call, guard), "ok 10", "0 check, 90 charge 1", ["ok 90"]])
+  )
+
   it.live.each<Row>([
     [
-      "race until one needs a key, and then share its result",
-      ({ call }) => guarded(call, "lastOfBoth"),
-      "ok 10, ok 10",
-      "0 check, 20 check, 30 charge 1",
-      ["ok 90", "ok 10"]
+      "shares its child's failure with a hedge",
+      ({ call }) => guarded(call, "hedge").catch(paid),
+      "",
+      "0 check",
+      ["down 90"]
     ],
     [
-      "start again with the same key if the winner fails",
-      ({ call }) => guarded(call, "hedge"),
-      "down 10, ok 10",
-      "0 check, 20 check, 30 charge 1, 40 check, 45 charge 1",
-      ["ok 90", "ok 10", "ok 5"]
-    ],
-    [
-      "keep racing if one fails before it needs a key",
-      ({ call }) => guarded(call, "threeWayHedge"),
-      "ok 10",
-      "0 check, 20 check, 40 check, 50 charge 1",
-      ["ok 90", "down 10", "ok 10"]
-    ],
-    [
-      "race again, for a new key, after a success",
-      ({ call }) => guarded(call, "hedgeTwice"),
-      "ok 10, ok 10",
-      "0 check, 20 check, 30 charge 1, 40 check, 60 check, 70 charge 2",
-      ["ok 90", "ok 10", "ok 90", "ok 10"]
-    ],
-    [
-      "keep the key of a child that failed",
-      ({ call }) => guarded(call, "retrying"),
-      "down 10, ok 10",
-      "0 check, 0 charge 1, 10 check, 10 charge 1"
-    ],
-    [
-      "keep the key of a child that was interrupted",
-      ({ call }) => guarded(call, "impatientHedge"),
-      "ok 90, ok 10",
-      "0 check, 0 charge 1, 20 warning, 30 check, 30 charge 1"
-    ],
-    [
-      "leave the winner's key to a retry of the state",
-      ({ call }) => guarded(call, "threeWayHedge").timeout(70).retry(once),
-      "ok 90, ok 10",
-      "0 check, 20 check, 40 check, 50 charge 1, 170 check, 175 charge 1",
-      ["ok 90", "down 10", "ok 10", "ok 5"]
-    ],
-    [
-      "leave the keys of dropped successes to a retry of the state",
-      ({ call }) => guarded(guarded(call, "twice"), "dropping").retry(once),
-      "ok 10, ok 10, ok 10, ok 10",
-      "0 check, 0 charge 1, 10 check, 10 charge 2, 120 check, 120 charge 1, 130 check, 130 charge 2"
-    ],
-    [
-      "leave their key to a retry of the state if they outlive the guard",
-      ({ call }) => guarded(call, "abandoning").retry(once).catch(paid),
-      "ok 50, ok 10",
-      "0 check, 0 charge 1, 120 check, 120 charge 1"
-    ],
-    [
-      "take turns from the start, and share a result, if the call has a compensation",
-      ({ call }) => guarded(call.compensate({ Paid: undo }), "lastOfBoth"),
-      "ok 10",
-      "0 check, 20 warning, 90 charge 1",
-      ["ok 90", "ok 10"]
+      "shares its child's failure with a retry",
+      ({ call }) => guarded(call, "retrying").catch(paid),
+      "",
+      "0 check",
+      ["down 10"]
     ]
-  ])("%s", expectStory(inMemory))
+  ])("%s", expectStory(inMemory, card))
 })
 
-describe("attempts that call a child with a compensation", () => {
+describe("a guard around a call", () => {
+  const rejectOnce = () => {
+    let calls = 0
+    return (work: Work) => Effect.suspend(() => (calls++ === 0 ? Effect.fail("busy") : work))
+  }
+
   it.live.each<Row>([
     [
-      "take turns from the start, and share a result",
-      ({ call }) => guarded(call, "lastOfBoth"),
-      "ok 10, ok 10",
-      "0 check, 20 warning, 90 charge 1",
-      ["ok 90", "ok 10"]
-    ],
-    [
-      "keep the key of a child that failed",
-      ({ call }) => guarded(call, "hedge"),
-      "down 10, ok 10",
-      "0 check, 20 warning, 90 charge 1, 100 check, 110 charge 1",
-      ["ok 90", "ok 10"]
-    ],
-    [
-      "get a new key after a success, and the child that the guard does not pick is undone",
-      ({ call }) => guarded(call, "firstOfBoth"),
-      "ok 10, ok 10",
-      "0 check, 0 charge 1, 20 warning, 20 check, 20 charge 2, 30 refund 2"
-    ],
-    [
-      "get a new key after the guard has dropped a success",
-      ({ call }) => guarded(call, "dropping").retry(once),
-      "ok 10, ok 10",
-      "0 check, 0 charge 1, 10 refund 1, 110 check, 110 charge 2"
+      "may retry a failure that came before the call",
+      ({ call }) => guarded(call.guard(rejectOnce()), "retrying"),
+      "ok 10",
+      "0 check, 0 charge 1"
     ]
-  ])("%s", expectStory(inMemory, "refundableCard"))
+  ])("%s", expectStory(inMemory))
+
+  it.live("dies rather than replace a child that it has interrupted", () =>
+    Effect.gen(function* () {
+      const shop = makeShop("ok 90, ok 10", [])
+      const order = Order.implement({ Pay: untyped<Shop["call"]>(guarded(shop.call, "impatient")) })
+      const story = yield* storyOf(Effect.provide(order.run(), Workflow.layer(shop.card)))
+      expect(story).toMatch(/^0 check, 0 charge 1, 30 dies .*a call has only one child/)
+    })
+  )
 })
 
 describe("work that times out inside a guard, before it has begun", () => {

@@ -194,37 +194,36 @@ describe("resending a request", () => {
     .start("Open") {}
 
   // The timeout rejects the first request. The sender then resends it with the same `id`.
-  it.effect.each([
-    { hasPaid: true, answers: ["refused", "refused", "refused"], warnings: 2 },
-    { hasPaid: false, answers: ["refused", "paid", "paid"], warnings: 0 }
-  ])("a request takes effect only once when resent after a timeout (first attempt took effect: $hasPaid)", (given) => {
-    const bank = new Set<string>()
-    const warnings: Array<string> = []
-    let calls = 0
-    const account = Account.implement({
-      Open: Account.wait("Open", {
-        Pay: ({ run, stay }) => {
-          const isSlow = calls++ === 0
-          if (given.hasPaid || !isSlow) bank.add(run.idempotencyKey)
-          return isSlow ? Effect.never : Effect.succeed(stay("paid"))
-        }
+  it.effect.each([true, false])(
+    "a request whose handler has begun is not handled again (it read its key: %s)",
+    (readsKey) => {
+      const warnings: Array<string> = []
+      let calls = 0
+      const account = Account.implement({
+        Open: Account.wait("Open", {
+          Pay: ({ run, stay }) => {
+            const isSlow = calls++ === 0
+            if (readsKey) void run.idempotencyKey
+            return isSlow ? Effect.never : Effect.succeed(stay("paid"))
+          }
+        })
+          .timeout("1 minute")
+          .catchTag("StateTimeout", ({ to }) => to.Closed()),
+        Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
       })
-        .timeout("1 minute")
-        .catchTag("StateTimeout", ({ to }) => to.Closed()),
-      Closed: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Open())
-    })
-    const webhook = account
-      .signal("a", "Pay", undefined, { id: "event-1" })
-      .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
-    return Effect.gen(function* () {
-      yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
-      const first = yield* Effect.forkChild(webhook)
-      yield* TestClock.adjust("90 seconds")
-      const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
-      expect([bank.size, answers]).toEqual([1, given.answers])
-      expect(warnings).toEqual(
-        Array(given.warnings).fill(expect.stringContaining("was rejected because its `id` was already used"))
-      )
-    }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
-  })
+      const webhook = account
+        .signal("a", "Pay", undefined, { id: "event-1" })
+        .pipe(Effect.catchTag("NotWaiting", () => Effect.succeed("refused")))
+      return Effect.gen(function* () {
+        yield* Effect.andThen(account.fork(undefined, { id: "a" }), TestClock.adjust(1))
+        const first = yield* Effect.forkChild(webhook)
+        yield* TestClock.adjust("90 seconds")
+        const answers = [yield* Fiber.join(first), yield* webhook, yield* webhook]
+        expect([calls, answers]).toEqual([1, ["refused", "refused", "refused"]])
+        expect(warnings).toEqual(
+          Array(2).fill(expect.stringContaining("was rejected because its `id` was already used"))
+        )
+      }).pipe(Effect.provide(Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])))
+    }
+  )
 })

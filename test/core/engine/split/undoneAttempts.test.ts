@@ -82,28 +82,22 @@ const rows: ReadonlyArray<readonly [rule: string, answers: string, chain: Chain,
     "0 charge 1, 10 refund 1, 110 charge 2, 120 card wins"
   ],
   [
-    "a hedge that loses is undone",
+    "a hedge waits for the attempt in progress",
     "ok 90, ok 10",
     (card) => card.guard(hedge),
-    "0 charge 1, 20 charge 2, 31 refund 1, 31 card wins"
+    "0 charge 1, 90 card wins"
   ],
   [
-    "hedges that fail are undone newest first",
+    "hedges that fail share a key, and are undone once",
     "down 50, down 10",
     (card) => card.guard(hedge),
-    "0 charge 1, 20 charge 2, 50 refund 2, 50 refund 1, 500 other wins"
+    "0 charge 1, 50 charge 1, 60 refund 1, 500 other wins"
   ],
   [
     "a catch around hedges undoes them all",
     "down 50, down 10",
     (card) => card.guard(hedge).catch(invoice),
-    "0 charge 1, 20 charge 2, 50 refund 2, 50 refund 1, 50 invoice, 50 card wins"
-  ],
-  [
-    "a catch inside a hedge undoes only its own attempt",
-    "ok 50, down 10",
-    (card) => card.catch(() => Effect.never).guard(hedge),
-    "0 charge 1, 20 charge 2, 30 refund 2, 50 card wins"
+    "0 charge 1, 50 charge 1, 60 refund 1, 60 invoice, 60 card wins"
   ],
   [
     "a catch after a guard that has dropped a success undoes that charge once",
@@ -119,7 +113,7 @@ const rows: ReadonlyArray<readonly [rule: string, answers: string, chain: Chain,
         .guard(hedge)
         .catch(invoice)
         .guard((work: Work) => Effect.race(work, Effect.never)),
-    "0 charge 1, 20 charge 2, 50 refund 2, 50 refund 1, 50 invoice, 50 card wins"
+    "0 charge 1, 50 charge 1, 60 refund 1, 60 invoice, 60 card wins"
   ],
   [
     "each key is undone once, however many catches follow",
@@ -147,7 +141,7 @@ describe.each<[string, (order: Implemented) => Work]>([
 ])("a branch's attempts %s", (_, run) => {
   it.live.each(rows)("%s", ([, answers, chain, story]) =>
     Effect.map(storyOf(run(orderOf(answers, chain))), (told) =>
-      expect(told.replaceAll(/, \d+ (Paid|warning (grace-expired|guard-repeats))/g, "")).toBe(story)
+      expect(told.replaceAll(/, \d+ (Paid|warning grace-expired)/g, "")).toBe(story)
     )
   )
 })

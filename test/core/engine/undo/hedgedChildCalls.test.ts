@@ -88,41 +88,17 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
   "racing work against a delayed duplicate (kind of work: %s)",
   (around) => {
     describe.each(["memory", "journal"] as const)("duplicate child workflows (parent's storage: %s)", (parent) => {
-      // A run begins a side effect by reading its idempotency key.
-      it.effect("a parent uses the faster copy of a child if neither copy has begun a side effect", () =>
-        Effect.map(hedgeChild(around, parent, { asks: [60, 1] }), (played) =>
-          expect(played).toEqual({ answer: 2, seconds: 2, charges: 0, warnings: 0 })
-        )
-      )
-
-      // A run begins a side effect by reading its idempotency key. Only the winner may charge the customer.
-      it.effect(
-        "a parent uses the duplicate child if the duplicate begins a side effect before the original does",
-        () =>
-          Effect.map(hedgeChild(around, parent, { asks: [3, 1], charges: true }), (played) =>
-            expect(played).toMatchObject({ answer: 2, seconds: 5, charges: 1 })
-          )
-      )
-
-      // A run begins a side effect by reading its idempotency key.
-      it.effect("a parent uses the original child if the original begins a side effect before the duplicate does", () =>
-        Effect.map(hedgeChild(around, parent, { asks: [2, 2], charges: true }), (played) =>
-          expect(played).toMatchObject({ answer: 1, seconds: 5, charges: 1 })
-        )
-      )
-
-      // A run begins a side effect by reading its idempotency key, and only one of the two may obtain a key.
-      it.effect("a side effect happens once when two copies of a child reach it at the same moment", () =>
-        Effect.map(hedgeChild(around, parent, { asks: [2, 1], charges: true }), ({ charges }) =>
-          expect(charges).toBe(1)
+      it.effect("a parent waits for its first child, although a second would be faster", () =>
+        Effect.map(hedgeChild(around, parent, { asks: [60, 1], charges: true }), (played) =>
+          expect(played).toMatchObject({ answer: 1, seconds: 63, charges: 1 })
         )
       )
 
       // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
       if (around === "a call of a call" && parent === "journal") return
-      it.effect("Sluice warns instead of starting a second copy of a durable child", () =>
+      it.effect("a durable child gets no second copy", () =>
         Effect.map(hedgeChild(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
-          expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 1 })
+          expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 0 })
         )
       )
     })
@@ -139,11 +115,11 @@ describe("racing or repeating child workflow calls", () => {
   const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
     passing(Effect.provide(search.run(), Workflow.layer(lookup)))
 
-  it.effect("each child run gets its own idempotency key when `Effect.repeat` repeats a successful call", () =>
+  it.effect("`Effect.repeat` does not call a successful child again", () =>
     Effect.gen(function* () {
       const keys: Array<string> = []
       yield* running(Search.implement({ Find: found.guard((work) => Effect.repeat(work, { times: 2 })) }), paying(keys))
-      expect(new Set(keys).size).toBe(3)
+      expect(keys).toHaveLength(1)
     })
   )
 
@@ -171,35 +147,33 @@ describe("racing or repeating child workflow calls", () => {
   )
 
   // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
-  it.effect.each(["a hedge", "a timeout and a retry"] as const)(
-    "a child's handler cannot get a new idempotency key after a second attempt replaces it (source of the second attempt: %s)",
-    (policy) =>
-      Effect.gen(function* () {
-        const late: Array<() => string> = []
-        const keys = new Set<string>()
-        const lookup = Lookup.implement({
-          Ask: ({ run, to }) =>
-            late.push(() => run.idempotencyKey) === 1
-              ? Effect.never
-              : Effect.sync(() => to.Use(keys.add(run.idempotencyKey).size)),
-          Use: ({ payload, to }) => to.Found(payload)
-        })
-        class Twice extends Workflow.define("Twice")
-          .state("Find", Schema.Void, ["Rest"])
-          .state("Rest", Schema.Void, ["Done"])
-          .exit("Done")
-          .start("Find") {}
-        const call = Twice.task(
-          "Find",
-          Workflow.call(Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
-        )
-        const twice = Twice.implement({
-          Find: policy === "a hedge" ? call.guard(hedge) : call.timeout("1 second").retry({ times: 1 }),
-          Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
-        })
-        yield* passing(Effect.provide(twice.run(), Workflow.layer(lookup)))
-        expect([late.length, keys.size]).toEqual([2, 1])
+  it.effect("a child's handler cannot get a new idempotency key after a retry replaces it", () =>
+    Effect.gen(function* () {
+      const late: Array<() => string> = []
+      const keys = new Set<string>()
+      const lookup = Lookup.implement({
+        Ask: ({ run, to }) =>
+          late.push(() => run.idempotencyKey) === 1
+            ? Effect.never
+            : Effect.sync(() => to.Use(keys.add(run.idempotencyKey).size)),
+        Use: ({ payload, to }) => to.Found(payload)
       })
+      class Twice extends Workflow.define("Twice")
+        .state("Find", Schema.Void, ["Rest"])
+        .state("Rest", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Find") {}
+      const call = Twice.task(
+        "Find",
+        Workflow.call(Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
+      )
+      const twice = Twice.implement({
+        Find: call.timeout("1 second").retry({ times: 1 }),
+        Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
+      })
+      yield* passing(Effect.provide(twice.run(), Workflow.layer(lookup)))
+      expect([late.length, keys.size]).toEqual([2, 1])
+    })
   )
 
   // A guard starts the second attempt. One branch calls the child, and the other waits for a signal.

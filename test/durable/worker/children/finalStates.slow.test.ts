@@ -90,7 +90,7 @@ const setUp = () => {
       .retry({ times: 1 }),
     Branch: Order.split("Branch", { pay: Workflow.call(Charge, ({ payload }) => payload) })
       .join(Join.all, ({ to }) => to.Done("paid"))
-      .guard((work) => Effect.retry(work, { times: 1 })),
+      .retry({ times: 1 }),
     Pay: Workflow.call(Charge, ({ payload }) => payload, {
       Paid: ({ to }) => to.Ship(),
       Mailed: ({ to }) => to.Ship()

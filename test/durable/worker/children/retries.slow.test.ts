@@ -45,7 +45,7 @@ const troubles = ["callee fails", "callee hangs", "outcome fails", "outcome hang
 
 const kinds = ["memory", "journal", "deaths", "durable callee", "callee in memory", "retry", "retry in memory"] as const
 
-const places = ["state", "compensated state", "guard", "branch", "item", "nested"] as const
+const places = ["state", "compensated state", "branch", "item", "nested"] as const
 
 interface Case {
   readonly kind: (typeof kinds)[number]
@@ -95,14 +95,14 @@ const runTroubledOrder = ({ input = () => 1, kind, place, trouble }: Case) => {
     item: () => Order.forEach("Pay", () => [1], branch).join(Join.all, receipt),
     "compensated state": () => call.compensate({ Done: bank.refund }),
     unfinished: () => call.compensate({}, { unfinished: () => Effect.void }),
-    ...{ state: () => call, guard: () => call, nested: () => call }
+    ...{ state: () => call, nested: () => call }
   }[place]()
   // All handlers have the same policies.
   const limited = (work as typeof call).timeout("1 hour")
   const times = kind.startsWith("retry") ? 0 : 5
   const order = Order.implement({
     Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
-    Pay: place === "guard" ? limited.guard((work) => Effect.retry(work, { times })) : limited.retry({ times })
+    Pay: limited.retry({ times })
   })
 
   const options = { maxRecoveries: 100 }

@@ -183,10 +183,10 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
     paid: 0
   },
   {
-    name: "a guard's second attempt overtakes the first",
+    name: "a guard's second start waits for the first",
     answers: ["slow", "ok"],
     chain: (branch) => branch.guard((work) => Effect.race(work, Effect.delay(work, "1 second"))),
-    calls: "charge 1, charge 2, refund 1",
+    calls: "charge 1",
     paid: 1
   }
 ]

@@ -131,7 +131,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
           ["hedge", "fails", false, 1, /down/],
           ["three", "fails", true, 1, /down/],
           ["hedge", "early", false, 1, /down/],
-          ["impatient", "succeeds", false, 1, /^done$|has final steps/],
+          ["impatient", "succeeds", false, 1, /^done$|has only one child|timed out/],
           ["retry", "fails", false, 1, /has final steps/],
           ["retry", "fails", true, 1, /has final steps/],
           ["retry", "early", false, 1, /down/]
@@ -183,8 +183,7 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
 )
 
 // A state is marked as irreversible with `final: true`.
-// The guard races two attempts of each task. The faster attempt of the earlier task is not compensated.
-it.effect("a rollback compensates both attempts of a task that a guard started twice in an irreversible state", () =>
+it.effect("a rollback compensates the one attempt of a hedged task in an irreversible state", () =>
   Effect.gen(function* () {
     const Ship = define("Ship")
       .state("Pay", Schema.Void, ["Send"])
@@ -206,8 +205,9 @@ it.effect("a rollback compensates both attempts of a task that a guard started t
     const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
     for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
       yield* passing(Effect.provide(Ship.run(undefined), layer))
-      const [, secondPay, send, secondSend] = done.splice(0)
-      assert.deepStrictEqual(undone.splice(0), [secondPay, secondSend, send])
+      const [, ...sent] = done.splice(0)
+      assert.strictEqual(sent.length, 1)
+      assert.deepStrictEqual(undone.splice(0), sent)
     }
   })
 )

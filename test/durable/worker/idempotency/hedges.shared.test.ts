@@ -154,7 +154,9 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
     (name, guard: Guard) => {
       // When a state is compensated, its branches get new keys, so the mail would be sent twice.
       const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
-      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place))
+      // A call has only one child, so a guard that has interrupted it cannot start again.
+      const replacesChild = (place: Place) => /gives/.test(name) && /call/.test(place)
+      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place) && !replacesChild(place))
       // The attempts have the same idempotency key, so the external service applies their request once.
       it.effect.each(around)(
         "overlapping attempts share one side effect, which a rollback compensates (guarded step: %s)",
@@ -175,14 +177,13 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
       )
     )
 
-  // A compensation can handle an interrupted attempt if it has the `unfinished` option.
   // A step with no compensation at all does get a second attempt.
   local.it.effect.each([
-    ["a task with `unfinished`", ["charge", "charge"]],
-    ["each branch, with `unfinished`", ["charge", "charge", "mail", "mail"]],
+    ["a task with `unfinished`", ["charge"]],
+    ["each branch, with `unfinished`", ["charge", "mail", "mail"]],
     ["each branch", ["charge", "mail", "mail"]]
   ] as const)(
-    "a guard cannot start a second, overlapping attempt of a step whose compensation lacks the `unfinished` option (step: %s)",
+    "a guard cannot start a second, overlapping attempt of a step that has a compensation (step: %s)",
     ([place, expected]) =>
       Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
         assert.deepStrictEqual(requests.sort(), [...expected])

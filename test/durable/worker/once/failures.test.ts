@@ -127,16 +127,15 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     }
   )
 
-  it.effect("a second call with the same idempotency key logs a warning instead of executing its transaction", () => {
-    const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context))).compensate({
-      Sum: (context) =>
-        Effect.forEach([-1, -2], (cents) => Durable.once(() => insert(cents))(context), { discard: true })
-    })
-    const warning = expect.stringContaining("has not written the SQL")
-    return Effect.map(runWithLedger(Book), (result) =>
-      expect(result).toEqual({ total: 1, lines: [1, -1], log: [warning, warning] })
-    )
-  })
+  it.effect(
+    "a second call with the same idempotency key is a defect, even if both functions have the same source",
+    () => {
+      const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context)))
+      return Effect.map(Effect.exit(runWithLedger(Book)), (exit) =>
+        expect(String(exit)).toMatch(/Die.*has not written the SQL/s)
+      )
+    }
+  )
 
   it.effect(
     "a retried step does not repeat a committed transaction, even if each attempt wraps a new callback in `Durable.once`",

@@ -253,28 +253,39 @@ const sell = (context: Pricing) => Durable.once(({ to }: Pricing) => Effect.as(b
 const tax = (context: Pricing) => Durable.once(({ to }: Pricing) => Effect.as(book("tax"), to.Pay(2)))(context)
 const thenFail = (context: Pricing) => Effect.tap(sell(context), Effect.fail("down"))
 
+const retriesInside = (context: Pricing) => {
+  let calls = 0
+  return Effect.retry(
+    Effect.suspend(() => (calls++ === 0 ? thenFail(context) : sell(context))),
+    { times: 1 }
+  )
+}
+
 it.live.each<[string, Price, string, number]>([
   ["the same function twice", V1.task("Price", (c) => Effect.andThen(price(c), price(c))), "done", 0],
   [
     "equal functions that it creates in turn",
     V1.task("Price", (c) => Effect.flatMap(sell(c), () => sell(c))),
-    "done",
-    1
+    "failed",
+    0
   ],
   ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "failed", 0],
   ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "failed", 0],
-  ["a different function in its catch", V1.task("Price", thenFail).catch(tax), "done", 1],
+  ["a different function in its catch", V1.task("Price", thenFail).catch(tax), "done", 0],
   ["an equal function in its catch", V1.task("Price", thenFail).catch(sell), "done", 0],
   [
     "a different function in its next attempt",
     V1.task("Price", (c) => (c.attempt === 1 ? thenFail(c) : tax(c))).retry(everySecond(1)),
     "done",
-    1
-  ]
-])("a step that calls %s commits once, and says so unless it is surely a repeat", ([, Price, status, warningCount]) =>
-  playSale(function* (world) {
-    const ledger = new Ledger()
-    expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
-    expect(world.warnings).toEqual(Array(warningCount).fill(expect.stringContaining("has not written the SQL")))
-  })
+    0
+  ],
+  ["equal functions in an `Effect.retry`", V1.task("Price", retriesInside), "done", 1]
+])(
+  "a step that calls %s commits once, and says so if one call of its handler skips SQL",
+  ([, Price, status, warningCount]) =>
+    playSale(function* (world) {
+      const ledger = new Ledger()
+      expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
+      expect(world.warnings).toEqual(Array(warningCount).fill(expect.stringContaining("has not written the SQL")))
+    })
 )

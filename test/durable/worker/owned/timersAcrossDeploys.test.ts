@@ -182,9 +182,9 @@ describe.each(["first", "second"])(
     const limit = "10 seconds"
 
     const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
-      ["done", "only called `stay`", base.after(limit, ({ stay }) => stay())],
+      ["blocked", "only called `stay`", base.after(limit, ({ stay }) => stay())],
       [
-        "done",
+        "blocked",
         "only read the run id and the store",
         base.after(limit, ({ run, stay, store }) =>
           Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
@@ -212,22 +212,19 @@ describe.each(["first", "second"])(
       ]
     ]
 
-    // The run is blocked if the old timer fired repeatedly or may have had side effects.
-    // Reading the idempotency key counts as a possible side effect.
+    // Any handler that has begun may have acted, whether or not it has read its idempotency key.
     for (const [status, what, before] of cases)
-      it.effect(
-        `a run continues if the replaced timer fired once without side effects, and is otherwise blocked (old timer's handler: ${what})`,
-        () =>
-          Effect.gen(function* () {
-            const office = new Office()
-            const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
-            // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
-            const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
-            yield* office.process(woken(before), start)
-            const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
-            const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
-            assert.strictEqual(run.status, status)
-          })
+      it.effect(`a run is blocked if the replaced timer has fired (old timer's handler: ${what})`, () =>
+        Effect.gen(function* () {
+          const office = new Office()
+          const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
+          // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
+          const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
+          yield* office.process(woken(before), start)
+          const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
+          const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
+          assert.strictEqual(run.status, status)
+        })
       )
   }
 )
