@@ -176,6 +176,20 @@ describe("journal data in browser storage", () => {
     }).pipe(Effect.scoped)
   )
 
+  it.effect("a client leaves an older storage format alone, and a worker upgrades it as it starts", () =>
+    Effect.gen(function* () {
+      const [browser, { Chat, live }] = [new Browser(), chats]
+      const text = readFileSync(new URL("../formats/journals/storage-2.json", import.meta.url), "utf8")
+      browser.texts.set("form", text)
+      const closing = Durable.signal(Chat, "c", { signal: "Close" })
+      const error = yield* Effect.flip(Effect.provide(closing, Layer.provide(Durable.client(Chat), browser.journal())))
+      assert.match(error.message, /format 2, and this release of Sluice needs format 3. Open the workflow with its/)
+      assert.strictEqual(browser.texts.get("form"), text)
+      yield* Layer.build(Layer.provide(live, browser.journal()))
+      assert.strictEqual(JSON.parse(browser.texts.get("form")!).format, 3)
+    }).pipe(Effect.scoped)
+  )
+
   it.effect("runs saved in an older storage format resume with their streams and pending signals intact", () =>
     Effect.gen(function* () {
       const { Chat, live } = chats

@@ -3,7 +3,9 @@ import { Effect, Scope } from "effect"
 import * as Durable from "sluice/durable"
 import { type ObjectStorage, openStorage } from "../../../src/durable/backends/cloudflare/storage.ts"
 import { yieldToRuntime } from "../../../src/durable/backends/cloudflare/yieldToRuntime.ts"
-import { continuedBy } from "./continued.ts"
+import { continuedBy, quietly } from "./continued.ts"
+import { readEveryRun } from "./inFlight/play.ts"
+import { finishWithoutSql } from "./inFlight/workflows.ts"
 import * as marks from "./marks/runs.ts"
 import * as situations from "./situations/runs.ts"
 
@@ -19,6 +21,8 @@ const methodsOf = (storage: ObjectStorage) => {
     query: (text: string) => storage.sql.exec(text).toArray(),
     leave: (folder: string) => run(folder === "marks" ? marks.leave : situations.leave),
     continueMarks: () => run(continuedBy(marks.resume)),
+    readEveryRun: () => run(readEveryRun),
+    finishInFlight: () => run(quietly(finishWithoutSql())),
     outcomeOf: (name: string) => run(situations.outcomeOf(name))
   }
 }

@@ -36,7 +36,10 @@ const server = serverOfTests()
 
 const formatOf = ({ name }: Stored): number => Number(name.split("-")[1])
 
-const older = manifest.filter((stored) => formatOf(stored) < latestFormat)
+/** Format 7 has many journals with the same tables, so two stand for the rest. */
+const older = manifest.filter(
+  (stored) => formatOf(stored) < 7 || (formatOf(stored) < latestFormat && (stored.folder ?? "inFlight") === "inFlight")
+)
 
 const previous = older.find((stored) => formatOf(stored) === latestFormat - 1)!
 
@@ -374,6 +377,26 @@ describe("older tables in PostgreSQL", () => {
       expect(yield* Effect.forEach(tables.keys(), (name) => columnsOf(`select * from sluice.${name}`))).toEqual(
         expected
       )
+    }).pipe(Effect.scoped)
+  )
+
+  it.live("an upgrade that deadlocks with an older release's statement tries again", () =>
+    Effect.gen(function* () {
+      const { format, place } = yield* serverWith(previous, server().url)
+      const [older, other, journal] = [yield* connect(place), yield* connect(place), yield* openIn(place, {})]
+      const waiting = other`select from pg_stat_activity where datname = current_database() and wait_event = 'relation'`
+      const upgrade = yield* older.withTransaction(
+        Effect.gen(function* () {
+          yield* older`set local deadlock_timeout = '1 min'`
+          yield* older`select from sluice.sluice_run`
+          const upgrade = yield* Effect.forkScoped(Effect.provide(journal.upgradeTables, recordProblems().layer))
+          yield* until(waiting, ({ length }) => length > 0)
+          yield* older`select from sluice.sluice_migration`
+          return upgrade
+        })
+      )
+      yield* Fiber.join(upgrade)
+      expect(yield* format).toBe(latestFormat)
     }).pipe(Effect.scoped)
   )
 

@@ -1,0 +1,32 @@
+/** Where today's engine deliberately finishes a stored run otherwise than 0.12.0 would have. */
+import type { Story } from "./play.ts"
+
+type Difference = (recorded: Story[string]) => Story[string]
+
+/** 0.12.0 had not begun this rollback, so it has sent no refund, and each undo gets the usual key of `.undo`. */
+const withKeysOfUndo: Difference = ({ requests, runs }) => ({
+  requests: requests.map((request) => request.replace(/: \S+ of (\S+)$/, ": $1/refund of $1")),
+  runs
+})
+
+export const differences: Record<string, Difference | undefined> = {
+  "Branches-cancelled": withKeysOfUndo,
+  "Branches-finished": withKeysOfUndo,
+  "OnFailure-cancelled": withKeysOfUndo,
+  "Order-cancelledLater": withKeysOfUndo,
+  "Order-retriedAndCancelled": withKeysOfUndo,
+  "Order-unfinished": withKeysOfUndo,
+  "PlainBranches-finished": withKeysOfUndo,
+  "PlainItems-finished": withKeysOfUndo,
+  "Receipt-finished": withKeysOfUndo,
+  "SkippedRollback-failed": withKeysOfUndo,
+  // These rollbacks had begun, but 0.12.0 stored a branch's `.compensate` with `unfinished` exactly like an `.undo`. Its
+  // manual told such a compensation to send `${run.workKey}/refund`, which is the key of `.undo`.
+  "Branches-failing": withKeysOfUndo,
+  "Branches-rollingBack": withKeysOfUndo,
+  // A migration's `undo` gets a numbered key, so the manual tells it to send the key of `.undo` itself.
+  "UndoneCall-finished": ({ requests, runs }) => ({
+    requests: requests.map((request) => request.replace("~/0/refund", "~/0/undo/2")),
+    runs
+  })
+}
