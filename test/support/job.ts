@@ -12,9 +12,6 @@ export class Job extends Workflow.define("Job")
 export const done = ({ results, to }: Workflow.Context<typeof Job, "Work"> & { readonly results: unknown }) =>
   to.Done(results)
 
-/** Part of the warning that is logged when items disappear from a `forEach` list between attempts. */
-export const leftList = "state 'Work' had items in an earlier attempt that have left its list"
-
 export const runLogged = async (run: Effect.Effect<{ readonly payload: unknown }, unknown>) => {
   const warnings: Array<string> = []
   const logger = Logger.make(({ message }) => void warnings.push(String(message)))

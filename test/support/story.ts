@@ -1,5 +1,5 @@
 /**
- * Tells what a program did as one line, such as "0 charge, 10 refund, 10 warning items-changed, 10 fails Down". Each
+ * Tells what a program did as one line, such as "0 charge, 10 refund, 10 warning guard-repeats, 10 fails Down". Each
  * entry begins with its time in milliseconds, and the last says how the program ended.
  */
 import { Cause, Clock, Effect, Exit, Logger, References, type Scope } from "effect"

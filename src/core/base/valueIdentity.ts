@@ -5,7 +5,7 @@
  * Values are compared by content, ignoring the order of properties and of Map and Set members. An object with `toJSON`
  * is compared by what that method returns.
  */
-import { Predicate, Redacted, Result } from "effect"
+import { Predicate, Redacted } from "effect"
 import { isError } from "./formatErrorLine.ts"
 import { hash, StringHasher } from "./hash.ts"
 import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
@@ -16,39 +16,27 @@ import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
  */
 type IdentityCache = WeakMap<object, string>
 
-/** Traversal throws beyond these limits. `size` counts nested values and string characters. */
-interface Limits {
-  readonly depth: number
-  readonly size: number
-}
-
 /** The depth is limited because getters can keep producing new objects forever. */
-const defaultLimits: Limits = { depth: 250_000, size: Number.POSITIVE_INFINITY }
+const defaultMaxDepth = 250_000
 
 /**
  * Sluice 0.1.0c could not hash values nested more than 5000 levels deep. It stored an in-memory child workflow's steps
  * without a hash in that case. We use the same limit, so that we still recognize those steps.
  */
-const inMemoryChildLimits: Limits = { ...defaultLimits, depth: 5000 }
-
-const smallValueLimits: Limits = { ...defaultLimits, size: 8192 }
+const inMemoryChildMaxDepth = 5000
 
 /**
  * Returns a string that is the same for equal values, in any process. It is stored in journals, so its format must
  * never change.
  */
-export const identityOf = (value: unknown): string => computeIdentity(defaultLimits, value)
+export const identityOf = (value: unknown): string => computeIdentity(defaultMaxDepth, value)
 
 /**
  * Hashes a value's content to a number. `cache` is only for in-memory child workflows, which share one cache per
  * calling step. Passing `cache` also selects their lower depth limit.
  */
 export const fingerprintOf = (value: unknown, cache?: IdentityCache): number =>
-  fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultLimits : inMemoryChildLimits, value, cache))
-
-/** Returns `undefined` if the value is too large to hash cheaply, or if reading it throws. */
-export const fingerprintIfSmall = (value: unknown): number | undefined =>
-  Result.getOrUndefined(Result.try(() => fingerprintOfIdentity(computeIdentity(smallValueLimits, value))))
+  fingerprintOfIdentity(computeIdentity(cache === undefined ? defaultMaxDepth : inMemoryChildMaxDepth, value, cache))
 
 export const fingerprintOfIdentity = (identity: string): number => Number.parseInt(hash(identity).slice(-10), 36)
 
@@ -59,16 +47,14 @@ interface Content {
 }
 
 /** Uses an explicit stack rather than recursion, because a long linked list would overflow the call stack. */
-const computeIdentity = (limits: Limits, root: unknown, cache: IdentityCache = new WeakMap()): string => {
+const computeIdentity = (maxDepth: number, root: unknown, cache: IdentityCache = new WeakMap()): string => {
   const stack: Array<Content & { readonly value: object; readonly identities: Array<string> }> = []
-  let size = 0
   /**
    * Returns the identity string of a primitive or of an object seen before. Any other object is pushed on the stack, so
    * that its nested values are processed first.
    */
   const enter = (value: unknown): string | undefined => {
-    size += 1 + lengthOf(value)
-    if (size > limits.size || stack.length > limits.depth) throw new RangeError("A value is too large to be compared")
+    if (stack.length > maxDepth) throw new RangeError("A value is too large to be compared")
     if (typeof value !== "object" || value === null) return primitiveIdentity(value)
     const cached = cache.get(value) ?? bytesIdentity(value)
     cache.set(value, cached ?? "")
@@ -88,12 +74,6 @@ const computeIdentity = (limits: Limits, root: unknown, cache: IdentityCache = n
     }
   }
   return identity!
-}
-
-const lengthOf = (value: unknown): number => {
-  if (typeof value === "string" || Array.isArray(value)) return value.length
-  if (isMap(value) || isSet(value)) return value.size
-  return ArrayBuffer.isView(value) ? value.byteLength : 0
 }
 
 const primitiveIdentity = (value: unknown): string =>

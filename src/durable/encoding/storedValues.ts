@@ -60,6 +60,8 @@ export class ValueWriter {
   private readonly locations = new Map<unknown, Location>()
   private readonly original: ValueReader
   private readonly version: number
+  /** The value for which each path was written. User code may have moved it within its copy of the payload. */
+  readonly originals: Map<Path, unknown> = new Map()
 
   /**
    * Create the writer before user code gets `payload`, because that code may sort or edit it in place. `decodePayload`
@@ -136,6 +138,7 @@ export class ValueWriter {
       const location = locations.get(value)
       const path = location && pathOf(location)
       if (path !== undefined && this.isUnchanged(value, path)) {
+        this.originals.set(path, value)
         references.set(value, ["path", path])
         return references.get(value)!
       }
@@ -166,8 +169,11 @@ export class ValueReader {
     this.decodePayload = decodePayload
   }
 
-  /** Throws if the payload no longer has one of the value's paths. */
-  read({ data, shared = [], version }: StoredValue): unknown {
+  /**
+   * Throws if the payload no longer has one of the value's paths. Pass the `writer` of a value that has just been written,
+   * if the reader's payload is the one that user code has had.
+   */
+  read({ data, shared = [], version }: StoredValue, writer?: ValueWriter): unknown {
     const read = (data: ValueData): unknown => {
       if (!isObject(data)) return data
       switch (data[0]) {
@@ -181,7 +187,7 @@ export class ValueReader {
         case "object":
           return Object.fromEntries(Object.entries(data[1]).map(([key, inner]) => [key, read(inner)]))
         case "path":
-          return this.at(data[1], version)
+          return writer?.originals.get(data[1]) ?? this.at(data[1], version)
         case "shared": {
           const content = shared[data[1]]!
           if (!this.sharedValues.has(content)) this.sharedValues.set(content, read(content))
@@ -233,10 +239,11 @@ export const withoutShared = ({ data, shared, version }: StoredValue): StoredVal
   return { data: shared === undefined ? data : inline(data), version }
 }
 
-export const refersToPayload = (stored: StoredValue): boolean => {
+/** Whether the value has a path, or one that begins with `firstStep`. */
+export const refersToPayload = (stored: StoredValue, firstStep?: string): boolean => {
   let hasPath = false
   mapReferences(withoutShared(stored).data, (reference) => {
-    hasPath = true
+    hasPath ||= reference[0] === "path" && (firstStep === undefined || reference[1][0] === firstStep)
     return reference
   })
   return hasPath

@@ -10,15 +10,8 @@ import type { Excuse } from "../world/Cases.ts"
 
 const withoutItemName = ({ key }: Payment): string => key.replace(/\.\w+$/, "")
 
-/**
- * Excuses only an item's second payment, and only if another process made the first. If the parent had to store a
- * compensation for the first payment, it knows that the child has worked, and must block instead.
- */
-export const whyItemRepeats = (
-  { bank, world: { life } }: Business,
-  payment: Payment,
-  canBeUndone: (payment: Payment) => boolean
-): Excuse => {
+/** Excuses only an item's second payment, and only if another process made the first. */
+export const whyItemRepeats = ({ bank, world: { life } }: Business, payment: Payment): Excuse => {
   const [parentStep, step] = [-2, -1].map((index) => stepIn(life, framesOf(payment.id).at(index)?.step ?? ""))
   if (!parentStep?.child?.inMemory || step?.kind !== "forEach" || step.name) return undefined
   const [first, second] = bank.payments.filter(({ id }) => id === payment.id)
@@ -26,7 +19,6 @@ export const whyItemRepeats = (
     payment === second &&
     first!.by !== payment.by &&
     withoutItemName(first!) === withoutItemName(payment) &&
-    !canBeUndone(first!) &&
     [...(life.acts ?? []), ...(life.events ?? [])].some(({ change }) => change === "rowField") &&
     "a deploy changed the unnamed items of a restarted in-memory child"
   )

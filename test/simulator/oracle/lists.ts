@@ -6,6 +6,7 @@ import { orderOf, stepOf } from "../program/businessIds.ts"
 import { firstLine } from "../program/definitions.ts"
 import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
+import { readsUnpaid } from "../program/Table.ts"
 import type { Run } from "../program/untyped.ts"
 import type { Order } from "./Order.ts"
 
@@ -34,18 +35,15 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
   const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
   // A retry may take a different path, and a deploy may remove a step before its transition is written.
   const counts = (visit: string) => order.attempts.length === 1 && release.steps.some(({ id }) => id === stepOf(visit))
-  // An item without a stored result that has left its list is not repeated, and neither are its store changes.
-  const hasLostItems = (visit: string) =>
-    world.warnings.some(
-      ({ text }) =>
-        text.startsWith(`Run '${order.id}' `) && text.includes(`'${stepOf(visit)}' had items in an earlier attempt`)
-    )
+  // In memory, a retry reads the list again. An item that has left it is not repeated, and neither are its store changes.
+  const mayLoseItems = (visit: string) =>
+    world.life.noJournal === true && release.steps.some((step) => step.id === stepOf(visit) && readsUnpaid(step))
   for (const [visit, paid] of last)
     if (
       paid.length > 0 &&
       appending.has(visit) &&
       counts(visit) &&
-      !hasLostItems(visit) &&
+      !mayLoseItems(visit) &&
       !lines.some((line) => visitOf(line) === visit)
     )
       world.violate("line of a completed visit lost", visit)

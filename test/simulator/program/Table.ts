@@ -35,13 +35,18 @@ export class Table {
   }
 
   /** Returns the items for one execution of a forEach. They may differ from the items of the previous attempt. */
-  items(release: Release, step: Step, visit: string, isPaid: (part: string) => boolean): ReadonlyArray<Row> {
+  items(
+    release: Release,
+    step: Step,
+    visit: string,
+    isPaid: (part: string) => boolean,
+    isReadOnce: boolean
+  ): ReadonlyArray<Row> {
     const isAgain = this.readers.has(visit)
     this.readers.add(visit)
-    // The manual requires a `name` for items whose content changes, so only named items change. The exception is a run
-    // without a journal, which must warn instead.
-    const rows = (ids: ReadonlyArray<string>) =>
-      this.rows(release, ids, step.name === true || this.life.noJournal === true)
+    // Where a list may be read again, only a `name` can keep the key of an item whose content changes.
+    const mayChange = isReadOnce || step.name === true || step.source === "stream"
+    const rows = (ids: ReadonlyArray<string>) => this.rows(release, ids, mayChange)
     if (readsUnpaid(step)) return rows(parts.filter((part) => !isPaid(part)))
     if (step.list === "grows" && isAgain) return rows(["3", ...parts])
     return rows(step.list === "shuffled" && this.reads % 2 ? ["2", "0", "1"] : parts)

@@ -82,9 +82,21 @@ const paying = (state: State, part: string) => {
   })
 }
 
-const items = ({ program, step }: State, context: Context) => {
-  const { bank, diary, table } = program.business
+/** Whether nothing in the scenario lets a step call `items` again, or execute again as a new step. */
+const readsOnce = ({ isInMemory, program, step }: State): boolean => {
+  const { acts = [], events = [], forward, steps } = program.business.world.life
+  const isRepeated = forward || [...acts, ...events].some(({ act }) => /^(retry|deploy|fork|move)/.test(act))
+  return !isInMemory && !isRepeated && step.source !== "stream" && steps.some(({ id }) => id === step.id)
+}
+
+const items = (state: State, context: Context) => {
+  const { program, step } = state
+  const { bank, diary, table, world } = program.business
   const visit = visitIn(context, step)
+  const hasPaid = bank.payments.some(
+    ({ id, key }) => id.startsWith(`${visit}/`) && key.startsWith(context.run.idempotencyKey.split("/")[0]!)
+  )
+  if (hasPaid && readsOnce(state) && program.counts({}, context)) world.violate("list read again", visit)
   const isPaid = (part: string) => {
     const id = `${visit}/${part}`
     if (!step.child) return bank.inForce(id).length > 0
@@ -92,7 +104,9 @@ const items = ({ program, step }: State, context: Context) => {
     const hasEnded = diary.decisions.some(({ next, path }) => path === id && next === undefined)
     return hasEnded && own.length > 0 && own.every(({ refundedBy }) => refundedBy === undefined)
   }
-  const read = readsTable(step) ? table.items(program.release, step, visit, isPaid) : context.payload.rows
+  const read = readsTable(step)
+    ? table.items(program.release, step, visit, isPaid, readsOnce(state))
+    : context.payload.rows
   const rows = step.reversed ? read.toReversed() : read
   return step.source === "stream" ? Stream.fromIterable(rows) : rows
 }
@@ -197,7 +211,7 @@ const declare = (state: State): Branches => {
     ? split()
     : definition.forEach(name, (context: Context) => items(state, context), workOf(anyItem), {
         ...limit,
-        ...(step.name && { name: ({ item }: Context) => item!.id })
+        ...((step.name || step.source === "stream") && { name: ({ item }: Context) => item!.id })
       })
   const add = (
     method: Exclude<keyof Branches, "join">,

@@ -325,18 +325,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "a second shutdown while the items of a changing Stream are undone",
-    {
-      steps: [{ id: "S0", kind: "forEach", undo: true, concurrency: 1, source: "stream", list: "unpaid", byKey: true }],
-      grace: 100,
-      faults: [{ step: "S0", part: 1, times: 99 }],
-      events: [
-        { act: "stop", step: "S0", on: "answer" },
-        { act: "stop", step: "S0", on: "refund" }
-      ]
-    }
-  ],
-  [
     "a retry restarts work that a signal had ended",
     {
       forward: "retry",

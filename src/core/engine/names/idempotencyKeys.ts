@@ -33,10 +33,6 @@ import { continuationMarker } from "./storedNames.ts"
 /** A branch of a split or an item of a `forEach`. Its name is unique within its state. */
 export interface Named {
   readonly name: string
-  /**
-   * A canonical form of the item's content, which the journal stores. Set for object items that have no explicit name.
-   */
-  readonly identity?: string | undefined
 }
 
 /**

@@ -127,12 +127,6 @@ export const duplicateItemPrefix = "equal."
  */
 export const resolvedPrefix = "resolved "
 
-/**
- * Prefix of a metadata entry that samples how a `forEach` names its items. It is followed by JSON with one item's name,
- * and the fields that the user's `name` function read.
- */
-export const nameSamplePrefix = "sample "
-
 /** Marks a child call that failed because of a cancellation. Followed by JSON: the branch name and the child's id. */
 export const cancelledCallPrefix = "cancelled "
 

@@ -46,6 +46,8 @@ interface Handled {
 export class PendingChange {
   handled: Handled | undefined
   settled: ReadonlyArray<PartKey> | undefined
+  /** Items of the current `forEach` that the journal does not have yet. */
+  listRows: Array<Part> | undefined
   /** Set if the stored checkpoint has a time limit of an attempt that is over. */
   needsCheckpoint = false
   /**
@@ -72,6 +74,11 @@ export class PendingChange {
 
   settleAll(keys: ReadonlyArray<PartKey>): void {
     this.settled = concatOptional(this.settled, keys)
+  }
+
+  addListRow(row: Part): void {
+    this.listRows ??= []
+    this.listRows.push(row)
   }
 
   /** Forgets the handlers' results, so that their signals stay in the journal. */
@@ -102,6 +109,7 @@ export class PendingChange {
   mergeWith(later: PendingChange): this {
     if (later.handled !== undefined) this.addHandled(later.handled)
     this.settled = concatOptional(this.settled, later.settled)
+    for (const row of later.listRows ?? []) this.addListRow(row)
     this.needsCheckpoint ||= later.needsCheckpoint
     this.finalCalls = later.finalCalls
     return this

@@ -5,32 +5,31 @@
 import { Effect, Redacted } from "effect"
 import { Join } from "sluice"
 import { expect, it } from "vitest"
-import { Job, leftList, runLogged } from "../../../support/job.ts"
+import { Job, runLogged } from "../../../support/job.ts"
 
 const [a, b, c] = [{ id: "a" }, { id: "b" }, { id: "c" }]
 const [paid, fifty] = [{ id: "a", isPaid: true }, { cents: 50 }]
 const secrets = (texts: string, row = {}) => Array.from(texts, (text) => ({ ...row, secret: Redacted.make(text) }))
 
-// A warning is logged if an item from the first attempt is missing on the retry.
-it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean]>([
-  ["an already paid item has changed", [a, b], [{ ...a, at: 1 }, b], 3, true],
-  ["one of two equal numbers was removed from the list", [50, 7, 50], [50, 7], 2, true],
-  ["one of two equal objects was removed from the list", [fifty, b, fifty], [fifty, b], 2, true],
-  ["an already paid item has changed and is now skipped", [a, b], [paid, b], 2, true],
-  ["a previously skipped item has changed", [paid, b], [a, b], 2, true],
-  ["the item that failed has changed", [a, b], [a, { ...b, card: 2 }], 2, true],
-  ["the paid item was removed and a new item was added", [a, b], [b, c], 3, true],
-  ["the first of two items with the same id was removed", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2, true],
-  ["another copy of the same number was added", [50, 50], [50, 50, 50], 3, false],
-  ["one of two equal, unpaid numbers was removed", [7, 50, 50], [50], 2, true],
-  ["a duplicate number was removed and a new number was added", [50, 7, 50], [7, 50, 9], 3, true],
-  ["a duplicate object was removed and a new object was added", [fifty, b, fifty], [b, fifty, c], 3, true],
-  ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2, false],
-  ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2, false],
-  ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2, true]
+it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number]>([
+  ["an already paid item has changed", [a, b], [{ ...a, at: 1 }, b], 3],
+  ["one of two equal numbers was removed from the list", [50, 7, 50], [50, 7], 2],
+  ["one of two equal objects was removed from the list", [fifty, b, fifty], [fifty, b], 2],
+  ["an already paid item has changed and is now skipped", [a, b], [paid, b], 2],
+  ["a previously skipped item has changed", [paid, b], [a, b], 2],
+  ["the item that failed has changed", [a, b], [a, { ...b, card: 2 }], 2],
+  ["the paid item was removed and a new item was added", [a, b], [b, c], 3],
+  ["the first of two items with the same id was removed", [a, { ...a, month: 2 }], [{ ...a, month: 2 }], 2],
+  ["another copy of the same number was added", [50, 50], [50, 50, 50], 3],
+  ["one of two equal, unpaid numbers was removed", [7, 50, 50], [50], 2],
+  ["a duplicate number was removed and a new number was added", [50, 7, 50], [7, 50, 9], 3],
+  ["a duplicate object was removed and a new object was added", [fifty, b, fifty], [b, fifty, c], 3],
+  ["only a redacted field of the paid item has changed", [...secrets("x", a), b], [...secrets("y", a), b], 2],
+  ["all items have the same JSON and new redacted values", secrets("ab"), secrets("xy"), 2],
+  ["all items have the same JSON and only an unstarted item remains", secrets("abc"), secrets("c"), 2]
 ])(
   "a retried `forEach` reuses the idempotency keys of unchanged items (change to the list: %s)",
-  async (_, first, later, payments, warns) => {
+  async (_, first, later, payments) => {
     const keys = new Set<string>()
     const Work = Job.forEach(
       "Work",
@@ -44,7 +43,7 @@ it.each<[string, ReadonlyArray<unknown>, ReadonlyArray<unknown>, number, boolean
       .retry({ times: 1 })
     expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({
       result: "done",
-      warnings: warns ? [expect.stringContaining(leftList)] : []
+      warnings: []
     })
     expect(keys.size).toBe(payments)
   }
@@ -94,16 +93,4 @@ it("retrying a `forEach` does not require its items to be serializable", async (
     .join(Join.all, ({ results, to }) => to.Done(results.length))
     .retry({ times: 1 })
   expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
-})
-
-it("a retried `forEach` does not warn about lost items if its join succeeds before it has read the whole iterator", async () => {
-  const Work = Job.forEach(
-    "Work",
-    () => [a, b, c].values(),
-    ({ attempt, item, run }) => (attempt === 1 ? Effect.fail(run.idempotencyKey) : Effect.succeed(item.id)),
-    { concurrency: 1 }
-  )
-    .join(Join.any, ({ results, to }) => to.Done(results.value))
-    .retry({ times: 1 })
-  expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: "a", warnings: [] })
 })

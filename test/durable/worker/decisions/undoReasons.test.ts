@@ -227,9 +227,9 @@ it.live.each<[keyof typeof undoingJoins, string, string, string, boolean]>([
 )
 
 it.live.each<[keyof typeof undoingJoins, string, string, string]>([
-  ["a race", "2 aside, 1 item, 1 over, 2 unfinished", "Done +b", "bcd"],
-  ["a race with an item's catch", "1 aside, 1 over, 3 unfinished", "Done +a +b -a", "abcbc"],
-  ["a join with `within`", "1 aside, 1 item, 1 over, 1 unfinished", "Done +b", "bc"]
+  ["a race", "2 aside, 1 item, 1 list, 1 over, 2 unfinished", "Done +b", "bcd"],
+  ["a race with an item's catch", "1 aside, 1 list, 1 over, 3 unfinished", "Done +a +b -a", "abcbc"],
+  ["a join with `within`", "1 aside, 1 item, 1 list, 1 over, 1 unfinished", "Done +b", "bc"]
 ])("%s that is killed during its refunds starts no undone item again", ([form, ...expected]) =>
   playShop(function* (world) {
     const { bank } = world

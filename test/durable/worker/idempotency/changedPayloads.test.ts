@@ -145,7 +145,6 @@ it.live.each<[Release["form"], string, string]>([
   ["items with a compensation", "b1", "blocked +a1 +b1 -a1"],
   ["a durable child", "nowhere", "child blocked +a1"],
   ["an in-memory child", "nowhere", "blocked +a1"],
-  ["durable children", "nowhere", "child blocked +a1"],
   ["in-memory children", "nowhere", "blocked +a1"],
   ["an in-memory child with an undo", "nowhere", "done +a1 +a2"]
 ])("a retry with a new price, after %s has lost an answer at %s, ends as: %s", ([form, losing, outcome]) =>
@@ -212,7 +211,6 @@ it.live.each<Release["form"]>(["a task", "items", "a durable child", "an in-memo
 
 it.live.each<[Release["form"], Release["form"], string]>([
   ["an in-memory child", "a durable child", "blocked +a1"],
-  ["in-memory children", "durable children", "blocked +a1"],
   ["an in-memory child with an undo", "a durable child with an undo", "done +a1 +a2"],
   ["a task", "a durable child", "done +a1 +a2"]
 ])("a retry with a new price, after a deploy has replaced %s with %s, ends as: %s", ([before, form, outcome]) =>

@@ -168,46 +168,6 @@ it.effect.each([
     })
 )
 
-class Batch extends Workflow.define("Batch")
-  .failure(Failure)
-  .state("Read", Schema.Void, ["Pay"])
-  .state("Pay", Schema.Array(Schema.String), ["Done"])
-  .exit("Done", Schema.Void, { final: true })
-  .start("Read") {}
-
-it.effect("an operator can confirm that the changed items of a newly durable child are new work", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const batchFor = (seller: string) =>
-      Durable.layer(
-        Batch.implement({
-          Read: Batch.task("Read", ({ to }) => to.Pay([seller])).compensate({ Pay: () => Effect.void }),
-          Pay: Batch.forEach(
-            "Pay",
-            ({ payload }) => payload,
-            Workflow.call(Transfer, ({ item }) => ({ to: item }))
-          ).join(Join.all, ({ to }) => to.Done())
-        }),
-        options
-      )
-    const before = Layer.provideMerge(batchFor("ada"), Workflow.layer(office.transfer()))
-    const after = Layer.provideMerge(batchFor("bob"), Durable.layer(office.transfer(), options))
-    const batch = Effect.andThen(minute, Durable.get(Batch, "b"))
-
-    office.failing.add("fee ada")
-    yield* office.process(before, Durable.start(Batch, undefined, { id: "b" }))
-    assertBlocked(
-      yield* office.process(after, Effect.andThen(Durable.retry(Batch, "b"), batch)),
-      /has begun in memory, and is durable now/
-    )
-    office.bank.check("fee ada")
-
-    const confirm = Durable.retry(Batch, "b", { from: { Pay: ["bob"] } })
-    assert.strictEqual((yield* office.process(after, Effect.andThen(confirm, batch))).status, "done")
-    office.bank.check("fee ada", "fee bob", "bob")
-  })
-)
-
 describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
   it.effect.each(["durable", "in memory"] as const)(
     "a child does not repeat its side effects when a restarted parent computes a different input for it (kind of child: %s)",

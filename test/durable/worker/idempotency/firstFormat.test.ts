@@ -43,11 +43,11 @@ const forms = {
     )
       .policy((parcel) => parcel.retry(everySecond(2)))
       .join(Join.all, done),
-  "items that change": (bank) =>
+  "a list": (bank) =>
     Post.forEach(
       "Send",
       ({ attempt }) => [attempt === 1 ? "a" : "b"],
-      ({ item, run }) => Effect.andThen(bank.pay(item, run), item === "a" ? Effect.fail("down") : Effect.void)
+      ({ attempt, item, run }) => Effect.andThen(bank.pay(item, run), attempt === 1 ? Effect.fail("down") : Effect.void)
     )
       .join(Join.all, done)
       .retry(everySecond(1))
@@ -67,7 +67,7 @@ it.live.each<[keyof typeof forms, string, string]>([
   ["a call", "done +a", "p/0/1 p/0/2 p/0/4"],
   ["a call that retries slowly", "done +a", "p/0/1 p/0/2 p/0/3"],
   ["an item", "done +a", "p/0/1.0 p/0/1.0.2 p/0/1.0.3"],
-  ["items that change", "done +b", ""]
+  ["a list", "done +a", ""]
 ])("an old run that retries %s keeps its keys and the ids of its children", ([form, ...expected]) =>
   playPost(function* (world) {
     const { bank, memory } = world

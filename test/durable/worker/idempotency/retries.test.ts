@@ -197,20 +197,6 @@ describe("retrying runs with changed `forEach` lists", () => {
       .join(Join.all, ({ payload, to }) => to.Ship(payload))
     return Effect.map(office.process(layerOf(office, Pay), retried), () => office.bank.check("seat 2"))
   })
-
-  // The retry lists a different item, which calls the child with the same input.
-  it.effect(
-    "a child workflow becomes `blocked` instead of repeating work that was done for an item of the old list",
-    () => {
-      const office = new Office()
-      const each = Workflow.call(Transfer, () => ({ to: "seller" }))
-      const Pay = Order.forEach("Pay", items, each).join(Join.all, ({ payload, to }) => to.Ship(payload))
-      return Effect.map(office.process(layerOf(office, Pay), retried), () => {
-        assert.match(office.warnings.join(), /of workflow 'Transfer' is blocked/)
-        office.bank.check("fee seller")
-      })
-    }
-  )
 })
 
 // The run is blocked because it might repeat work that was never compensated.

@@ -13,18 +13,13 @@ class Billing extends Workflow.define("Billing")
 
 const playBilling = playWith(Durable.client(Billing))
 
-class Invoice {
+interface Invoice {
   readonly id: string
-
-  constructor(id: string) {
-    this.id = id
-  }
 }
 
 const forms = {
-  "plain data": (id: string): Invoice => ({ id }),
-  "a class instance": (id: string) => new Invoice(id),
-  "too large to store": (id: string): Invoice => Object.assign({ id }, { text: "x".repeat(100_000) })
+  small: (id: string): Invoice => ({ id }),
+  large: (id: string): Invoice => Object.assign({ id }, { text: "x".repeat(100_000), due: new Date(0) })
 }
 
 const worksOf = (bank: Bank, items: () => Iterable<Invoice>) => {
@@ -61,21 +56,10 @@ for (const isStream of [false, true])
   for (const work of ["a stored result", "a child"] as const) {
     const list = `${isStream ? "an iterator" : "an array"} whose items have ${work}`
 
-    it.live(`the join still counts a paid item that is plain data, and has left ${list}`, () =>
+    it.live.each(["small", "large"] as const)(`the join still counts a %s paid item that has left ${list}`, (form) =>
       playBilling(function* ({ bank }) {
-        expect(yield* restart(bank, work, "plain data", isStream)).toMatchObject({ status: "done", payload: 3 })
+        expect(yield* restart(bank, work, form, isStream)).toMatchObject({ status: "done", payload: 3 })
         expect(paidOf(bank)).toEqual(["+a", "+b", "+c"])
-      })
-    )
-
-    // `.journal` stores an item of any size.
-    it.live.each<keyof typeof forms>(
-      work === "a child" ? ["a class instance", "too large to store"] : ["a class instance"]
-    )(`the run is blocked if a paid item that is %s has left ${list}`, (form) =>
-      playBilling(function* ({ bank }) {
-        const reason = expect.stringMatching(/has begun item 'a', .* which the journal cannot restore/)
-        expect(yield* restart(bank, work, form, isStream)).toMatchObject({ status: "blocked", reason })
-        expect(paidOf(bank).filter((entry) => entry.endsWith("a"))).toEqual(["+a"])
       })
     )
   }

@@ -86,12 +86,9 @@ it.live("a `forEach` of children finishes if its join fails once, is undone as u
 )
 
 // The content of an unnamed object identifies its child, and may differ when an unloaded run reads its list again.
-it.live.each([
-  { items: ["ada", "bob"], isUnloadedEarly: true },
-  { items: [{ customer: "ada" }, { customer: "bob" }], isUnloadedEarly: false }
-])(
-  "`work` unloads a rate-limited `forEach` of children early, unless its items are unnamed objects (items: $items)",
-  ({ isUnloadedEarly, items }) =>
+it.live.each([{ items: ["ada", "bob"] }, { items: [{ customer: "ada" }, { customer: "bob" }] }])(
+  "`work` unloads a rate-limited `forEach` of children early (items: $items)",
+  ({ items }) =>
     playInMemory(Durable.client(Batch), function* () {
       const sent: Array<string> = []
       const rate = Guard.sharedRate("post", () => ({ limits: { calls: { limit: 1, window: "5 minutes" } } }))
@@ -105,7 +102,7 @@ it.live.each([
       const workers = Layer.provide(Durable.layer(Batch.implement({ All })), parcels(sent))
       yield* start
       const [duration] = yield* Effect.timed(Durable.work(workers, { timeout: "1 minute" }))
-      expect(Duration.toSeconds(duration) < 30).toBe(isUnloadedEarly)
+      expect(Duration.toSeconds(duration)).toBeLessThan(30)
       yield* workFor("1 hour", workers)
       expect([yield* status, sent]).toEqual(["done", ["ada", "bob"]])
     }).pipe(Random.withSeed(1))

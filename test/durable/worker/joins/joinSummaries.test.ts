@@ -141,8 +141,8 @@ describe("the summary of a join's branches in `lastJoin`", () => {
       ]
       const Book = Trip.forEach(
         "Book",
-        () => errors,
-        ({ item }) => Effect.fail(item),
+        () => errors.map((_, index) => index),
+        ({ item }) => Effect.fail(errors[item]),
         {
           name: ({ index }) => `${index} ${url}`
         }

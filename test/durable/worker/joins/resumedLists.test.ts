@@ -30,20 +30,18 @@ const lazySources: ReadonlyArray<readonly [string, Source]> = [
 interface Program {
   readonly source: Source
   readonly rule?: unknown
-  readonly isNamed?: boolean
-  readonly toRow?: (to: string) => Row
 }
 
 /** The result lists the successes, and then the interrupted rows. */
 const payoutOf = (bank: Bank, accounts: string, program: Program) => {
-  const { isNamed = true, rule = Join.allSettled, source, toRow = (to) => ({ to }) } = program
+  const { rule = Join.allSettled, source } = program
   const name = ({ item }: { readonly item: Row }) => item.to
   return Payout.implement({
     Pay: Payout.forEach(
       "Pay",
-      () => source([...accounts].map(toRow)),
+      () => source([...accounts].map((to) => ({ to }))),
       ({ item, run }) => bank.pay(item.to, run),
-      { concurrency: 1, ...(isNamed && { name }) }
+      { concurrency: 1, name }
     )
       .journal(Schema.String)
       .join(untyped<typeof Join.allSettled>(rule), ({ results: { interrupted, successes }, to }) =>
@@ -66,70 +64,30 @@ const expectAfterRestart = (program: Program, later: string, outcome: string, pa
     expect(bank.statement.join("").replaceAll("+", "")).toBe(paid)
   })
 
-class Account {
-  readonly to: string
-
-  constructor(to: string) {
-    this.to = to
-  }
-}
-
-const unstorable = (to: string) => new Account(to)
-
 describe("a list after a restart", () => {
-  it.live.each([
-    ["is unchanged", "abcd", "abcd", "abcd"],
-    ["lacks the paid rows, which come first in the results", "cd", "abcd", "abcd"],
-    ["lacks one paid row", "dca", "bdca", "abdc"]
-  ] as const)("%s", ([, later, outcome, paid]) => expectAfterRestart({ source: list }, later, outcome, paid))
+  it.live.each(["abcd", "cd", "dca", "e"])("is the stored one, although `items` would return %s", (later) =>
+    expectAfterRestart({ source: list }, later, "abcd", "abcd")
+  )
 
-  it.live("counts the paid rows that it lacks before it starts others", () =>
-    expectAfterRestart({ source: list, rule: Join.atLeast(3) }, "dce", "abd ce", "abd")
+  it.live("counts the paid rows before it starts others", () =>
+    expectAfterRestart({ source: list, rule: Join.atLeast(3) }, "dce", "abc d", "abc")
   )
 })
 
-describe.each([["a list", list] as const, ...lazySources])(
-  "%s of rows that the journal cannot restore",
-  (_, source) => {
-    it.live("continues if it still has the paid rows", () =>
-      expectAfterRestart({ source, toRow: unstorable }, "abcd", "abcd", "abcd")
-    )
-
-    it.live("continues under a rule that may decide early", () =>
-      expectAfterRestart({ source, toRow: unstorable, rule: Join.atLeast(4) }, "abcd", "abcd", "abcd")
-    )
-
-    it.live("blocks the run if it lacks a paid row", () =>
-      expectAfterRestart({ source, toRow: unstorable }, "b", "blocked", "ab")
-    )
-  }
-)
-
-describe.each(lazySources)("%s after a restart", (kind, source) => {
+describe.each(lazySources)("%s after a restart", (_, source) => {
   it.live("gives the join the paid rows that it lacks", () => expectAfterRestart({ source }, "cd", "abcd", "abcd"))
 
-  it.live("keeps its new order if the join reads all of it", () =>
-    expectAfterRestart({ source }, "dcba", "dcba", "abdc")
-  )
-
   it.live.each<[string, unknown]>([
+    ["every row", Join.allSettled],
     ["`within`", Join.allSettled({ within: "1 hour" })],
     ["`until`", Join.allSettled({ until: () => false })],
     ["`failures`", Join.allSettled({ failures: 1 })],
-    ["`atLeast`", Join.atLeast(4)]
-  ])("lists each paid row at its old index, before the row that has it now, if %s may end the join early", ([, rule]) =>
-    expectAfterRestart({ source, rule }, "dcba", "adbc", "abdc")
+    ["`atLeast`", Join.atLeast(5)]
+  ])("lists the stored rows first, and then the new ones (the join waits for %s)", ([, rule]) =>
+    expectAfterRestart({ source, rule }, "edcba", "abced", "abced")
   )
 
-  it.live("counts the paid rows first, and lists only the unpaid rows that it has read as interrupted", () =>
-    expectAfterRestart({ source, rule: Join.atLeast(3) }, "dabce", kind === "a stream" ? "adb ce" : "adb", "abd")
-  )
-
-  it.live("holds back a new unnamed row until the earlier rows have reappeared", () =>
-    expectAfterRestart({ source, isNamed: false }, "eabcd", "eabcd", "abcde")
-  )
-
-  it.live("blocks the run instead of paying a new unnamed row if an earlier row never reappears", () =>
-    expectAfterRestart({ source, isNamed: false }, "ebcd", "blocked", "abc")
+  it.live("is not read if the stored rows decide the join", () =>
+    expectAfterRestart({ source, rule: Join.atLeast(3) }, "dabce", "abc", "abc")
   )
 })

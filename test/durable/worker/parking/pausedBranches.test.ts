@@ -78,13 +78,9 @@ describe("pausing a run that pays the two oldest invoices, while one waits for a
   )
 
   const unpausable = (bank: Bank) => {
-    const { each, items, oldest, retried, task } = partsOf(bank)
+    const { each, items, retried, task } = partsOf(bank)
     return {
       "`.journal`": each()
-        .policy((item) => item.retry(slowly))
-        .join(Join.all, done),
-      "its list": each(() => oldest().values())
-        .journal(Schema.String)
         .policy((item) => item.retry(slowly))
         .join(Join.all, done),
       "a timeout": retried.join(Join.all, done).timeout("30 seconds"),

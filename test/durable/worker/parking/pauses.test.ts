@@ -135,17 +135,14 @@ describe("pausing a `forEach` that pays the four oldest invoices", () => {
     })
   )
 
-  it.live("the pause warns if the list is an iterator, which cannot be stored", () =>
+  it.live("the run also pauses if the list is an iterator", () =>
     play(function* ({ bank, warnings }) {
       const Ship = paying(bank, (ids) => ids.values())
         .policy((item) => item.guard(rate))
         .join(Join.all, ({ to }) => to.Shipped())
       yield* boot(Durable.layer(Order.implement({ Charge, Ship })))
       yield* Durable.start(Order, "ada", { id: "o" })
-      expect([(yield* pause).status, warnings]).toEqual([
-        "paused",
-        [expect.stringContaining("`resume` calls `items` again")]
-      ])
+      expect([(yield* pause).status, warnings]).toEqual(["paused", []])
     })
   )
 

@@ -82,19 +82,19 @@ it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled whi
     "cancelled +a",
     "6 commit, 1 deletion, 3 entry, 1 row, 1 toUndo"
   ],
-  ["items with an undo", "goes on", "done +a +b", "7 commit, 4 deletion, 1 entry, 4 row"],
+  ["items with an undo", "goes on", "done +a +b", "6 commit, 4 deletion, 1 entry, 4 row"],
   [
     "items with an undo",
     "is cancelled while it repeats",
     "cancelled +a +b -a -b",
-    "14 commit, 4 deletion, 3 entry, 5 row, 1 toUndo"
+    "12 commit, 4 deletion, 3 entry, 5 row, 1 toUndo"
   ],
-  ["durable children", "goes on", "done +a +b", "9 commit, 4 deletion, 1 entry, 2 find, 6 row"],
+  ["durable children", "goes on", "done +a +b", "8 commit, 4 deletion, 1 entry, 2 find, 6 row"],
   [
     "durable children",
     "is cancelled",
     "cancelled +a +b -a -b",
-    "19 commit, 6 deletion, 6 find, 9 row, 5 toUndo, 2 visits"
+    "18 commit, 6 deletion, 6 find, 9 row, 5 toUndo, 2 visits"
   ]
 ])(
   "a restarted child with %s that %s makes each refund once, with a fixed number of calls",

@@ -5,6 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, boot, chargeOf, Order, orderAfter, orderOf, play, shipOf } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
+import { dropList } from "../items/invoices.ts"
 import { keepUp } from "../../../support/processes.ts"
 
 it.live("a run that a left-over signal starts gets its whole timeout, and no more", () =>
@@ -82,11 +83,15 @@ it.live("an order that waits for an operator's decision is refunded at its deadl
       "Ship",
       () => untyped<Array<string>>([{ version: version++ }]),
       ({ run }) => bank.pay("parcel", run)
-    ).join(Join.all, ({ to }) => to.Shipped())
+    )
+      .undo(bank.refund)
+      .journal(Schema.String)
+      .join(Join.all, ({ to }) => to.Shipped())
     const workers = Durable.layer(Order.implement({ Charge: chargeOf(bank).undo(bank.refund), Ship }), abruptly)
     bank.slow.set("parcel", 60_000)
     yield* Durable.start(Order, "ada", { id: "o", timeout: "10 minutes" })
     yield* Effect.delay(yield* boot(workers), 1000)
+    yield* dropList("Order", "o")
     yield* boot(workers)
     expect(yield* orderAfter("9 minutes")).toMatchObject({
       status: "blocked",

@@ -205,14 +205,6 @@ it.live("retrying a run does not duplicate the side effect of a branch whose res
 
 // After a restart, the compensation receives the copy of the item that is stored in the journal.
 describe("compensation of streamed `forEach` items", () => {
-  class Row {
-    readonly id = "a"
-    readonly due = new Date(7)
-    get iban() {
-      return `DE-${this.id}`
-    }
-  }
-
   const undoing = <Item extends object>(make: () => Item, read: (item: Item) => unknown) =>
     Effect.gen(function* () {
       const shop = yield* openShop()
@@ -255,17 +247,5 @@ describe("compensation of streamed `forEach` items", () => {
         ),
         (result) => assert.deepStrictEqual(result, ["cancelled", 0, ["sent", row]])
       )
-  )
-
-  // The journal cannot save a getter or a nested class instance.
-  it.live("a compensation fails if it reads a part of the item that the journal could not save", () =>
-    Effect.gen(function* () {
-      const nested = () => ({ id: "a", row: new Row() })
-      assert.deepStrictEqual(yield* undoing(nested, ({ id }) => id), ["cancelled", 0, "a"])
-      assert.deepStrictEqual(yield* undoing(nested, ({ row }) => row), ["failed", 1])
-      const row = () => new Row()
-      assert.deepStrictEqual(yield* undoing(row, ({ due }) => due), ["cancelled", 0, new Date(7)])
-      assert.deepStrictEqual(yield* undoing(row, ({ iban }) => iban), ["failed", 1])
-    })
   )
 })

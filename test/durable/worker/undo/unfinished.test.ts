@@ -70,9 +70,11 @@ describe("cancelling runs after a shutdown", () => {
 })
 
 // A shutdown interrupts both items, and the `forEach` fails after the restart.
-it.effect.each<[what: string, items: ReadonlyArray<string | URL>, options: { readonly name?: () => string }]>([
+it.effect.each<
+  [what: string, items: ReadonlyArray<string | ReadonlyArray<string>>, options: { readonly name?: () => string }]
+>([
   ["strings that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
-  ["class instances", [new URL("card:a"), new URL("card:b")], {}]
+  ["arrays", [["card:a"], ["card:b"]], {}]
 ])(
   "a `forEach` compensates all of its interrupted items when it fails after a restart (kind of items: %s)",
   ([, items, options]) =>

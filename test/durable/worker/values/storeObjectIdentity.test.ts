@@ -115,27 +115,29 @@ describe.each(Object.entries(forms))("objects in a run's store (collection type:
       return leaves("", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect("a `forEach` iterates over the original objects in the run's store, not over copies of them", () => {
-      const Pay = Payroll.forEach(
-        "Pay",
-        ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
-        function* ({ index, item, store }) {
-          expect(rows(yield* store.get("due"))).toContain(item)
-          yield* store.update("due", without(item))
-          yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
-        },
-        { name: ({ index }) => `row ${index}`, concurrency: 3 }
-      )
-        .journal(Schema.Void)
-        .join(Join.all, ({ to }) => to.Report())
-        .on({
-          *Go({ stay, store }) {
-            expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
-            return stay()
-          }
-        })
-      return leaves("", Payroll.implement({ Pay, Report }))
-    })
+    // A journal cannot store a class instance from the store as an item.
+    if (where === "memory" || form !== forms["a list of instances"])
+      it.effect("a `forEach` iterates over the original objects in the run's store, not over copies of them", () => {
+        const Pay = Payroll.forEach(
+          "Pay",
+          ({ store }) => Stream.fromIterableEffect(Effect.map(store.get("due"), rows)),
+          function* ({ index, item, store }) {
+            expect(rows(yield* store.get("due"))).toContain(item)
+            yield* store.update("due", without(item))
+            yield* Effect.sleep(index === 2 ? "10 millis" : "2 seconds")
+          },
+          { name: ({ index }) => `row ${index}`, concurrency: 3 }
+        )
+          .journal(Schema.Void)
+          .join(Join.all, ({ to }) => to.Report())
+          .on({
+            *Go({ stay, store }) {
+              expect(names(yield* store.get("due"))).toBe(where === "memory" ? "" : "a,b")
+              return stay()
+            }
+          })
+        return leaves("", Payroll.implement({ Pay, Report }))
+      })
 
     // The task has already updated the store, and is still executing when the signal arrives.
     it.effect("`store.get` and `store.update` give a signal handler the same object references", () => {

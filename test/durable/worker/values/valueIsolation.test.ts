@@ -2,7 +2,7 @@
  * Runs never share mutable objects, and values are compared by content, regardless of the order of keys or set members.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Fiber, Layer, Option, Schedule, Schema, Stream } from "effect"
+import { Effect, Fiber, Layer, Option, Schedule, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -109,11 +109,11 @@ describe("`forEach` items with reordered properties", () => {
     return Batch.implement({
       Pay: Batch.forEach(
         "Pay",
-        () => Stream.fromIterable(rows(++reads)),
+        () => rows(++reads),
         ({ run }) => Effect.sync(() => void keys.add(run.idempotencyKey))
       )
         .journal(Schema.Void)
-        .join(Join.all, ({ to }) => (reads < 2 ? Effect.fail("busy") : Effect.succeed(to.Paid())))
+        .join(Join.all, ({ attempt, to }) => (attempt < 2 ? Effect.fail("busy") : Effect.succeed(to.Paid())))
         .retry({ schedule: Schedule.spaced("1 minute") })
     })
   }

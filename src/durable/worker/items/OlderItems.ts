@@ -1,0 +1,190 @@
+/**
+ * Continues a `forEach` that a release up to 0.12.0 began. Those releases stored no list, so `items` is called once more,
+ * and the items that had started are added back from their own rows.
+ *
+ * They named an object without a `name` by its content, and recorded such names in the run's metadata. If one is
+ * missing, it may be among the other items in a changed form, and would get a second idempotency key. So the run blocks.
+ */
+import { tryOr } from "../../../core/base/tryOr.ts"
+import { inferStoredNaming } from "../../../core/engine/idempotency/itemNames.ts"
+import { parseItemUsage, usagesForVisit } from "../../../core/engine/idempotency/keyUsage.ts"
+import type { Label, NamedItem } from "../../../core/engine/model/work.ts"
+import { firstGeneration, type Named, parseCallingGeneration } from "../../../core/engine/names/idempotencyKeys.ts"
+import { readData, writeData } from "../../encoding/schemalessCodec.ts"
+import { hasItem, nameOfBranch, readItem } from "../../encoding/storedBranches.ts"
+import type { Part } from "../../journal/Journal.ts"
+import { readDuplicateItemNames } from "../../records/metadata.ts"
+import { quotingItems } from "../owned/BlockReason.ts"
+import { type ItemHost, type ListAttempt, toLabel } from "./ListAttempt.ts"
+
+export class OlderItems {
+  private readonly host: ItemHost
+  private readonly attempt: ListAttempt
+  /** The started items that the journal can restore, and that the source has not returned yet. */
+  private readonly restorable = new Map<string, NamedItem>()
+  /** The items that the source must return, because the journal cannot restore them. */
+  private readonly required = new Set<string>()
+  /** The objects without a `name` that may have taken effect, and that the source has not returned yet. */
+  private readonly unnamed = new Set<string>()
+  private readonly known = new Set<string>()
+  /** Set if the step's keys are based on the items themselves. They must stay so, even if a deploy has added a `name` option. */
+  private nameByContent: ((label: Label) => Named) | undefined
+
+  /** Returns `undefined` if the step has no records from such a release. */
+  static find(host: ItemHost, attempt: ListAttempt): OlderItems | undefined {
+    const { earlier, loaded, run } = host.owned
+    if (!run.keys.format.storesItems || (loaded.visit.seq !== run.seq && earlier === undefined)) return undefined
+    const older = new OlderItems(host, attempt)
+    return older.known.size > 0 || older.pausedList !== undefined ? older : undefined
+  }
+
+  private constructor(host: ItemHost, attempt: ListAttempt) {
+    this.host = host
+    this.attempt = attempt
+    for (const [name, part] of startedRows(host)) if (attempt.stored.find(name) === undefined) this.addRow(name, part)
+    const { earlier, run } = host.owned
+    const { callsChild, unfinished } = attempt.list.kind
+    const usages = usagesForVisit(run.metadata, run.seq)
+    // With an `unfinished` compensation, the rows show every item that has started and was not undone.
+    const mayLackRows = callsChild || unfinished === undefined
+    for (const name of contentNames(usages)) this.addUnnamed(name, mayLackRows, mayLackRows)
+    for (const name of contentNames(earlier?.usagesAt(run.seq) ?? [])) {
+      const work = { ...firstGeneration, branch: { name } }
+      this.addUnnamed(name, host.ambiguity.mayBeInEffect(earlier!.workOf(run.seq)!, work), false)
+    }
+    for (const [usage] of usages) {
+      // They also recorded one sample of any other kind of name, which shows if a deploy has added or removed `name`.
+      const sample = parseItemUsage(usage)
+      if (sample?.naming === "value") this.addUnnamed(sample.name, false, false)
+      if (sample?.naming === "name" && !attempt.list.hasName) this.require(sample.name)
+    }
+    // If the first of two equal payments has left the list, the second would get its key.
+    for (const names of readDuplicateItemNames(usages))
+      if (mayLackRows || names.some((name) => this.known.has(name))) for (const name of names) this.require(name)
+  }
+
+  private addRow(name: string, part: Part | undefined): void {
+    const record = part && { ...readItem(part.value), name }
+    if (record !== undefined && inferStoredNaming(record) === "content") this.addUnnamed(name, true, false)
+    const { hasName, resultsIncludeItems } = this.attempt.list
+    const isWhole = record !== undefined && ("item" in record || record.stored?.isWhole === true)
+    if (record === undefined || (!isWhole && (part!.kind !== "item" || resultsIncludeItems || part!.undo)))
+      this.require(name)
+    else {
+      const item = "item" in record ? record.item : isWhole ? readData(record.stored!.data) : undefined
+      this.known.add(name)
+      this.restorable.set(name, { named: { name }, label: toLabel(record.index, item, hasName ? name : undefined) })
+    }
+  }
+
+  private addUnnamed(name: string, mayBeInEffect: boolean, isRequired: boolean): void {
+    this.nameByContent ??= this.attempt.makeNamer()
+    this.known.add(name)
+    if (mayBeInEffect && this.attempt.stored.find(name) === undefined) this.unnamed.add(name)
+    if (isRequired) this.require(name)
+  }
+
+  private require(name: string): void {
+    this.known.add(name)
+    if (!this.restorable.has(name) && this.attempt.stored.find(name) === undefined) this.required.add(name)
+  }
+
+  /** The list that a pause stored in the checkpoint. It takes the place of the call of `items`. */
+  get pausedList(): unknown {
+    const { migrated, restart } = this.host.owned.visit
+    const { items } = restart.data
+    if (items === undefined || migrated?.hasOtherPayload || !this.attempt.stored.isEmpty) return undefined
+    const { payload } = this.attempt.list.visit
+    // Prefer the payload's own list to an equal copy, so that a branch can still find its item there with `===`.
+    const lists = (Array.isArray(payload) ? [payload] : Object.values(Object(payload))).filter(Array.isArray)
+    return (
+      lists.find((list) => JSON.stringify(writeData(list, Infinity)?.data) === items) ?? readData(JSON.parse(items))
+    )
+  }
+
+  /** Gives a source's item the name that the older release would have given it, and records that it has reappeared. */
+  rename({ label, named }: NamedItem): NamedItem {
+    const { index, item } = label
+    const oldName = this.nameByContent?.({ index: index!, item }) ?? named
+    this.markSeen(oldName.name)
+    return { label, named: oldName }
+  }
+
+  private markSeen(name: string): void {
+    this.restorable.delete(name)
+    this.required.delete(name)
+    this.unnamed.delete(name)
+  }
+
+  /** Returns the started items that the source has not returned, in their original order. */
+  takeRestorable(): ReadonlyArray<NamedItem> {
+    const items = [...this.restorable.values()].sort((a, b) => a.label.index! - b.label.index!)
+    // A `name` function recognizes these items even if their content has changed.
+    if (this.attempt.list.hasName) for (const name of this.restorable.keys()) this.unnamed.delete(name)
+    this.restorable.clear()
+    return items
+  }
+
+  /** Returns the list to store, given what `items` has returned. */
+  completeList(items: ReadonlyArray<NamedItem>): ReadonlyArray<NamedItem> {
+    const [nameOf, { labelOf }] = [this.attempt.makeNamer(), this.attempt.list]
+    const started = [...this.restorable.values()].sort((a, b) => a.label.index! - b.label.index!)
+    const startedByCurrentName = new Map(
+      started.map(({ label, named }) => [tryOr(() => nameOf(labelOf(label.item, label.index!)), named).name, named])
+    )
+    const renamed = items.map((item) => ({ item, oldName: this.rename(item).named }))
+    const current = renamed.map(({ item: { label, named }, oldName }) => {
+      const match = this.known.has(oldName.name) ? undefined : startedByCurrentName.get(named.name)
+      if (match === undefined || !this.restorable.has(match.name)) return { label, named: oldName }
+      this.markSeen(match.name)
+      return { label, named: match }
+    })
+    const missing = this.takeRestorable()
+    for (const item of current) this.checkNew(item)
+    this.checkEnd()
+    return [...missing, ...current]
+  }
+
+  checkNew({ named }: NamedItem): void {
+    const [missing] = this.unnamed
+    if (missing !== undefined && !this.known.has(named.name)) this.block(missing)
+  }
+
+  checkEnd(): void {
+    const [missing] = this.required
+    if (missing !== undefined) this.block(missing)
+  }
+
+  private block(name: string): never {
+    const { ambiguity, owned } = this.host
+    // If a migration has moved the run here, this is a branch of the old state, and `items` could never return it.
+    ambiguity.checkBeforeWork()
+    return ambiguity.block(
+      quotingItems(
+        (show) =>
+          `state '${owned.run.state}' has begun item '${show(name)}', which \`items\` no longer returns. Make \`items\` return it again, and use \`Durable.retry\`. Or check what has taken effect, and continue with \`from\``
+      )
+    )
+  }
+}
+
+const contentNames = (usages: ReadonlyArray<readonly [string, number]>): ReadonlyArray<string> =>
+  usages.flatMap(([usage]) => {
+    const item = parseItemUsage(usage)
+    return item?.naming === "content" ? item.name : []
+  })
+
+/** Returns the items that an earlier process started and that were not undone, each with its row if it has one. */
+const startedRows = ({ owned: { loaded, run }, parts }: ItemHost): Map<string, Part | undefined> => {
+  const started = new Map<string, Part | undefined>(parts.recoveredBranches.map((name) => [name, undefined]))
+  for (const part of loaded.visit.seq === run.seq ? loaded.parts : []) {
+    // Ignore stored `split` branches, which remain if a deploy has turned the state into a `forEach`.
+    if (part.kind === "branch" || (part.kind === "unfinished" && !hasItem(part))) started.delete(part.name)
+    if (!hasItem(part)) continue
+    // A finished child workflow with nothing to undo leaves only a `called` row in the journal. Its item must still
+    // count as started.
+    const isCalled = part.kind === "called" && !run.keys.generations.hasEnded(parseCallingGeneration(part.name))
+    if (isCalled || started.has(nameOfBranch(part))) started.set(nameOfBranch(part), part)
+  }
+  return started
+}
