@@ -28,5 +28,7 @@ hold.policy((work) => work.catch(() => 0)) // expect: "'number' is not assignabl
 reserve.undo(({ run }) => run.workKey) // expect: "already has .undo"
 hold.compensate(({ value }) => value) // expect: "has no .compensate: use .undo"
 hold.undo(({ value }) => value) // expect: "'value' does not exist"
+hold.undo(({ result }) => result?.trim())
+hold.undo(({ result }) => result.trim()) // expect: "'result' is possibly 'undefined'"
 hold.undo(async () => Effect.void) // expect: "never run"
 hold.undo(() => {}, { grace: 1, uninterruptible: true }) // expect: "'uninterruptible' is not an option"

@@ -8,7 +8,7 @@ import type { ActivityInput } from "../model/work.ts"
 import type { Named } from "../names/idempotencyKeys.ts"
 import { withInput } from "../userCode/contexts.ts"
 import { findRun } from "../userCode/findRun.ts"
-import type { Run, Visit } from "../visit/Visit.ts"
+import type { Visit } from "../visit/Visit.ts"
 
 /** The context property through which an activity's work and undo receive their `ActivityInput`. */
 export const activityInputKey = "~sluice/input"
@@ -17,13 +17,10 @@ export const activityInputKey = "~sluice/input"
 export const prepareActivityInput = (visit: Visit, named: Named, compute: AnyFunction): ActivityInput => {
   const { payload, runtime: run } = visit
   if (run.journal !== undefined) return run.journal.parts.activityInputOf(named, compute)
-  const input = computeActivityInput(compute, run, payload)
+  // The cast is sound because this is the context that the type of `.with` promises.
+  const input = compute(withInput(run, { payload, run: { id: run.id } }) as never)
   return { read: () => input }
 }
-
-export const computeActivityInput = (compute: AnyFunction, run: Run, payload: unknown): unknown =>
-  // The cast is sound because this is the context that the type of `.with` promises.
-  compute(withInput(run, { payload, run: { id: run.id } }) as never)
 
 /**
  * Returns the input for a call of an activity's work or undo. An activity without an undo has no `ActivityInput`, and
