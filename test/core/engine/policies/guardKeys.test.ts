@@ -161,7 +161,7 @@ describe.each([
         guarded(
           Order.split("Pay", { a: charge })
             .undo({ a: refund }, immediately)
-            .journal({ a: Schema.Void })
+            .journal({ a: Schema.Unknown })
             .join(Join.all, paid),
           guard
         )
@@ -303,7 +303,7 @@ describe("a guard around a call", () => {
   it.live.each<Row>([
     [
       "may retry a failure that came before the call",
-      ({ call }) => guarded(call.guard(rejectOnce()), "retrying"),
+      ({ call }) => guarded(untyped<LooseHandler>(call).guard(rejectOnce()), "retrying"),
       "ok 10",
       "0 check, 0 charge 1"
     ]

@@ -61,7 +61,7 @@ describe.each<[string, (Ask: Ask) => Work]>([
 
 it.live("a run's timeout ends a join that has decided", () =>
   Effect.gen(function* () {
-    const race = Race.implement({ Ask: racing(quick).join(Join.any, () => Effect.never) })
+    const race = Race.implement({ Ask: racing(quick).join(Join.any, doneAfter(200)) })
     expect(yield* storyOf(race.run(undefined, { timeout: 100 }))).toBe("100 fails RunTimeout")
   })
 )
