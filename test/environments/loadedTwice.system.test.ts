@@ -28,11 +28,17 @@ beforeAll(() =>
 
 /** Simulates loading a workflow's module, which creates a new definition and new handlers each time. */
 const evaluate = (text: string, library = own, version = 1) => {
-  class Mail extends library.Workflow.define("Mail", { version })
+  class Mail extends library.Workflow.durable("Mail", { version, timeout: Infinity })
     .state("Draft", Schema.Void, ["Sent"])
     .exit("Sent", Schema.String)
     .start("Draft") {}
   return { Mail, mail: Mail.implement({ Draft: ({ to }) => to.Sent(text) }) }
+}
+
+/** An in-memory workflow that the other copy of the package has defined. */
+const evaluateInMemory = () => {
+  class Mail extends other.Workflow.define("Mail").state("Draft", Schema.Void, ["Sent"]).exit("Sent").start("Draft") {}
+  return { Mail, mail: Mail.implement({ Draft: ({ to }) => to.Sent() }) }
 }
 
 /** Builds Layers, each with its own journal Layer, and returns the warnings. */
@@ -114,8 +120,9 @@ describe("two loaded copies of the package", () => {
     Effect.gen(function* () {
       const { Mail, mail } = evaluate("other", other)
       const durable = Layer.provide(Durable.layer(mail), MemoryJournal.layer)
+      const inMemory = evaluateInMemory()
       const defects = yield* Effect.all([
-        defectOf(Effect.provide(Mail.run(), Workflow.layer(mail))),
+        defectOf(Effect.provide(inMemory.Mail.run(), Workflow.layer(inMemory.mail))),
         defectOf(Effect.provide(Mail.run(), durable)),
         defectOf(Effect.provide(other.Durable.start(Mail, undefined), durable)),
         defectOf(Effect.provide(Durable.start(evaluate("own").Mail, undefined), durable))
@@ -128,13 +135,20 @@ describe("two loaded copies of the package", () => {
   it.live("a Layer warns about a workflow that was defined with another copy of Sluice", () =>
     Effect.gen(function* () {
       const { Mail, mail } = evaluate("other", other)
-      class Post extends Workflow.define("Post").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
+      class Post extends Workflow.durable("Post", { timeout: Infinity })
+        .state("Send", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Send") {}
       const post = Post.implement({ Send: Workflow.call(Mail, () => undefined, { Sent: ({ to }) => to.Done() }) })
-      const childLayer = other.Workflow.layer(mail)
+      const inMemory = evaluateInMemory()
+      class Note extends Workflow.define("Note").state("Send", Schema.Void, ["Done"]).exit("Done").start("Send") {}
+      const note = Note.implement({
+        Send: Workflow.call(inMemory.Mail, () => undefined, { Sent: ({ to }) => to.Done() })
+      })
       const warnings = yield* warningsOf(
         Layer.provide(Durable.layer(mail), MemoryJournal.layer),
-        Layer.provide(Durable.layer(post), [MemoryJournal.layer, childLayer]),
-        Layer.provide(Workflow.layer(post), childLayer)
+        Durable.layer(post).pipe(Layer.provide(other.Durable.layer(mail)), Layer.provide(MemoryJournal.layer)),
+        Layer.provide(Workflow.layer(note), other.Workflow.layer(inMemory.mail))
       )
       expect(warnings).toEqual(Array(3).fill(expect.stringContaining("'Mail' was defined with another copy of Sluice")))
     })

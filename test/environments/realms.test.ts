@@ -82,7 +82,7 @@ it('`isMap` rejects a plain object whose `Symbol.toStringTag` is "Map"', () => {
 const lines = () => foreign("[{ sku: 'a', price: { cents: 100 } }, { sku: 'b', price: { cents: 200 } }]")
 
 it("a rollback compensates streamed `forEach` items that come from another JavaScript realm", async () => {
-  class Pay extends Workflow.define("Pay")
+  class Pay extends Workflow.durable("Pay", { timeout: Infinity })
     .state("Charge", Schema.Null, ["Undone"])
     .exit("Undone", Schema.Null, { rollback: true })
     .failure(CompensationFailed)
@@ -98,7 +98,7 @@ it("a rollback compensates streamed `forEach` items that come from another JavaS
       { name: ({ item }) => item.sku }
     )
       .journal(Schema.Int)
-      .compensate(({ item }) => Effect.asVoid(Effect.sync(() => (balance -= item.price.cents))))
+      .undo(({ item }) => Effect.asVoid(Effect.sync(() => (balance -= item.price.cents))))
       .join(Join.all, ({ to }) => to.Undone(null))
   })
   await using runs = await open(pay, { journal: MemoryJournal.layer, logger: false })

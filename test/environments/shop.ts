@@ -12,7 +12,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 
 const [role, where = "", schema] = process.argv.slice(2)
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approval")
   .state("Charge", Schema.Void, ["Approve"])
   .state("Approve", Schema.Void, ["Shipped"])

@@ -2,7 +2,9 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 import { TestClock } from "effect/testing"
-import { breaker, Carriers, parcel, type Shipment, Unavailable, type Whereabouts } from "../support/tracking.ts"
+import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { breaker, Carriers, Parcel, parcel, type Shipment, Unavailable, type Whereabouts } from "../support/tracking.ts"
 
 type Answer = Effect.Effect<Whereabouts, Unavailable>
 
@@ -20,7 +22,10 @@ const openCarriers = (first: Answer, ...others: ReadonlyArray<Answer>) => {
         return answers[Math.min(asked.length, answers.length) - 1] ?? first
       })
   })
-  return { asked, services: Layer.merge(carriers, breaker) }
+  return {
+    asked,
+    services: Layer.provide(Durable.layer(parcel, { shutdownTimeout: 0 }), [MemoryJournal.layer, carriers, breaker])
+  }
 }
 
 const onItsWay = Effect.succeed("on its way" as const)
@@ -35,13 +40,13 @@ describe("a circuit breaker around a poll", () => {
     const { asked, services } = openCarriers(down, down, down, down, delivered)
     const gullShipment = { ...shipment, carrier: "Gull" }
     return Effect.gen(function* () {
-      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-1" }))
-      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-2" }))
+      yield* Effect.forkChild(Parcel.run({ ...gullShipment, number: "G-1" }))
+      yield* Effect.forkChild(Parcel.run({ ...gullShipment, number: "G-2" }))
       yield* TestClock.adjust("1 hour")
-      yield* Effect.forkChild(parcel.run({ ...gullShipment, number: "G-3" }))
+      yield* Effect.forkChild(Parcel.run({ ...gullShipment, number: "G-3" }))
       yield* TestClock.adjust("20 minutes")
       expect(asked).toEqual(["G-1", "G-2", "G-1", "G-2"])
-      expect(yield* parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
+      expect(yield* Parcel.run(shipment)).toMatchObject({ _tag: "Delivered" })
       yield* TestClock.adjust("3 days")
       // The next day, the first poll is the trial call. The others follow once its success has closed the circuit.
       expect(asked.slice(4)).toEqual(["H-1", "G-1", "G-2", "G-3"])
@@ -52,10 +57,10 @@ describe("a circuit breaker around a poll", () => {
   it.effect("a poll that gives up does not open the circuit if `catchTag` handles the error first", () => {
     const { asked, services } = openCarriers(onItsWay)
     return Effect.gen(function* () {
-      yield* Effect.forkChild(parcel.run(shipment))
-      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-2" }))
+      yield* Effect.forkChild(Parcel.run(shipment))
+      yield* Effect.forkChild(Parcel.run({ ...shipment, number: "H-2" }))
       yield* TestClock.adjust("2 hours")
-      yield* Effect.forkChild(parcel.run({ ...shipment, number: "H-3" }))
+      yield* Effect.forkChild(Parcel.run({ ...shipment, number: "H-3" }))
       yield* TestClock.adjust("1 minute")
       expect(asked.at(-1)).toBe("H-3")
     }).pipe(Effect.provide(services))

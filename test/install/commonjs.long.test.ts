@@ -12,7 +12,7 @@ const { Rejected, Workflow } = require("sluice")
 const { layer: journal } = require("sluice/durable/memory")
 const { open, toPromise } = require("sluice/promise")
 const { z } = require("zod")
-class Payout extends Workflow.define("Payout").state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
+class Payout extends Workflow.durable("Payout", { timeout: Infinity }).state("Pay", z.int(), ["Paid"]).exit("Paid").failure(Rejected).start("Pay") {}
 `
 
 const test = `${payout}
@@ -44,7 +44,7 @@ const serve = async (logger) => {
   Module({ providers: [{ provide: "payouts", useFactory: () => open(payout, { journal, logger }) }] })(App)
   const app = await NestFactory.createApplicationContext(App, { logger: false })
   const runs = app.get("payouts")
-  await runs.wait(await runs.start(1, { id: "p-1" })).catch(() => {})
+  await runs.wait(await runs.start(1, { id: "p-1" }), { unlessBlocked: true }).catch(() => {})
   await app.close()
 }
 serve(process.argv[2] === "pino" ? require("pino")() : winston.createLogger({ transports: new winston.transports.Console() }))`
@@ -76,7 +76,7 @@ it("a CommonJS project can `require` the package and run workflows under Jest's 
 const order = `
 const { Workflow } = require("sluice")
 const { z } = require("zod")
-class Order extends Workflow.define("Order").state("Accept", z.string(), ["Accepted"]).exit("Accepted", z.string()).start("Accept") {}
+class Order extends Workflow.durable("Order", { timeout: Infinity }).state("Accept", z.string(), ["Accepted"]).exit("Accepted", z.string()).start("Accept") {}
 exports.order = Order.implement({ Accept: async ({ payload, to }) => to.Accepted(payload) })`
 
 const otherJournals = `
@@ -114,7 +114,7 @@ it.each([
   ["pino", "msg", 50],
   ["winston", "message", "error"]
 ])(
-  "a NestJS application logs a failed run with the run's id and the cause of the failure (logger: %s)",
+  "a NestJS application logs a blocked run with the run's id and the cause of the failure (logger: %s)",
   async (logger, text, level) => {
     const lines = (await execute(process.execPath, ["main.js", logger], { cwd })).trim().split("\n")
     const failure = {

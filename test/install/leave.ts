@@ -1,5 +1,5 @@
 /**
- * Runs one leave-request workflow in memory, in virtual time, in SQLite, in PostgreSQL and over HTTP. Usage:
+ * Runs a workflow in memory, and a leave request in virtual time, in SQLite, in PostgreSQL and over HTTP. Usage:
  * `node leave.ts POSTGRES_URL`.
  */
 import { createServer } from "node:http"
@@ -16,7 +16,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import * as Http from "sluice/http"
 import * as Testing from "sluice/testing"
 
-class Leave extends Workflow.define("Leave")
+class Leave extends Workflow.durable("Leave", { timeout: Infinity })
   .signal("Decision", Schema.Struct({ granted: Schema.Boolean }))
   .state("Decide", Schema.String, ["Granted", "Denied"])
   .exit("Granted", Schema.String)
@@ -29,8 +29,13 @@ const Decide = Leave.wait("Decide", {
 const leave = Leave.implement({ Decide })
 
 const inMemory = Effect.gen(function* () {
-  const run = yield* leave.fork("Ada")
-  yield* run.signal("Decision", { granted: true })
+  const Question = Workflow.define("Question")
+    .signal("Yes")
+    .state("Ask", Schema.Void, ["Granted"])
+    .exit("Granted")
+    .start("Ask")
+  const run = yield* Question.implement({ Ask: Question.wait("Ask", { Yes: ({ to }) => to.Granted() }) }).fork()
+  yield* run.signal("Yes")
   yield* Console.log("in memory:", (yield* Fiber.join(run.fiber))._tag)
 })
 

@@ -1,44 +1,52 @@
 /** A durable run reports the same metrics as an in-memory run, even though it parks while it waits. */
 import { expect, it } from "@effect/vitest"
-import { Clock, Effect, Layer, Metric, Schedule, Schema } from "effect"
+import { Clock, Effect, Layer, Metric, Record, Schedule, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
 import { TestClock } from "effect/testing"
-import { PollExhausted, Workflow } from "sluice"
+import { PollExhausted } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Metrics from "sluice/metrics"
+import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
 
-class Job extends Workflow.define("Job")
-  .failure(Schema.Union([Schema.String, PollExhausted]))
-  .signal("Go")
-  .state("Begin", Schema.Boolean, ["Work"])
-  .state("Work", Schema.Void, ["Finish"])
-  .state("Finish", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("Begin") {}
+const defineJob = (isDurable: boolean) =>
+  defineEither("Job", isDurable)
+    .failure(Schema.Union([Schema.String, PollExhausted]))
+    .signal("Go")
+    .state("Begin", Schema.Boolean, ["Work"])
+    .state("Work", Schema.Void, ["Finish"])
+    .state("Finish", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Begin")
+
+type Job = ReturnType<typeof defineJob>
 
 const everyMinute = Schedule.spaced("1 minute")
-const failTwice = Job.task("Work", ({ attempt, to }) =>
-  attempt < 3 ? Effect.fail("busy") : Effect.succeed(to.Finish())
-)
-const wait = Job.wait("Work", { Go: ({ to }) => to.Finish() })
+const worksOf = (Job: Job) => {
+  const failTwice = Job.task("Work", ({ attempt, to }) =>
+    attempt < 3 ? Effect.fail("busy") : Effect.succeed(to.Finish())
+  )
+  const wait = Job.wait("Work", { Go: ({ to }) => to.Finish() })
 
-const works = {
-  "a signal": wait,
-  "a poll": Job.poll(
-    "Work",
-    ({ pending, to }) =>
-      Effect.map(Clock.currentTimeMillis, (now) => (now % 300_000 < 100_000 ? pending : to.Finish())),
-    { schedule: everyMinute }
-  ),
-  "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
-  "a retry": failTwice.retry({ schedule: everyMinute }),
-  "a retry while a timer fires": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
-  "a wait within a retry": wait
-    .timeout("2 minutes")
-    .retry({ schedule: everyMinute })
-    .catch(({ to }) => to.Finish())
+  return {
+    "a signal": wait,
+    "a poll": Job.poll(
+      "Work",
+      ({ pending, to }) =>
+        Effect.map(Clock.currentTimeMillis, (now) => (now % 300_000 < 100_000 ? pending : to.Finish())),
+      { schedule: everyMinute }
+    ),
+    "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
+    "a retry": failTwice.retry({ schedule: everyMinute }),
+    "a retry while a timer fires": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
+    "a wait within a retry": wait
+      .timeout("2 minutes")
+      .retry({ schedule: everyMinute })
+      .catch(({ to }) => to.Finish())
+  }
 }
+
+type WorkName = keyof ReturnType<typeof worksOf>
 
 const lines = (pattern: RegExp) =>
   Effect.map(PrometheusMetrics.format({ metricNameMapper: Metrics.prometheusName }), (text) =>
@@ -56,34 +64,39 @@ const inRegistry = Effect.provideServiceEffect(
 /** Lets time pass in steps. Each measurement takes 300 seconds. */
 const pass = (seconds: number) => Effect.repeat(TestClock.adjust("10 seconds"), { times: seconds / 10 - 1 })
 
-const measure = <E>(layer: Layer.Layer<Job, E>, isDelayed: boolean) =>
-  Effect.gen(function* () {
+const jobOf = (Job: Job, name: WorkName) =>
+  Job.implement({
+    Begin: ({ payload, to }) => (payload ? to.Work.after("30 seconds") : to.Work()),
+    Work: worksOf(Job)[name],
+    Finish: ({ to }) => to.Done()
+  })
+
+const measure = (name: WorkName, isDurable: boolean, isDelayed: boolean) => {
+  const Job = defineJob(isDurable)
+  const job = jobOf(Job, name)
+  const layer = isDurable ? Layer.provide(Durable.layer(job), MemoryJournal.layer) : inMemoryLayer(job)
+  return Effect.gen(function* () {
     const run = yield* Job.fork(isDelayed)
     yield* pass(240)
     yield* Effect.ignore(run.signal("Go"))
     yield* pass(60)
     return yield* lines(/^workflow_(attempts_total|retries_total|runs_total|state_duration_seconds_(sum|count))/)
   }).pipe(Effect.scoped, Effect.provide(Layer.provideMerge(layer, Metrics.layer)), inRegistry)
+}
 
-const jobOf = (Work: (typeof works)[keyof typeof works]) =>
-  Job.implement({
-    Begin: ({ payload, to }) => (payload ? to.Work.after("30 seconds") : to.Work()),
-    Work,
-    Finish: ({ to }) => to.Done()
-  })
-
-for (const [name, work] of Object.entries(works)) {
+for (const name of Record.keys(worksOf(defineJob(true)))) {
   it.effect.each([false, true])(
     `durable and in-memory runs produce the same metrics for a state that waits (kind of wait: ${name}, delayed: %s)`,
     (isDelayed) =>
       Effect.gen(function* () {
-        const job = jobOf(work)
-        const inMemory = yield* measure(Workflow.layer(job), isDelayed)
+        const inMemory = yield* measure(name, false, isDelayed)
         expect(inMemory.filter((line) => line.includes('workflow_exit="Done"'))).toHaveLength(1)
-        expect(yield* measure(Layer.provide(Durable.layer(job), MemoryJournal.layer), isDelayed)).toEqual(inMemory)
+        expect(yield* measure(name, true, isDelayed)).toEqual(inMemory)
       })
   )
 }
+
+const Job = defineJob(true)
 
 it.effect(
   "the metrics for recoveries, journal stalls and failed compensations start at 0, so that alerts can use them",
@@ -96,7 +109,10 @@ it.effect(
       ])
     }).pipe(
       Effect.provide(
-        Durable.metrics(Job).pipe(Layer.provide(Durable.layer(jobOf(wait))), Layer.provide(MemoryJournal.layer))
+        Durable.metrics(Job).pipe(
+          Layer.provide(Durable.layer(jobOf(Job, "a signal"))),
+          Layer.provide(MemoryJournal.layer)
+        )
       ),
       inRegistry
     )

@@ -13,7 +13,7 @@ import { until } from "../durable/postgres.ts"
 import { everything } from "../support/endpoints.ts"
 import { send, served } from "./http/shop.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Pay", Schema.Void, ["SoldOut"])
   .exit("SoldOut", Schema.Void, { rollback: true })
@@ -21,8 +21,8 @@ class Order extends Workflow.define("Order")
 
 const orderOf = (bank: Bank) =>
   Order.implement({
-    Pay: Order.task("Pay", (context) => Effect.as(bank.pay("card", context), context.to.SoldOut())).compensate(
-      { SoldOut: (context) => (bank.isDown ? Effect.fail("down") : bank.refund(context)) },
+    Pay: Order.task("Pay", (context) => Effect.as(bank.pay("card", context), context.to.SoldOut())).undo(
+      (context) => (bank.isDown ? Effect.fail("down") : bank.refund(context)),
       { retry: { schedule: Schedule.spaced("1 hour") } }
     )
   })

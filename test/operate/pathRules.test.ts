@@ -18,8 +18,11 @@ import { draft, Order, order } from "./refunds.ts"
 const skipsApproval =
   "Run 'o' of workflow 'Order' continues in 'Ship', and may break a rule: 'Shipped' can be reached without 'Approve -> Ship': Check → Ship → Shipped"
 
-const failAt = (state: string) =>
-  Effect.andThen(Durable.start(Order, state, { id: "o" }), Effect.flip(Durable.wait(Order, "o")))
+const blockAt = (state: string) =>
+  Effect.andThen(
+    Durable.start(Order, state, { id: "o" }),
+    Effect.flip(Durable.wait(Order, "o", { unlessBlocked: true }))
+  )
 
 /** Collects the warnings about rules. A jump can also cause warnings about idempotency keys. */
 const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
@@ -36,7 +39,7 @@ describe("`Durable.retry` and `.never` rules", () => {
 
   it.effect("a retry warns but goes ahead if it takes the run through a forbidden sequence of states", () =>
     Effect.gen(function* () {
-      yield* failAt("Check")
+      yield* blockAt("Check")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
       expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
     }).pipe(Effect.provide(runs))
@@ -44,7 +47,7 @@ describe("`Durable.retry` and `.never` rules", () => {
 
   it.effect("a retry warns once for each rule that it breaks by skipping ahead to a final state", () =>
     Effect.gen(function* () {
-      yield* failAt("Refund")
+      yield* blockAt("Refund")
       expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
         expect.stringContaining(
           "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
@@ -63,14 +66,14 @@ describe("`Durable.retry` and `.never` rules", () => {
     "a retry does not warn if it takes the run through an allowed sequence of states (retry options: $options)",
     ({ options, state }) =>
       Effect.gen(function* () {
-        yield* failAt(state)
+        yield* blockAt(state)
         expect(yield* warningsOf(Durable.retry(Order, "o", options))).toEqual([])
       }).pipe(Effect.provide(runs))
   )
 
   it.effect("retrying a completed run is rejected without a warning about `.never` rules", () =>
     Effect.gen(function* () {
-      yield* failAt("Check")
+      yield* blockAt("Check")
       yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
       yield* Durable.wait(Order, "o")
       const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
@@ -89,9 +92,10 @@ describe("`Durable.retry` and `.never` rules", () => {
           Refund: ({ to }) => to.Refunded()
         })
       )
-      yield* Effect.andThen(Durable.start(Earlier, "", { id: "o" }), Effect.flip(Durable.wait(Earlier, "o"))).pipe(
-        Effect.provide(earlier)
-      )
+      yield* Effect.andThen(
+        Durable.start(Earlier, "", { id: "o" }),
+        Effect.flip(Durable.wait(Earlier, "o", { unlessBlocked: true }))
+      ).pipe(Effect.provide(earlier))
       yield* Effect.gen(function* () {
         expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
         expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
@@ -101,7 +105,7 @@ describe("`Durable.retry` and `.never` rules", () => {
 
   it.effect("retrying a migrated run checks the rules of the workflow's new version", () =>
     Effect.gen(function* () {
-      class Next extends Workflow.define("Order", { version: 2 })
+      class Next extends Workflow.durable("Order", { version: 2, timeout: Infinity })
         .failure(Schema.String)
         .state("Verify", Schema.String, ["Approve"])
         .state("Approve", Schema.Void, ["Shipped"])
@@ -116,7 +120,7 @@ describe("`Durable.retry` and `.never` rules", () => {
         }
       })
       const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
-      yield* Effect.provide(failAt("Check"), Durable.layer(order))
+      yield* Effect.provide(blockAt("Check"), Durable.layer(order))
       const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
         Effect.provide(Durable.layer(next, { migrations: [migration] }))
       )
@@ -130,14 +134,14 @@ describe("`Durable.retry` and `.never` rules", () => {
 describe("`sluice runs retry --from`", () => {
   const module = join(import.meta.dirname, "refunds.ts")
 
-  /** Creates a journal with an order that has failed in `Check`. */
+  /** Creates a journal with an order that is blocked in `Check`. */
   const setUp = async () => {
     const folder = mkdtempSync(join(tmpdir(), "sluice-rules-"))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const filename = join(folder, "orders.db")
     const serve = () => open(order, { journal: SqliteJournal.layer({ filename }), logger: false })
     await using orders = await serve()
-    await expect(orders.wait(await orders.start("Check", { id: "o" }))).rejects.toThrow()
+    await expect(orders.wait(await orders.start("Check", { id: "o" }), { unlessBlocked: true })).rejects.toThrow()
     const runs = (...args: ReadonlyArray<string>) => runHere(folder, ["runs", ...args, "--db", filename])
     return { runs, serve }
   }
@@ -148,7 +152,7 @@ describe("`sluice runs retry --from`", () => {
     const stderr = expect.stringContaining(skipsApproval)
     expect(await runs(...jump, "--dry-run")).toEqual({
       code: 0,
-      stdout: expect.stringContaining("failed at Check"),
+      stdout: expect.stringContaining("blocked at Check"),
       stderr
     })
     expect(await runs(...jump, "--by", "Ada")).toEqual({ code: 0, stdout: "", stderr })
@@ -162,7 +166,7 @@ describe("`sluice runs retry --from`", () => {
     expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
       code: 0,
       stdout: "",
-      stderr: "o: Retried the run, which was failed at 'Check'. It moves to 'Approve'.\n"
+      stderr: "o: Retried the run, which was blocked at 'Check'. It moves to 'Approve'.\n"
     })
     expect((await runs("list")).stdout).toContain("Approve")
   })
@@ -172,14 +176,14 @@ describe("`sluice runs retry --from`", () => {
     const other = join(import.meta.dirname, "../support/parcel.ts")
     for (const [args, message] of [
       [["o", "--from", "Ship"], "`--from` needs the id of a single run, and `--module FILE`"],
-      [["--status", "failed", "--module", module, "--from", "Ship"], "`--from` needs the id of a single run"],
+      [["--status", "blocked", "--module", module, "--from", "Ship"], "`--from` needs the id of a single run"],
       [["o", "--payload", "1"], "have no effect without `--from STATE`"],
       [["o", "--module", module, "--from", "Shp"], "'Order' has no state or exit 'Shp': choose one of Check, Approve"],
       [["o", "--module", module, "--from", "Ship"], "The payload does not match the schema of 'Ship'"],
       [["o", "--module", other, "--from", "Ship"], "does not export version 1 of 'Order'"]
     ] as const)
       expect(await runs("retry", ...args)).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining(message) })
-    expect((await runs("show", "o")).stdout).toContain("failed at Check")
+    expect((await runs("show", "o")).stdout).toContain("blocked at Check")
   })
 })
 
@@ -199,7 +203,7 @@ describe("a workflow's `.never` rules in the dashboard", () => {
   it("the retry form warns only if the retry may break a rule", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
-      await expect(orders.wait(await orders.start(state, { id: state }))).rejects.toThrow()
+      await expect(orders.wait(await orders.start(state, { id: state }), { unlessBlocked: true })).rejects.toThrow()
       return (
         await orders.handler({ page: "/runs", authorize: () => true })(
           new Request(`http://localhost/runs/Order/${state}`)

@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 
 const Amount = Schema.Struct({ cents: Schema.Int })
 
-export const draft = Workflow.define("Order")
+export const draft = Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.String)
   .state("Check", Schema.String, ["Approve"])
   .state("Approve", Schema.Void, ["Ship", "Refund"])

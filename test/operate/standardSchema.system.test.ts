@@ -27,7 +27,8 @@ import { send, served } from "./http/shop.ts"
 
 afterAll(removeShops)
 
-const definitionOf = (schema: StandardSchema) => Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+const definitionOf = (schema: StandardSchema) =>
+  Workflow.durable("W", { timeout: Infinity }).state("A", schema, ["B"]).exit("B").start("A")
 
 const at = new Date("2026-01-02T03:04:05.678Z")
 const carts = Object.entries<StandardSchema>({
@@ -56,7 +57,7 @@ describe("the HTTP API", () => {
   it.live.each(carts)(
     "the API works with a workflow whose schemas come from another library (library: %s)",
     ([, schema]) => {
-      const W = Workflow.define("W")
+      const W = Workflow.durable("W", { timeout: Infinity })
         .tag("shop", z.int())
         .tag("code", v.string())
         .state("A", schema, ["B"])

@@ -64,7 +64,10 @@ it.live("the HTTP API, the dashboard and the CLI show stored signals that could 
 /** Returns a signal's declaration as the CLI rebuilds it from the journal. */
 const storedSignal = (payload: Schema.Codec<unknown, unknown>) =>
   Effect.gen(function* () {
-    const { graph } = Workflow.define("Any").signal("Go", payload).state("Open", Schema.Void, ["Open"]).start("Open")
+    const { graph } = Workflow.durable("Any", { timeout: Infinity })
+      .signal("Go", payload)
+      .state("Open", Schema.Void, ["Open"])
+      .start("Open")
     const journal = make()
     yield* journal.note(fingerprintNoteName("Any", 1), JSON.stringify(fingerprint(graph)))
     return (yield* loadStoredGraph(journal, "Any", 1))!.signals[0]!

@@ -13,7 +13,7 @@ import { z } from "zod"
 import { newFile } from "../durable/files.ts"
 import { newSchema, serverOfTests } from "../durable/postgres.ts"
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .signal("Payment", z.int())
   .state("Remind", z.null(), ["Paid"])
   .exit("Paid", z.int())

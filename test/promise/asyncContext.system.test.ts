@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { Layer, ManagedRuntime, Schema } from "effect"
+import { Effect, Layer, ManagedRuntime, Schema } from "effect"
 import { Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -13,7 +13,7 @@ import { open, toPromise } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { newSchema, serverOfTests } from "../durable/postgres.ts"
-import { approval, Declined, makeOrder, Order } from "./shop.ts"
+import { approval, makeInMemoryOrder, makeOrder, Order } from "./shop.ts"
 
 const tenant = new AsyncLocalStorage<string>()
 const server = serverOfTests()
@@ -38,7 +38,7 @@ const journals = {
   PostgreSQL: () => PostgresJournal.layer({ url: server().url, schema: newSchema() })
 }
 
-class Busy extends Workflow.define("Busy")
+class Busy extends Workflow.durable("Busy", { timeout: Infinity })
   .signal("Stop", Schema.Void)
   .state("Work", Schema.Void, ["Stopped"])
   .exit("Stopped", Schema.Void)
@@ -69,15 +69,14 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
       const cancelled = await waiting()
       await orders.cancel(cancelled)
       await expect(orders.wait(cancelled)).rejects.toThrow("cancelled")
-      await orders.retry(cancelled)
-      await orders.signal(cancelled, approval)
-      await orders.wait(cancelled)
 
       const handler = orders.handler({ api: "/orders", endpoints: ["start"], showData: true })
       const body = JSON.stringify({ id: "posted", input: "gold" })
       const headers = { "content-type": "application/json" }
       await handler(new Request("http://localhost/orders", { method: "POST", headers, body }))
-      await expect(orders.wait("posted")).rejects.toBeInstanceOf(Declined)
+      await expect(orders.wait("posted", { unlessBlocked: true })).rejects.toThrow("Declined")
+      await orders.retry("posted", { from: { Ship: "gold" } })
+      await orders.wait("posted")
       expect(tenant.getStore()).toBe("request")
     })
     expect([...seen].sort()).toEqual(["approve undefined", "charge undefined", "refund undefined", "ship undefined"])
@@ -115,7 +114,11 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
     const { note, seen } = makeRecorder()
     await using runtime = ManagedRuntime.make(Layer.provide(Durable.layer(makeOrder(note)), journal()))
     await tenant.run("layer", () => runtime.context())
-    await tenant.run("request", () => runtime.runPromiseExit(Order.run("gold")))
+    await tenant.run("request", () =>
+      runtime.runPromiseExit(
+        Effect.flatMap(Durable.start(Order, "gold"), (id) => Durable.wait(Order, id, { unlessBlocked: true }))
+      )
+    )
     expect([...seen]).toEqual(["charge undefined"])
   })
 })
@@ -139,7 +142,7 @@ describe("async context", () => {
 
   it("an in-memory run keeps its caller's async context after receiving a signal from another context", async () => {
     const { note, seen } = makeRecorder()
-    const order = makeOrder(note)
+    const order = makeInMemoryOrder(note)
     const running = tenant.run("caller", () => toPromise(order.run("lamp", { id: "o-1" })))
     await tenant.run("sender", () => toPromise(order.signal("o-1", "Approval", { by: "Ada" })))
     await running
@@ -151,6 +154,6 @@ describe("async context", () => {
     onTestFinished(() => lacking.mockRestore())
     await using orders = await open(makeOrder(), { journal: MemoryJournal.layer })
     expect(lacking).toHaveBeenCalledWith("node:async_hooks")
-    await expect(orders.wait(await orders.start("gold"))).rejects.toBeInstanceOf(Declined)
+    await expect(orders.wait(await orders.start("gold"), { unlessBlocked: true })).rejects.toThrow("Declined")
   })
 })

@@ -10,12 +10,15 @@ import { open } from "sluice/promise"
 import { expect, it, onTestFinished } from "vitest"
 import { z } from "zod"
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .state("Tell", z.void(), ["Told"])
   .exit("Told", z.string())
   .failure(Rejected)
   .start("Tell") {}
-class Mail extends Workflow.define("Mail").state("Send", z.void(), ["Sent"]).exit("Sent").start("Send") {}
+class Mail extends Workflow.durable("Mail", { timeout: Infinity })
+  .state("Send", z.void(), ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
 
 const journal = MemoryJournal.layer
 
@@ -60,7 +63,7 @@ it("calling `close()` on another workflow's client from a step does not deadlock
 })
 
 it("`close` ends SSE responses cleanly, after delivering the events of the step that is still running", async () => {
-  class Chat extends Workflow.define("Chat")
+  class Chat extends Workflow.durable("Chat", { timeout: Infinity })
     .event("Token", z.string(), { keep: "all" })
     .failure(Rejected)
     .state("Say", z.void(), ["Rest"])
@@ -105,7 +108,7 @@ it("`close` ends SSE responses cleanly, after delivering the events of the step 
 
 // The stream has not yet read from the journal when `close` is called.
 it("closing a workflow's client ends a just-opened HTTP stream of a run's events without an error", async () => {
-  class Chat extends Workflow.define("Chat")
+  class Chat extends Workflow.durable("Chat", { timeout: Infinity })
     .event("Token", z.string(), { keep: "all" })
     .signal("Stop", z.null())
     .state("Idle", z.void(), ["Done"])

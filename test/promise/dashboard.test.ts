@@ -5,8 +5,14 @@ import { expect, it } from "vitest"
 import { z } from "zod"
 import { everything } from "../support/endpoints.ts"
 
-class Invoice extends Workflow.define("Invoice").state("Send", z.int(), ["Sent"]).exit("Sent").start("Send") {}
-class Year extends Workflow.define("Year").state("Bill", z.int(), ["Bill", "Over"]).exit("Over").start("Bill") {}
+class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
+  .state("Send", z.int(), ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+class Year extends Workflow.durable("Year", { timeout: Infinity })
+  .state("Bill", z.int(), ["Bill", "Over"])
+  .exit("Over")
+  .start("Bill") {}
 
 const invoice = Invoice.implement({ Send: ({ to }) => to.Sent() })
 const year = Year.implement({

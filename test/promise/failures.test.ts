@@ -1,4 +1,4 @@
-/** Tests which details of a failed durable run appear in the log, on the dashboard and in the HTTP API. */
+/** Tests which details of a blocked or failed durable run appear in the log, on the dashboard and in the HTTP API. */
 import { Cause, Effect, Layer, Logger, References, Schema } from "effect"
 import { CompensationFailed, Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 
 class Failed extends Schema.TaggedError<Failed>()("Failed", { message: Schema.String, cause: Schema.Defect() }) {}
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Union([Rejected, Failed, Schema.String, CompensationFailed]))
   .state("Charge", Schema.String, ["Save"])
   .state("Save", Schema.String, ["Done"])
@@ -21,27 +21,24 @@ function connect(): Error {
   return Object.assign(new AggregateError([refused], `${host} is down`), { request: { body: "s3cr3t" } })
 }
 
-const ways: Record<string, readonly [fail: () => Effect.Effect<never, Rejected | Failed | string>, reason: string]> = {
-  rejected: [() => Effect.fail(new Rejected({ cause: connect() })), "unexpected error"],
-  defect: [() => Effect.die(connect()), "unexpected error"],
-  wrapped: [() => Effect.fail(new Failed({ message: "Not saved", cause: connect() })), "Failed: Not saved"],
-  quoted: [() => Effect.fail(new Failed({ message: `Not saved: ${connect().message}`, cause: connect() })), "Failed"],
-  refund: [
-    () => Effect.fail("sold out"),
-    "CompensationFailed: Run 'refund' of workflow 'Order' could not be rolled back: the compensations of 'Charge' failed"
-  ]
+const ways: Record<string, () => Effect.Effect<never, Rejected | Failed>> = {
+  rejected: () => Effect.fail(new Rejected({ cause: connect() })),
+  defect: () => Effect.die(connect()),
+  wrapped: () => Effect.fail(new Failed({ message: "Not saved", cause: connect() })),
+  quoted: () => Effect.fail(new Failed({ message: `Not saved: ${connect().message}`, cause: connect() }))
 }
 
 const order = Order.implement({
-  Charge: Order.task("Charge", ({ payload, to }) => to.Save(payload)).compensate({
-    Save: ({ payload }) => (payload.startsWith("refund") ? Effect.die(connect()) : Effect.void)
-  }),
+  Charge: Order.task("Charge", ({ payload, to }) => to.Save(payload)).undo(
+    ({ payload }) => (payload === "refund" ? Effect.die(connect()) : Effect.void),
+    { retry: { times: 0 } }
+  ),
   Save: ({ payload, to }) =>
-    payload === "refund cancelled"
+    payload === "refund"
       ? Effect.never
       : payload === "done"
         ? Effect.succeed(to.Done())
-        : (ways[payload]?.[0]() ?? Effect.die(payload))
+        : (ways[payload]?.() ?? Effect.die(payload))
 })
 
 const opened = async (level: "Error" | undefined) => {
@@ -61,35 +58,39 @@ const opened = async (level: "Error" | undefined) => {
   })
   const ask = async (path: string) =>
     (await handler(new Request(`http://localhost${path}`, { headers: { host: "localhost" } }))).text()
-  const end = async (id: string) => orders.wait(await orders.start(id, { id })).catch(() => {})
+  const end = async (id: string) => orders.wait(await orders.start(id, { id }), { unlessBlocked: true }).catch(() => {})
   return { ask, end, logs, orders, [Symbol.asyncDispose]: () => orders.close() }
 }
 
-it.each(Object.entries(ways))(
+const expectDetailsOnlyForOperators = async (shop: Awaited<ReturnType<typeof opened>>, id: string, status: string) => {
+  for (const text of [shop.logs[0]!.cause, await shop.ask(`/runs/Order/${id}`)]) {
+    for (const part of ["at connect", `${host} is down`, "no connection to"]) expect(text).toContain(part)
+    expect(text).not.toContain("s3cr3t")
+  }
+  // The events of a blocked run never end.
+  for (const path of ["/api", `/api/${id}`, ...(status === "failed" ? [`/api/${id}/events`] : [])]) {
+    const text = await shop.ask(path)
+    expect(text).toContain(status)
+    expect(text).not.toContain(host)
+  }
+}
+
+it.each(Object.keys(ways))(
   "the log and dashboard show a failure's stack and causes, but the HTTP API shows just a short reason (kind of failure: %s)",
-  async (id, [, reason]) => {
+  async (id) => {
     await using shop = await opened("Error")
     await shop.end(id)
     expect(shop.logs).toMatchObject([
-      { message: `Run '${id}' of workflow 'Order' has failed in state 'Save'`, state: "Save" }
+      { message: expect.stringContaining(`Run '${id}' of workflow 'Order'`), state: "Save" }
     ])
-    for (const text of [shop.logs[0]!.cause, await shop.ask(`/runs/Order/${id}`)]) {
-      for (const part of ["at connect", `${host} is down`, "no connection to"]) expect(text).toContain(part)
-      expect(text).not.toContain("s3cr3t")
-    }
-    expect(JSON.parse(await shop.ask(`/api/${id}`)).reason).toBe(reason)
-    for (const path of ["/api", `/api/${id}/events`]) {
-      const text = await shop.ask(path)
-      expect(text).toContain("failed")
-      expect(text).not.toContain(host)
-    }
+    await expectDetailsOnlyForOperators(shop, id, "blocked")
+    expect(JSON.parse(await shop.ask(`/api/${id}`)).reason).toBe("the application cannot continue the run")
   }
 )
 
-it('the HTTP API describes a defect as "unexpected error", even if the defect matches the workflow\'s failure schema', async () => {
+it("a run logs nothing without an `UnhandledLogLevel`", async () => {
   await using shop = await opened(undefined)
-  await shop.end("text")
-  expect(JSON.parse(await shop.ask("/api/text")).reason).toBe("unexpected error")
+  await shop.end("defect")
   expect(shop.logs).toEqual([])
 })
 
@@ -99,11 +100,15 @@ it("a run logs nothing when it finishes successfully", async () => {
   expect(shop.logs).toEqual([])
 })
 
-it("a cancelled run whose compensation fails logs that failure exactly once", async () => {
+it("a cancelled run whose compensation fails logs that failure exactly once, and the HTTP API shows just a short reason", async () => {
   await using shop = await opened("Error")
-  const id = await shop.orders.start("refund cancelled")
+  const id = await shop.orders.start("refund", { id: "refund" })
   await shop.orders.wait(id, { until: "Save" })
   await shop.orders.cancel(id)
   await expect(shop.orders.wait(id)).rejects.toThrow()
   expect(shop.logs).toMatchObject([{ cause: expect.stringContaining(`${host} is down`) }])
+  await expectDetailsOnlyForOperators(shop, id, "failed")
+  expect(JSON.parse(await shop.ask("/api/refund")).reason).toBe(
+    "CompensationFailed: Run 'refund' of workflow 'Order' could not be rolled back: the compensations of 'Charge' failed"
+  )
 })

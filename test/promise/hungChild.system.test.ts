@@ -12,13 +12,13 @@ import { afterAll, expect, it, onTestFinished, vi } from "vitest"
 import { z } from "zod"
 import { serverOfTests } from "../durable/postgres.ts"
 
-class Payment extends Workflow.define("Payment")
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
   .state("Pay", z.int(), ["Paid"])
   .exit("Paid")
   .failure(Rejected)
   .failure(CompensationFailed)
   .start("Pay") {}
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .state("Call", z.int(), ["Done"])
   .exit("Done")
   .failure(Rejected)
@@ -34,7 +34,7 @@ const hanging = () => {
     Pay: Payment.task("Pay", async ({ to }) => {
       await new Promise(() => ledger.push(5))
       return to.Paid()
-    }).compensate({ Paid: refund }, { unfinished: refund })
+    }).undo(refund, { grace: 0 })
   })
   return { ledger, payment }
 }

@@ -4,7 +4,7 @@ import { open } from "sluice/promise"
 import { describe, expect, it } from "vitest"
 import { z } from "zod"
 
-class Ticket extends Workflow.define("Ticket")
+class Ticket extends Workflow.durable("Ticket", { timeout: Infinity })
   .signal("Close")
   .state("Open", z.string(), ["Closed"])
   .exit("Closed")
@@ -76,7 +76,7 @@ describe("unusual run ids", () => {
   })
 })
 
-class Till extends Workflow.define("Till")
+class Till extends Workflow.durable("Till", { timeout: Infinity })
   .signal("Payment", z.int())
   .state("Count", z.int(), ["Count", "Counted"])
   .exit("Counted", z.int())

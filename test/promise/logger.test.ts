@@ -2,7 +2,7 @@ import { Effect, Layer } from "effect"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise, work } from "sluice/promise"
 import { afterEach, beforeEach, expect, it, vi } from "vitest"
-import { Declined, makeOrder, Order } from "./shop.ts"
+import { makeOrder, Order } from "./shop.ts"
 
 const order = makeOrder()
 const journal = MemoryJournal.layer
@@ -19,15 +19,17 @@ afterEach(() => {
   expect(printed).toEqual([])
 })
 
-it("the logger passed to `open` receives the id and cause of a failed run", async () => {
+it("the logger passed to `open` receives the id and cause of a blocked run", async () => {
   const logger = makeLogger()
   const orders = await open(order, { journal, logger })
-  await expect(orders.wait(await orders.start("gold", { id: "o-1" }))).rejects.toBeInstanceOf(Declined)
+  await expect(orders.wait(await orders.start("gold", { id: "o-1" }), { unlessBlocked: true })).rejects.toThrow(
+    "Declined"
+  )
   await orders.close()
   expect(logger.error.mock.calls).toEqual([failure])
 })
 
-it("the logger passed to `work()` receives the id and cause of a failed run", async () => {
+it("the logger passed to `work()` receives the id and cause of a blocked run", async () => {
   const logger = makeLogger()
   await using orders = await open.client(Order, { journal })
   await orders.start("gold", { id: "o-1" })

@@ -26,7 +26,7 @@ it("under `Testing.run`, `Workflow.now` gives every handler the virtual time of 
       Lend: Loan.task("Lend", async (context) => {
         await note(context)
         return context.to.Wait.after(day, null)
-      }).compensate({ Wait: note }),
+      }).undo(note),
       Wait: Loan.wait("Wait", { Return: ({ to }) => to.Bill(null) }).after(
         (context) => new Date(+Workflow.now(context) + days * day),
         async ({ to, ...context }) => {

@@ -6,27 +6,26 @@ import { open, toPromise, work } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { z } from "zod"
-import { makePayout, Payout } from "../testing/bank.ts"
 
 const journal = MemoryJournal.layer
 
 // The migration removes a state that made a charge, and `undo` refunds that charge.
 describe("async `undo` functions in migrations", () => {
-  class V1 extends Workflow.define("Order")
+  class V1 extends Workflow.durable("Order", { timeout: Infinity })
     .state("Charge", z.int(), ["Ship"])
     .state("Ship", z.int(), ["Done"])
     .exit("Done")
     .failure(Rejected)
     .failure(CompensationFailed)
     .start("Charge") {}
-  class V2 extends Workflow.define("Order", { version: 2 })
+  class V2 extends Workflow.durable("Order", { version: 2, timeout: Infinity })
     .state("Ship", z.int(), ["Done"])
     .exit("Done")
     .failure(CompensationFailed)
     .start("Ship") {}
   const v1 = V1.implement({
-    Charge: V1.task("Charge", ({ payload, to }) => to.Ship.after("1 day", payload)).compensate({
-      Ship: async () => {}
+    Charge: V1.task("Charge", ({ payload, to }) => to.Ship.after("1 day", payload)).undo(async () => {}, {
+      retry: { times: 0 }
     }),
     Ship: ({ to }) => to.Done()
   })
@@ -63,13 +62,21 @@ describe("async `undo` functions in migrations", () => {
 })
 
 describe("a scheduled job's `backoff` given as a plain object", () => {
+  class Payout extends Workflow.durable("Payout", { timeout: Infinity })
+    .state("Pay", z.int(), ["Declined"])
+    .exit("Declined", z.void(), { rollback: true })
+    .start("Pay") {}
+
   it("the delay doubles after each failure, up to `maxDelay`", async () => {
     vi.useFakeTimers({ now: 0 })
     onTestFinished(() => void vi.useRealTimers())
     class Jobs extends Scheduler.define("Jobs", {
       pay: Scheduler.job(Payout, { input: 0, backoff: { delay: "1 minute", maxDelay: "3 minutes" } })
     }) {}
-    const failing = makePayout(() => Promise.reject(new Error("503")))
+    const refund = () => Promise.reject(new Error("503"))
+    const failing = Payout.implement({
+      Pay: Payout.task("Pay", ({ to }) => to.Declined()).undo(refund, { retry: { times: 0 } })
+    })
     await using runs = await open(failing, { journal, alongside: [Jobs.layer()], logger: false })
     for (const minutes of [1, 2, 3, 3]) {
       await toPromise((await toPromise(Jobs.trigger("pay"), { provide: [runs.layer] })).await)

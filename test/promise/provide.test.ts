@@ -12,7 +12,7 @@ import { open, toPromise } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { everything } from "../support/endpoints.ts"
-import { approval, Declined, declining, makeOrder, Order, Payment } from "./shop.ts"
+import { approval, Declined, declining, InMemoryOrder, makeInMemoryOrder, makeOrder, Order, Payment } from "./shop.ts"
 
 const journal = MemoryJournal.layer
 const order = makeOrder()
@@ -28,19 +28,23 @@ describe("the `provide` and `alongside` options", () => {
   it("an observer passed in `provide` may be an async or plain function, and its errors are logged", async () => {
     const lines = logged()
     const seen: Array<string> = []
+    const audit = async ({ _tag }: { readonly _tag: string }) => {
+      await Promise.resolve()
+      if (_tag === "RunStarted") throw new Error("no audit")
+      if (_tag === "RunFinished") seen.push("async")
+    }
     const provide = [
-      Observer.of(Order, async ({ _tag }) => {
-        await Promise.resolve()
-        if (_tag === "RunStarted") throw new Error("no audit")
-        if (_tag === "RunFinished") seen.push("async")
-      }),
+      Observer.of(InMemoryOrder, audit),
+      Observer.of(Order, audit),
       Observer.layer(({ _tag }) => {
         if (_tag === "RunFinished") seen.push("plain")
       })
     ]
-    await expect(toPromise(order.run("gold"), { provide })).rejects.toBeInstanceOf(Declined)
+    await expect(toPromise(makeInMemoryOrder().run("gold"), { provide })).rejects.toBeInstanceOf(Declined)
     const orders = await open(order, { journal, provide })
-    await expect(orders.wait(await orders.start("gold"))).rejects.toBeInstanceOf(Declined)
+    const id = await orders.start("lamp")
+    await orders.signal(id, approval)
+    await orders.wait(id)
     await orders.close()
     expect(seen.sort()).toEqual(["async", "async", "plain", "plain"])
     expect(lines.filter((line) => /Observer failed.*no audit/s.test(line))).toHaveLength(2)
@@ -143,7 +147,7 @@ describe("tracing with the global OpenTelemetry provider", () => {
 
   const inRequest = <A>(work: () => Promise<A>) =>
     trace.getTracer("shop").startActiveSpan("request", (span) => work().finally(() => span.end()))
-  const traced = makeOrder((what) => trace.getTracer("shop").startSpan(what).end())
+  const addSpan = (name: string) => trace.getTracer("shop").startSpan(name).end()
 
   /** Returns the names of a span and its ancestors. */
   const ancestry = (name: string): ReadonlyArray<string> => {
@@ -154,12 +158,14 @@ describe("tracing with the global OpenTelemetry provider", () => {
   }
 
   it("an in-memory run's spans are nested under the active span, and contain the spans that its handlers create", async () => {
-    await expect(inRequest(() => toPromise(traced.run("gold"), { provide }))).rejects.toBeInstanceOf(Declined)
+    await expect(
+      inRequest(() => toPromise(makeInMemoryOrder(addSpan).run("gold"), { provide }))
+    ).rejects.toBeInstanceOf(Declined)
     expect(ancestry("charge")).toEqual(["charge", "attempt Charge", "state Charge", "run Order", "request"])
   })
 
   it("a durable run's spans are nested under the request that started the run, even after a wait", async () => {
-    const orders = await open(traced, { journal, provide })
+    const orders = await open(makeOrder(addSpan), { journal, provide })
     const id = await inRequest(() => orders.start("lamp"))
     await orders.wait(id, { until: "Approve" })
     await orders.signal(id, approval)

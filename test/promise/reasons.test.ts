@@ -6,7 +6,7 @@ import { expect, it } from "vitest"
 import * as z from "zod"
 import * as z3 from "zod/v3"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Rejected)
   .state("Pay", z.boolean(), ["Done"])
   .exit("Done")
@@ -35,7 +35,7 @@ it.each([
   await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
   for (const isAsync of [true, false]) {
     const id = await orders.start(isAsync)
-    await expect(orders.wait(id)).rejects.toThrow()
+    await expect(orders.wait(id, { unlessBlocked: true })).rejects.toThrow()
     expect((await orders.get(id)).reason).toContain(expected)
   }
 })

@@ -30,8 +30,11 @@ it("the `work()` function hides its caller's AsyncLocalStorage values from sched
   const tenant = new AsyncLocalStorage<string>()
   const seen = new Set<string>()
   const note = (what: string) => seen.add(`${what} ${tenant.getStore()}`).size
-  class V1 extends Workflow.define("Report").state("Old", z.int(), ["Done"]).exit("Done").start("Old") {}
-  class V2 extends Workflow.define("Report", { version: 2 })
+  class V1 extends Workflow.durable("Report", { timeout: Infinity })
+    .state("Old", z.int(), ["Done"])
+    .exit("Done")
+    .start("Old") {}
+  class V2 extends Workflow.durable("Report", { version: 2, timeout: Infinity })
     .state("New", z.int(), ["Done"])
     .exit("Done")
     .start("New") {}

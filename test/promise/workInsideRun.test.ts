@@ -6,11 +6,14 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open, work } from "sluice/promise"
 import { describe, expect, it } from "vitest"
 
-class Other extends Workflow.define("Other").state("Do", Schema.Void, ["Done"]).exit("Done").start("Do") {}
+class Other extends Workflow.durable("Other", { timeout: Infinity })
+  .state("Do", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Do") {}
 
 const other = Other.implement({ Do: ({ to }) => to.Done() })
 
-class Task extends Workflow.define("Task")
+class Task extends Workflow.durable("Task", { timeout: Infinity })
   .state("Do", Schema.Void, ["Undone"])
   .exit("Undone", Schema.Void, { rollback: true })
   .failure(Rejected)
@@ -22,7 +25,7 @@ const taskOf = (step: () => Promise<unknown>, undo: () => Promise<unknown> = asy
     Do: Task.task("Do", async ({ to }) => {
       await step()
       return to.Undone()
-    }).compensate({ Undone: undo })
+    }).undo(undo)
   })
 
 const journal = MemoryJournal.layer

@@ -8,13 +8,13 @@ import { passing } from "../support/processes.ts"
 
 const Failure = Schema.Union([Schema.String, CompensationFailed])
 
-class Invoice extends Workflow.define("Invoice")
+class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
   .failure(Failure)
   .state("Charge", Schema.String, ["Paid"])
   .exit("Paid")
   .start("Charge") {}
 
-class Night extends Workflow.define("Night")
+class Night extends Workflow.durable("Night", { timeout: Infinity })
   .failure(Failure)
   .state("Bill", Schema.Void, ["Billed"])
   .exit("Billed")
@@ -26,27 +26,24 @@ it.live("a job starts no new run while its current run has a blocked child", () 
   const payments = new Map<string, string>()
   const unpaid = new Set(["a", "b"])
   let losesAnswer = true
-  const invoice = Invoice.implement(
-    {
-      *Charge({ payload, run, to }) {
-        payments.set(run.idempotencyKey, payload)
-        if (payload === "b" && losesAnswer) {
-          losesAnswer = false
-          yield* Effect.fail("timeout")
-        }
-        unpaid.delete(payload)
-        return to.Paid()
+  const invoice = Invoice.implement({
+    *Charge({ payload, run, to }) {
+      payments.set(run.idempotencyKey, payload)
+      if (payload === "b" && losesAnswer) {
+        losesAnswer = false
+        yield* Effect.fail("timeout")
       }
-    },
-    { onFailure: "block" }
-  )
+      unpaid.delete(payload)
+      return to.Paid()
+    }
+  })
   const Bill = Night.forEach(
     "Bill",
     () => [...unpaid],
     Workflow.call(Invoice, ({ item }) => item)
   ).join(Join.all, ({ to }) => to.Billed())
   const services = Jobs.layer({ shutdownTimeout: 0 }).pipe(
-    Layer.provide(Durable.layer(Night.implement({ Bill }, { onFailure: "block" }))),
+    Layer.provide(Durable.layer(Night.implement({ Bill }))),
     Layer.provideMerge(Durable.layer(invoice)),
     Layer.provide([MemoryJournal.layer, Logger.layer([])])
   )

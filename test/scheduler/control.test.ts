@@ -327,9 +327,9 @@ describe("stopping a scheduler", () => {
       .start("Reserve") {}
     const booking = Workflow.layer(
       Booking.implement({
-        Reserve: Booking.task("Reserve", ({ to }) => Effect.as(time.mark("reserved"), to.Pay("seat 7"))).compensate({
-          Pay: ({ payload }) => Effect.andThen(Effect.sleep("2 minutes"), time.mark(`released ${payload}`))
-        }),
+        Reserve: Booking.task("Reserve", ({ to }) => Effect.as(time.mark("reserved"), to.Pay("seat 7"))).undo(
+          ({ result }) => Effect.andThen(Effect.sleep("2 minutes"), time.mark(`released ${result?.payload}`))
+        ),
         Pay: ({ to }) => Effect.as(Effect.never, to.Done())
       })
     )

@@ -8,19 +8,28 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
+import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
 
-class Report extends Workflow.define("Report")
+class Report extends Workflow.durable("Report", { timeout: Infinity })
   .failure(Schema.String)
-  .state("Write", Schema.String, ["Sent"])
+  .state("Write", Schema.String, ["Sent", "Retract"])
+  .state("Retract", Schema.String, ["Retracted"])
+  .exit("Retracted", Schema.Void, { rollback: true })
   .exit("Sent", Schema.String)
   .start("Write") {}
+
+/** Makes a run fail immediately, because its undo fails. */
+const Retract = Report.task("Retract", ({ to }) => to.Retracted()).undo(({ payload }) => Effect.fail(payload), {
+  retry: { times: 0 }
+})
 
 /** Returns a workflow that takes the given time, and fails on the days listed in `bad`. */
 const report = (takes: "1 minute" | "3 hours", ...bad: ReadonlyArray<string>) =>
   Report.implement({
     Write: Report.wait("Write", {}).after(takes, ({ payload, to }) =>
-      bad.includes(payload) ? Effect.fail(payload) : Effect.succeed(to.Sent(payload))
-    )
+      bad.includes(payload) ? to.Retract(payload) : to.Sent(payload)
+    ),
+    Retract
   })
 
 const day = ({ time }: Scheduler.Tick) => DateTime.formatIsoDate(time)
@@ -329,65 +338,70 @@ describe("the `missed` option", () => {
   )
 })
 
-describe("a manually triggered job's input", () => {
+describe.each(["in memory", "durable"])("a manually triggered job's input (workflow kind: %s)", (kind) => {
+  const isDurable = kind === "durable"
   // JSON cannot tell `null` from `undefined`, so each gets its own workflow.
   const Maybe = Schema.UndefinedOr(Schema.Union([Schema.Finite, Schema.String]))
-  class Any extends Workflow.define("Any").state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
+  class Any extends defineEither("Any", isDurable).state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
   const any = Any.implement({ Echo: ({ payload, to }) => to.Done(payload) })
   const OrNull = Schema.NullOr(Schema.String)
-  class Null extends Workflow.define("Null").state("Echo", OrNull, ["Done"]).exit("Done", OrNull).start("Echo") {}
+  class Null extends defineEither("Null", isDurable)
+    .state("Echo", OrNull, ["Done"])
+    .exit("Done", OrNull)
+    .start("Echo") {}
   const orNull = Null.implement({ Echo: ({ payload, to }) => to.Done(payload) })
-  const texts = Report.implement({ Write: ({ payload, to }) => to.Sent(payload) })
+  class Text extends defineEither("Text", isDurable)
+    .state("Write", Schema.String, ["Sent"])
+    .exit("Sent", Schema.String)
+    .start("Write") {}
+  const texts = Text.implement({ Write: ({ payload, to }) => to.Sent(payload) })
 
   class Jobs extends Scheduler.define("Jobs", {
     any: Scheduler.job(Any, { input: "of the entry" }),
     null: Scheduler.job(Null, { input: "of the entry" }),
-    text: Scheduler.job(Report, { input: "of the entry" }),
-    broken: Scheduler.job(Report, {
+    text: Scheduler.job(Text, { input: "of the entry" }),
+    broken: Scheduler.job(Text, {
       input: () => {
         throw new Error("no input today")
       }
     })
   }) {}
-  const lives = {
-    "in memory": Layer.mergeAll(Workflow.layer(any), Workflow.layer(orNull), Workflow.layer(texts)),
-    durable: Layer.mergeAll(Durable.layer(any), Durable.layer(orNull), Durable.layer(texts)).pipe(
-      Layer.provide(Layer.sync(Durable.Journal, () => make(new MemoryDatabase())))
-    )
-  }
+  const live = !isDurable
+    ? Layer.mergeAll(inMemoryLayer(any), inMemoryLayer(orNull), inMemoryLayer(texts))
+    : Layer.mergeAll(Durable.layer(any), Durable.layer(orNull), Durable.layer(texts)).pipe(
+        Layer.provide(Layer.sync(Durable.Journal, () => make(new MemoryDatabase())))
+      )
 
-  describe.each(Object.entries(lives))("workflow kind: %s", (_, live) => {
-    const provided = Effect.provide(Jobs.layer().pipe(Layer.provide(live)))
+  const provided = Effect.provide(Jobs.layer().pipe(Layer.provide(live)))
 
-    it.effect.each([undefined, 0, ""])(
-      "an explicit falsy input is used instead of the job's default input (input: %j)",
-      (input) =>
-        Effect.gen(function* () {
-          const run = yield* Jobs.trigger("any", { input })
-          expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: input }))
-        }).pipe(provided)
-    )
-
-    it.effect("an explicit input of `null` is used instead of the job's default input", () =>
+  it.effect.each([undefined, 0, ""])(
+    "an explicit falsy input is used instead of the job's default input (input: %j)",
+    (input) =>
       Effect.gen(function* () {
-        const run = yield* Jobs.trigger("null", { input: null })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: null }))
+        const run = yield* Jobs.trigger("any", { input })
+        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: input }))
       }).pipe(provided)
-    )
+  )
 
-    it.effect("passing `undefined` to `trigger` selects the job's default input if `undefined` is invalid input", () =>
-      Effect.gen(function* () {
-        // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
-        const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
-        expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
-      }).pipe(provided)
-    )
+  it.effect("an explicit input of `null` is used instead of the job's default input", () =>
+    Effect.gen(function* () {
+      const run = yield* Jobs.trigger("null", { input: null })
+      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Done", payload: null }))
+    }).pipe(provided)
+  )
 
-    it.effect("`trigger` succeeds but the run fails if the job's `input` function throws", () =>
-      Effect.gen(function* () {
-        const run = yield* Jobs.trigger("broken")
-        expect(Exit.isFailure(yield* run.await)).toBe(true)
-      }).pipe(provided)
-    )
-  })
+  it.effect("passing `undefined` to `trigger` selects the job's default input if `undefined` is invalid input", () =>
+    Effect.gen(function* () {
+      // Code that is compiled without `exactOptionalPropertyTypes` can pass this without a cast.
+      const run = yield* Jobs.trigger("text", { input: undefined as unknown as string })
+      expect(yield* run.await).toEqual(Exit.succeed({ _tag: "Sent", payload: "of the entry" }))
+    }).pipe(provided)
+  )
+
+  it.effect("`trigger` succeeds but the run fails if the job's `input` function throws", () =>
+    Effect.gen(function* () {
+      const run = yield* Jobs.trigger("broken")
+      expect(Exit.isFailure(yield* run.await)).toBe(true)
+    }).pipe(provided)
+  )
 })

@@ -1,5 +1,5 @@
 /**
- * A run that starts or signals other runs can itself fail with `JournalUnavailable`. That error is the run's result,
+ * A run that starts or signals other runs can itself fail with `JournalUnavailable`. That error blocks the run,
  * and must not be mistaken for an outage to wait out.
  */
 import { expect, it } from "@effect/vitest"
@@ -10,13 +10,13 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Scheduler from "sluice/scheduler"
 
-class Fan extends Workflow.define("Fan")
+class Fan extends Workflow.durable("Fan", { timeout: Infinity })
   .failure(Durable.JournalUnavailable)
   .state("Start", Schema.Void, ["Done"])
   .exit("Done")
   .start("Start") {}
 
-class Parent extends Workflow.define("Parent")
+class Parent extends Workflow.durable("Parent", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Call", Schema.Void, ["Done"])
   .exit("Done")
@@ -38,11 +38,11 @@ it.effect("a job counts a run as failed when the workflow itself fails with `Jou
   }).pipe(Effect.provide(Layer.provide(Jobs.layer(), fans)))
 )
 
-it.effect("a parent fails, instead of waiting for the journal, when its child fails with `JournalUnavailable`", () => {
+it.effect("a child that fails with `JournalUnavailable` is blocked, instead of waiting for the journal", () => {
   const parent = Parent.implement({ Call: Workflow.call(Fan, () => undefined, { Done: ({ to }) => to.Done() }) })
   return Effect.gen(function* () {
-    const id = yield* Durable.start(Parent, undefined)
+    yield* Durable.start(Parent, undefined)
     yield* TestClock.adjust("1 minute")
-    expect(yield* Durable.get(Parent, id)).toMatchObject({ status: "failed" })
-  }).pipe(Effect.provide(Layer.provide(Durable.layer(parent), fans)))
+    expect(yield* Durable.list(Fan)).toMatchObject([{ status: "blocked", reason: expect.stringContaining("down") }])
+  }).pipe(Effect.provide(Layer.provideMerge(Durable.layer(parent), fans)))
 })

@@ -11,12 +11,14 @@ import { deleteRuns } from "../../src/durable/backends/memory/retention.ts"
 import type { JobOptions, TimeOptions } from "../../src/scheduler/Job.ts"
 import { SimulatedProcess } from "../../src/testing/SimulatedProcess.ts"
 import { patientClock } from "../support/processes.ts"
+import { Work, workFor, working } from "./work.ts"
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .failure(Schema.String)
   .state("Charge", Schema.Number, ["Wait"])
-  .state("Wait", Schema.Number, ["Done"])
+  .state("Wait", Schema.Number, ["Done", "Declined"])
   .exit("Done", Schema.Void)
+  .exit("Declined", Schema.Void, { rollback: true })
   .start("Charge") {}
 
 const minute = 60_000
@@ -35,12 +37,17 @@ const setUp = (takes: Duration.Input, fails: (tick: number) => boolean = () => f
     Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
   ])
   const bill = Bill.implement({
-    Charge: ({ payload, run, to }) =>
+    // A failed undo ends a run as `failed` immediately, whereas a failed step would only block it.
+    Charge: Bill.task("Charge", ({ payload, run, to }) =>
       Effect.sync(() => {
         charges.set(run.idempotencyKey, payload)
         return to.Wait.after(takes, payload)
-      }),
-    Wait: ({ payload, to }) => (fails(payload) ? Effect.fail("declined") : Effect.succeed(to.Done()))
+      })
+    ).undo(({ payload }) => (fails(payload) ? Effect.fail("declined") : Effect.void), {
+      grace: 0,
+      retry: { times: 0 }
+    }),
+    Wait: ({ payload, to }) => (fails(payload) ? to.Declined() : to.Done())
   })
   const deploy = (options: Options) => {
     class Jobs extends Scheduler.define("Jobs", {
@@ -60,7 +67,7 @@ const setUp = (takes: Duration.Input, fails: (tick: number) => boolean = () => f
     return {
       Jobs,
       on,
-      inMemory: Layer.provide(Jobs.layer(), [Workflow.layer(bill), logger]),
+
       /** Runs a process until minute `end`, and returns the job's status at that time. */
       upUntil: (end: number) =>
         Effect.provide(Effect.andThen(TestClock.setTime(end * minute), Jobs.status("bill")), Layer.merge(live, logger)),
@@ -251,11 +258,17 @@ describe("logging skipped ticks", () => {
 
   it.effect("stopping an in-memory scheduler logs each queued run that is dropped", () =>
     Effect.gen(function* () {
-      const { deploy, warnings } = setUp("25 minutes")
-      const { inMemory, Jobs } = deploy({ overlap: "queue" })
+      const warnings: Array<string> = []
+      class Jobs extends Scheduler.define("Jobs", {
+        bill: Scheduler.job(Work, { every: "10 minutes", overlap: "queue", input: "" })
+      }) {}
+      const logger = Logger.layer([
+        Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
+      ])
+      const inMemory = Layer.provide(Jobs.layer(), [working(workFor("25 minutes")), logger])
       const { id } = yield* Effect.provide(
         Effect.andThen(downUntil(21), Jobs.trigger("bill")).pipe(Effect.tap(Jobs.stop({ shutdownTimeout: 0 }))),
-        [inMemory, Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])]
+        [inMemory, logger]
       )
       expect(warnings).toEqual([
         expect.stringContaining(`drops the triggered run '${id}'`),

@@ -13,7 +13,7 @@ import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJo
 import { patientClock } from "../support/processes.ts"
 import { ended } from "../support/runs.ts"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .failure(Schema.String)
   .state("Work", Schema.Void, ["Done"])
   .exit("Done", Schema.Void)

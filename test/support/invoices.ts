@@ -7,7 +7,7 @@ import type { Journal, NewMessage } from "../../src/durable/journal/Journal.ts"
 /** Builds a workflow that collects payments until it is closed. Its signal schemas reject amounts above `maxAmount`. */
 export const invoices = (maxAmount: number) => {
   const Amount = Schema.Int.check(Schema.isLessThanOrEqualTo(maxAmount))
-  class Invoice extends Workflow.define("Invoice")
+  class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
     .signal("Pay", Amount)
     .signal("Tip", Amount, { early: "drop" })
     .signal("Quote", Amount, { reply: Schema.Int, early: "keep" })

@@ -1,10 +1,10 @@
-/** A workflow whose signals have replies. */
+/** A durable workflow whose signals have replies. */
 import { Schema } from "effect"
 import { Workflow } from "sluice"
 import { succeedAfter } from "./runs.ts"
 
 /** Creates an account once the email address has been confirmed with the right token. */
-export class Onboarding extends Workflow.define("Onboarding")
+export class Onboarding extends Workflow.durable("Onboarding", { timeout: Infinity })
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Schema.Literals(["welcome", "wrong token"]) })
   .signal("Resend", Schema.Void, { reply: Schema.Void })
   .signal("Withdraw", Schema.Void)
@@ -18,7 +18,7 @@ export class Onboarding extends Workflow.define("Onboarding")
 export const Send = Onboarding.task("Send", ({ payload, to }) => succeedAfter(10, to.Confirm(payload)))
 export const Create = Onboarding.task("Create", ({ to }) => succeedAfter(10, to.Created()))
 
-export const Confirm = Onboarding.wait("Confirm", {
+const Confirm = Onboarding.wait("Confirm", {
   Confirm: ({ payload, signal, stay, to }) =>
     signal.token === payload.token ? to.Create().reply("welcome") : stay("wrong token"),
   Resend: ({ payload, to }) => to.Send(payload).reply(),

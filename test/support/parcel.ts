@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 
-export class Parcel extends Workflow.define("Parcel")
+export class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .signal("Cancel", Schema.Struct({ why: Schema.NonEmptyString }), { reply: Schema.String })
   .signal("Move", Schema.Struct({ to: Schema.NonEmptyString }))
   .store({ address: Schema.String }, { address: "Paris" })

@@ -21,7 +21,7 @@ export class Carriers extends Context.Service<
 export const Shipment = Schema.Struct({ number: Schema.String, carrier: Schema.String, daysLeft: Schema.Int })
 export type Shipment = typeof Shipment.Type
 
-export class Parcel extends Workflow.define("Parcel")
+export class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .state("Track", Shipment, ["Track", "Delivered", "Lost", "Overdue"])
   .exit("Delivered")
   .exit("Lost")

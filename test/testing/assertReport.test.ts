@@ -23,7 +23,9 @@ const errand = Errand.implement({
     if (payload === "busy") return Effect.fail(new Busy({ line: "1" }))
     return Effect.succeed(payload === "walk" ? to.Walk() : to.Ride(seat))
   })
-    .compensate({ Ride: ({ payload }) => (payload.seat === 7 ? Effect.void : Effect.die("no such seat")) })
+    .undo(({ result }) =>
+      result?._tag === "Ride" && result.payload.seat !== 7 ? Effect.die("no such seat") : Effect.void
+    )
     .retry({ times: 1 }),
   Ride: Errand.task("Ride", ({ input, to }) => {
     if (input === "faulty") throw new Fault("a flat tyre")

@@ -28,7 +28,7 @@ const bank = Layer.sync(Bank, () => {
 })
 const effects = Bank.use((_) => _.charged)
 
-class Purchase extends Workflow.define("Purchase")
+class Purchase extends Workflow.durable("Purchase", { timeout: Infinity })
   .state("Charge", Schema.Int, ["Ship"])
   .state("Ship", Schema.Int, ["Shipped"])
   .exit("Shipped", Schema.Int)
@@ -107,7 +107,7 @@ describe("`Testing.crashes`", () => {
   // The `process` option puts the child in the same simulated process as its parent.
   it.effect("a child workflow's side effect happens once even if the child crashes together with its parent", () =>
     Effect.gen(function* () {
-      class Sale extends Workflow.define("Sale")
+      class Sale extends Workflow.durable("Sale", { timeout: Infinity })
         .state("Buy", Schema.Int, ["Sold"])
         .exit("Sold", Schema.Int)
         .start("Buy") {}
@@ -241,7 +241,10 @@ describe("crash tests of the examples", () => {
 })
 
 describe("logging in `Testing.crashes`", () => {
-  class Note extends Workflow.define("Note").state("Write", Schema.Int, ["Done"]).exit("Done").start("Write") {}
+  class Note extends Workflow.durable("Note", { timeout: Infinity })
+    .state("Write", Schema.Int, ["Done"])
+    .exit("Done")
+    .start("Write") {}
 
   /** The step logs two lines, and a third if a crash has restarted it. */
   const crashes = Effect.suspend(() => {

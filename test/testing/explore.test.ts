@@ -27,7 +27,7 @@ interface Mistakes {
 }
 
 const make = ({ forgetsKey = false, rollsBack = true }: Mistakes = {}) => {
-  class Order extends Workflow.define("Order")
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
     .failure(CompensationFailed)
     .signal("Abort", Schema.Void)
     .fallback(["GivenUp"])
@@ -45,10 +45,7 @@ const make = ({ forgetsKey = false, rollsBack = true }: Mistakes = {}) => {
       Charge: Order.task("Charge", function* ({ run, to }) {
         const key = forgetsKey ? `charge ${++count}` : run.idempotencyKey
         return (yield* Bank.use((_) => _.charge(key))) ? to.Pick(key) : to.Declined()
-      }).compensate(
-        { Pick: ({ payload }) => Bank.use((_) => _.refund(payload)) },
-        { unfinished: ({ workKey }) => Bank.use((_) => _.refund(workKey)) }
-      ),
+      }).undo(({ result, run }) => Bank.use((_) => _.refund(result?._tag === "Pick" ? result.payload : run.workKey))),
       Pick: Order.wait("Pick", { Abort: ({ to }) => to.Aborted() }).after("1 day", ({ payload, to }) =>
         to.Ship(payload)
       ),
@@ -139,7 +136,7 @@ describe("`Testing.explore`", () => {
   })
 
   it("the search includes the case in which a state's timer expires while no process is running", async () => {
-    class Rental extends Workflow.define("Rental")
+    class Rental extends Workflow.durable("Rental", { timeout: Infinity })
       .state("Charge", Schema.Void, ["Rented", "Late"])
       .exit("Rented")
       .exit("Late")

@@ -8,7 +8,7 @@ import * as Testing from "sluice/testing"
 import type { ExploreOptions } from "sluice/types"
 import { describe, expect, it } from "vitest"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Abort", Schema.Void)
   .state("Pay", Schema.Void, ["Paid", "Declined"])
   .exit("Paid")
@@ -104,13 +104,13 @@ describe("searching for bugs with `Testing.explore`", () => {
     expect((await outcomeOf(search)).answer).toBe("Paid:\n  charge: small")
   })
 
-  it("the result says that no successful run was checked if every explored run fails", async () => {
-    const order = Order.implement({ Pay: paying(Effect.die("a bug")) })
-    expect((await outcomeOf(Testing.explore(order, undefined, { world, invariant: () => true }))).answer).toMatchObject(
-      {
-        leftOut: ["any run that succeeds: all have failed or were cancelled"]
-      }
-    )
+  it("the result says that no successful run was checked if every explored run is cancelled", async () => {
+    const order = Order.implement({ Pay: paying(Effect.never) })
+    expect(
+      (await outcomeOf(Testing.explore(order, undefined, { world, cancel: true, invariant: () => true }))).answer
+    ).toMatchObject({
+      leftOut: ["any run that succeeds: all have failed or were cancelled"]
+    })
   })
 
   it("the search reports a hanging step unless a signal from the `signals` option can interrupt the step", async () => {
@@ -140,7 +140,9 @@ describe("searching for bugs with `Testing.explore`", () => {
 })
 
 describe("`Testing.explore` with an endless workflow", () => {
-  class Plan extends Workflow.define("Plan").state("Bill", Schema.Void, ["Bill"]).start("Bill") {}
+  class Plan extends Workflow.durable("Plan", { timeout: Infinity })
+    .state("Bill", Schema.Void, ["Bill"])
+    .start("Bill") {}
   const explore = (plan: Parameters<typeof Testing.explore<typeof Plan, never, never, typeof world.initial>>[0]) =>
     outcomeOf(Testing.explore(plan, undefined, { world, surprises: 1, invariant: () => "never holds" }))
 
@@ -169,7 +171,7 @@ describe("simulating crashes with `Testing.crashes`", () => {
   })
 
   it("a warning names the states that a crash test never reached in a workflow that never ends", async () => {
-    class Plan extends Workflow.define("Plan")
+    class Plan extends Workflow.durable("Plan", { timeout: Infinity })
       .state("Try", Schema.Void, ["Bill"])
       .state("Bill", Schema.Void, ["Try"])
       .start("Try") {}

@@ -5,7 +5,7 @@ import * as SqliteJournal from "sluice/durable/sqlite"
 import { open, toPromise, work } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { newFolder } from "../durable/files.ts"
-import { makePayout, Payout } from "./bank.ts"
+import { makeInMemoryPayout, makePayout, Payout } from "./bank.ts"
 
 const payout = makePayout()
 const journal = MemoryJournal.layer
@@ -25,7 +25,7 @@ it.effect("`Testing.run` completes when both fake timers and a `TestClock` are a
 )
 
 it("`Testing.run` reports a handler that waits for a fake `setTimeout` as stuck", async () => {
-  const sleeping = makePayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
+  const sleeping = makeInMemoryPayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
   const { stuck } = await Effect.runPromise(Testing.run(sleeping, 0, { patience: 5 }))
   expect(stuck).toMatchObject({ state: "Pay", reason: "hangs" })
 })

@@ -3,7 +3,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { makePayout } from "./bank.ts"
+import { makeInMemoryPayout, makePayout } from "./bank.ts"
 
 const payout = makePayout()
 const hour = 3_600_000
@@ -17,7 +17,7 @@ describe.each([
 
   it("`Testing.run` ends, and reports a handler that waits for a mock timer as stuck", async () => {
     Testing.assertReport(await toPromise(Testing.run(payout, hour)), { outcome: "Paid" })
-    const sleeping = makePayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
+    const sleeping = makeInMemoryPayout(() => new Promise((resolve) => setTimeout(resolve, 1)))
     expect((await toPromise(Testing.run(sleeping, 0, { patience: 5 }))).stuck?.reason).toBe("hangs")
   })
 

@@ -1,4 +1,4 @@
-/** Crash tests of a workflow with `onFailure: "block"`. */
+/** Crash tests of a run that a failure blocks. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Logger } from "effect"
 import * as Testing from "sluice/testing"

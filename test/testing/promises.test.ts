@@ -34,10 +34,9 @@ const make = (work: Work = real) => {
     await store.update("charges", (n) => n + 1)
     return to.Ship()
   })
-    .compensate(
-      { Ship: async ({ abortSignal, run }) => void (await work("refund", run.idempotencyKey, abortSignal)) },
-      { timeout: "1 second" }
-    )
+    .undo(async ({ abortSignal, run }) => void (await work("refund", run.idempotencyKey, abortSignal)), {
+      timeout: "1 second"
+    })
     .timeout("1 second")
     .catch(({ to }) => to.Declined())
   const Ship = Order.split("Ship", {
@@ -100,7 +99,7 @@ it("`Testing.run` lets a hanging async step time out", async () => {
 })
 
 it("stubs may be async functions, and a stub's rejection reaches the state's `catch`", async () => {
-  const { Charge, Ship, order } = make(() => Promise.reject(new Error("Not in a test")))
+  const { Charge, Ship, order } = make(async (what) => what === "refund" || Promise.reject(new Error("Not in a test")))
   const stubs = { Ship: Testing.branches(Ship, { pack: () => after(8), label: async () => 1 }) }
   const direct = await toPromise(
     Testing.run(order, undefined, { patience, stubs: { ...stubs, Charge: async ({ to }) => after(8, to.Ship()) } })
@@ -111,15 +110,28 @@ it("stubs may be async functions, and a stub's rejection reaches the state's `ca
   Testing.assertReport(caught, { path: ["Charge", "Declined"] })
 })
 
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
+  .store({ charges: Schema.Int }, { charges: 0 })
+  .state("Charge", Schema.Void, ["Ship"])
+  .state("Ship", Schema.Void, ["Shipped"])
+  .exit("Shipped", Schema.Int)
+  .start("Charge") {}
+
+const makePayment = (charge: (key: string) => Promise<unknown>) =>
+  Payment.implement({
+    Charge: async ({ run, store, to }) => {
+      await charge(run.idempotencyKey)
+      await store.update("charges", (n) => n + 1)
+      return to.Ship()
+    },
+    Ship: ({ store, to }) => Effect.map(store.get("charges"), to.Shipped)
+  })
+
 it("a Promise left over from before a simulated crash cannot change a run's store", async () => {
   let keys: Array<string> = []
-  const { Charge } = make(async (_, key) => {
+  const payment = makePayment(async (key) => {
     await after(1)
     keys.push(key)
-  })
-  const order = Order.implement({
-    Charge,
-    Ship: ({ store, to }) => Effect.map(store.get("charges"), (n) => (n > 0 ? to.Shipped(n) : to.Declined()))
   })
   const charges: Array<number> = []
   const effects = Effect.sync(() => {
@@ -128,7 +140,7 @@ it("a Promise left over from before a simulated crash cannot change a run's stor
     keys = []
     return different
   })
-  const report = await toPromise(Testing.crashes(order, undefined, { effects }))
+  const report = await toPromise(Testing.crashes(payment, undefined, { effects }))
   Testing.assertSurvives(report)
   expect(report.run).toMatchObject({ outcome: { _tag: "Shipped", payload: 1 } })
   expect(new Set(charges)).toEqual(new Set([1, 2]))
@@ -149,7 +161,11 @@ it("async compensations finish successfully in randomly generated test runs", as
 })
 
 it("`Testing.explore` rejects a workflow with async handlers, and suggests `Testing.crashes`", async () => {
-  const search = Testing.explore(make().order, undefined, { world: Testing.world({}), invariant: () => true })
+  const search = Testing.explore(
+    makePayment(() => after(8)),
+    undefined,
+    { world: Testing.world({}), invariant: () => true }
+  )
   await expect(toPromise(search)).rejects.toThrow(
     "`Testing.explore` cannot order Promises: use `Testing.crashes`, or Effects"
   )

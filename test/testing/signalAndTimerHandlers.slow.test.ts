@@ -165,7 +165,7 @@ class Timed extends Workflow.define("Timed").state("Work", Schema.Void, ["Late"]
 /** A bank that charges once per idempotency key, and refunds by that key. */
 class Bank extends Context.Service<Bank, Map<string, number>>()("Bank") {}
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Add", Schema.Int, { reply: Schema.Int })
   .signal("Cancel", Schema.Void, { reply: Schema.Int })
@@ -184,10 +184,7 @@ const sale = Sale.implement(
         Effect.andThen(Effect.sleep("1 hour")),
         Effect.as(to.Pack())
       )
-    ).compensate(
-      { Pack: () => Bank.use((bank) => Effect.sync(() => bank.clear())) },
-      { unfinished: ({ workKey }) => Bank.use((bank) => Effect.sync(() => bank.delete(workKey))) }
-    ),
+    ).undo(({ run }) => Bank.use((bank) => Effect.sync(() => bank.delete(run.workKey))), { grace: 0 }),
     Pack: ({ store, to }) => Effect.flatMap(Effect.sleep("1 hour"), () => Effect.map(store.get("sum"), to.Sent))
   },
   {

@@ -318,6 +318,6 @@ it.effect("when a run exceeds the virtual time limit, `assertReport` suggests ra
   class Loan extends Workflow.define("Loan").state("Out", Schema.Void, ["Overdue"]).exit("Overdue").start("Out") {}
   const loan = Loan.implement({ Out: ({ to }) => to.Overdue.after("6 weeks") })
   return Effect.map(Testing.run(loan, undefined), (report) =>
-    expect(() => Testing.assertReport(report, { outcome: "Overdue" })).toThrow("raise `limit` of `Testing.run`")
+    expect(() => Testing.assertReport(report, { outcome: "Overdue" })).toThrow("raise the test's `limit`")
   )
 })

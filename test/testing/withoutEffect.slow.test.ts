@@ -4,7 +4,7 @@ import { toPromise } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { describe, expect, it } from "vitest"
 import { z } from "zod"
-import { makePayout, Payout } from "./bank.ts"
+import { makeInMemoryPayout, makePayout, Payout } from "./bank.ts"
 
 describe("`Testing.crashes` with non-Effect callbacks", () => {
   const ledger: Array<number> = []
@@ -56,12 +56,12 @@ describe("`Testing.crashes` with non-Effect callbacks", () => {
 
   // The `process` option puts the grandchild in the same crashing process as its ancestors.
   it("a grandchild workflow performs its side effect only once despite crashes", async () => {
-    class Wage extends Workflow.define("Wage")
+    class Wage extends Workflow.durable("Wage", { timeout: Infinity })
       .state("Call", z.int(), ["Done"])
       .exit("Done")
       .failure(Rejected)
       .start("Call") {}
-    class Month extends Workflow.define("Month")
+    class Month extends Workflow.durable("Month", { timeout: Infinity })
       .state("Call", z.int(), ["Done"])
       .exit("Done")
       .failure(Rejected)
@@ -87,8 +87,8 @@ describe("`Testing.crashes` with non-Effect callbacks", () => {
 })
 
 it("the report of `Testing.run` has an `error` property only if the run failed", async () => {
-  const failing = makePayout(() => Promise.reject(new Error("503")))
+  const failing = makeInMemoryPayout(() => Promise.reject(new Error("503")))
   expect((await toPromise(Testing.run(failing, 5))).error).toBeInstanceOf(Rejected)
-  expect(await toPromise(Testing.run(makePayout(), 5))).not.toHaveProperty("error")
-  expect(await toPromise(Testing.run(makePayout(), 5, { interruptAt: 1 }))).not.toHaveProperty("error")
+  expect(await toPromise(Testing.run(makeInMemoryPayout(), 5))).not.toHaveProperty("error")
+  expect(await toPromise(Testing.run(makeInMemoryPayout(), 5, { interruptAt: 1 }))).not.toHaveProperty("error")
 })

@@ -80,7 +80,7 @@ describe("SVG diagrams", () => {
   it.effect("a node lists its state's policies and marks its compensation", () =>
     Effect.gen(function* () {
       const { nodes } = yield* draw(everything)
-      expect(nodes.find(({ id }) => id === "Book")!.lines).toEqual(["Book ↺", "retry, guard"])
+      expect(nodes.find(({ id }) => id === "Book")!.lines).toEqual(["Book ↺", "retry, guard, undo"])
     })
   )
 

@@ -157,7 +157,7 @@ describe("a travel booking that is rolled back", () => {
   effectIt.effect("the text timeline shows the compensations inside the child runs", () =>
     Effect.gen(function* () {
       // 67 columns, 10 ms each.
-      expect(Timeline.text(yield* book, { width: 116 })).toBe(
+      expect(Timeline.text(yield* book, { width: 117 })).toBe(
         [
           "                   0 ms                200 ms              400 ms              600 ms",
           "Trip t-1           ██████████████████████████████████████████████xxxxxxxxx<<<<<<<<<<<<  670 ms  failed: CardDeclined",
@@ -168,10 +168,11 @@ describe("a travel booking that is rolled back", () => {
           "      ↺ Issue                                                                 <<<<<      50 ms",
           "      ↺ Hold                                                                       <<<   30 ms",
           "  BookHotel                                        ██████████████                       140 ms  → Pay",
-          "    Hotel                                          ████████xxxxxx         <<<<          140 ms  RoomOnly",
+          "    Hotel                                          ████████xxxxxx<        <<<<          140 ms  RoomOnly",
           "      Room                                         ████████                              80 ms  → Table, undone",
-          "      Table                                                xxxxxx                        60 ms  → RoomOnly",
+          "      Table                                                xxxxxx                        60 ms  → RoomOnly, undone",
           "        attempt 1                                          xxxxxx                        60 ms  failed: Full",
+          "      ↺ Table                                                    <                        0 ms  after unfinished work",
           "      ↺ Room                                                              <<<<           40 ms",
           "  Pay                                                            xxxxxxxxx               90 ms  failed: CardDeclined",
           "█ ran  x failed  < undone"
@@ -188,7 +189,7 @@ describe("a travel booking that is rolled back", () => {
       expect(last("Pay")).toBe("failed: CardDeclined")
       expect(statuses.get("Pay")).toBe("failed")
       expect([last("BookFlight_Hold"), last("BookFlight_Issue")]).toEqual(["↺ undone", "↺ undone"])
-      expect(last("BookHotel_Table")).toBe("Full caught")
+      expect(nodes.find(({ id }) => id === "BookHotel_Table")!.lines.slice(-2)).toEqual(["Full caught", "↺ undone"])
       expect(taken.map(({ from, to }) => `${from} ${to}`)).toEqual([
         ...["to_BookFlight BookFlight", "BookFlight BookHotel", "BookHotel Pay"],
         ...["BookFlight BookFlight_Hold", "BookHotel BookHotel_Room"],

@@ -9,7 +9,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 `
 
-const OrderV1 = `Workflow.define("Order")
+const OrderV1 = `Workflow.durable("Order", { timeout: Infinity })
   .tag("item", Schema.String)
   .failure(Schema.Union([Schema.String, Schema.Struct({ card: Schema.Redacted(Schema.String) })]))
   .signal("Approval", Schema.Struct({ by: Schema.String }))
@@ -21,7 +21,7 @@ const OrderV1 = `Workflow.define("Order")
   .exit("Shipped", Schema.Struct({ by: Schema.String }))
   .start("Charge")`
 
-const OrderV2 = `Workflow.define("Order", { version: 2 })
+const OrderV2 = `Workflow.durable("Order", { version: 2, timeout: Infinity })
   .tag("item", Schema.String)
   .failure(Schema.String)
   .signal("Approval", Schema.Struct({ by: Schema.String }))
@@ -51,8 +51,16 @@ export const order = Order.implement({
   })
 })
 `,
+  "hasty.mjs": `${imports}
+export class Order extends ${OrderV1.replace("Infinity", "1000")} {}
+`,
+  "pair.mjs": `${imports}
+const small = (name) => Workflow.durable(name, { timeout: Infinity }).state("Begin", Schema.Void, ["Done"]).exit("Done").start("Begin")
+export const First = small("One")
+export const Second = small("Two")
+`,
   "parcels.mjs": `${imports}
-export class Parcel extends Workflow.define("Parcel")
+export class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .tag("customer", Schema.String)
   .state("Send", Schema.Void, ["Sent"])
   .exit("Sent", Schema.Void)

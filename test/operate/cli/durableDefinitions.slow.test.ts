@@ -10,7 +10,7 @@ import { makeSourceProject, runHere } from "./project.ts"
 const project = makeSourceProject()
 afterAll(() => rmSync(project, { recursive: true }))
 
-const writeOrder = (file: string, [begin, task, items, options]: ReadonlyArray<string>) =>
+const writeOrder = (file: string, [begin, task, items]: ReadonlyArray<string>) =>
   writeFileSync(
     join(project, file),
     `import { Schema } from "effect"
@@ -22,16 +22,15 @@ const writeOrder = (file: string, [begin, task, items, options]: ReadonlyArray<s
     export const order = Order.implement({
       Charge: Order.task("Charge", ({ payload, to }) => (payload > 0 ? to.Book() : to.Declined())).${task},
       Book: Order.forEach("Book", () => [1], () => {}).${items}.journal(Schema.Void).join(Join.all, ({ to }) => to.Booked())
-    }, ${options})`
+    })`
   )
 
 writeOrder("before.mjs", [
   'Workflow.define("Order").failure(Rejected).failure(CompensationFailed)',
-  "compensate({ Book: refund }, { unfinished: refund })",
-  "compensate(refund, { unfinished: true })",
-  '{ onFailure: "block" }'
+  "undo(refund)",
+  "undo(refund)"
 ])
-writeOrder("after.mjs", ['Workflow.durable("Order", { timeout: "7 days" })', "undo(refund)", "undo(refund)", "{}"])
+writeOrder("after.mjs", ['Workflow.durable("Order", { timeout: "7 days" })', "undo(refund)", "undo(refund)"])
 
 const sluice = (line: string) => runHere(project, line.split(" "))
 
@@ -47,7 +46,7 @@ it("`check --against` accepts a switch from `Workflow.define` to `Workflow.durab
 it("`sluice diagram` marks the steps that have an `.undo`, and its JSON output includes the definition's timeout", async () => {
   const { stdout } = await sluice("diagram after.mjs")
   expect(stdout).toContain('"Charge ↺<br/>undo"')
-  expect((await sluice("diagram before.mjs")).stdout).toContain("undo unfinished")
+
   expect(JSON.parse((await sluice("diagram after.mjs --format json")).stdout).durable).toEqual({ timeout: 604_800_000 })
 })
 
@@ -67,8 +66,7 @@ it("`check` warns of a `Workflow.call` that is used as an undo, and still succee
   writeOrder("call.mjs", [
     'Workflow.durable("Order", { timeout: "7 days" })',
     "undo(Workflow.call(Order, () => 0))",
-    "undo(refund)",
-    "{}"
+    "undo(refund)"
   ])
   expect(await sluice("check call.mjs")).toMatchObject({
     code: 0,

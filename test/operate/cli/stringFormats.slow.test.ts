@@ -14,7 +14,7 @@ import { loadStoredGraph } from "../../../src/operate/cli/storedGraphs.ts"
 /** Returns a function that gives the CLI's objection to a value of `schema`, if it has one. */
 const describedInJournal = async (schema: unknown) => {
   // The test only needs the stored description, so the schema's type does not matter.
-  const Visit = Workflow.define("Visit")
+  const Visit = Workflow.durable("Visit", { timeout: Infinity })
     .signal("Book", schema as z.ZodString)
     .state("Wait", z.void(), ["Booked"])
     .exit("Booked")

@@ -14,15 +14,20 @@ it("`sluice check` warns about a loop in which pending compensations pile up wit
 })
 
 // Such a compensation is registered once, so it cannot pile up like one inside the loop.
-it("`sluice check` gives no warning about a compensation on the transition that leaves a loop", () => {
-  const Poll = Workflow.define("Poll").state("Ask", Schema.Boolean, ["Ask", "Got"]).exit("Got").start("Ask")
-  const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Got() : to.Ask(true)))
+it("`sluice check` gives no warning about a compensation in a state after a loop", () => {
+  const Poll = Workflow.define("Poll")
+    .state("Ask", Schema.Boolean, ["Ask", "Save"])
+    .state("Save", Schema.Void, ["Got"])
+    .exit("Got")
+    .start("Ask")
+  const Ask = Poll.task("Ask", ({ payload, to }) => (payload ? to.Save() : to.Ask(true)))
+  const Save = Poll.task("Save", ({ to }) => to.Got())
   assert.deepStrictEqual(
-    findUnboundedUndoLoops(Poll.implement({ Ask: Ask.compensate({ Got: Function.constVoid }) }).graph, []),
+    findUnboundedUndoLoops(Poll.implement({ Ask, Save: Save.undo(Function.constVoid) }).graph, []),
     []
   )
   assert.deepStrictEqual(
-    findUnboundedUndoLoops(Poll.implement({ Ask: Ask.compensate({ Ask: Function.constVoid }) }).graph, []),
+    findUnboundedUndoLoops(Poll.implement({ Ask: Ask.undo(Function.constVoid), Save }).graph, []),
     [["Ask"]]
   )
 })

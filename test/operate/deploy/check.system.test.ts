@@ -87,12 +87,22 @@ export class Order1 extends Workflow.define("Order", { version: 1 })
 
 // Transitions that have a compensation.
 export const undone = {
-  Order1: { Check: ["Approve"] }
+  Order1: { Check: ["Approve", "Declined"] }
+}
+
+// Branches and unfinished work that have a compensation.
+export const compensated = {
+  Order1: { Check: [["unfinished"]] }
 }
 
 // Branches of each handler, and its timers in milliseconds.
 export const handlers = {
   Order1: { Check: {}, Approve: { timers: [86400000] }, Charge: {} }
+}
+
+// Handlers and branches that call a child workflow.
+export const children = {
+  Order1: {}
 }
 
 // Format in which each definition was published.
@@ -106,7 +116,7 @@ export const formats = {
     expect(await check(shop)).toEqual({
       code: 0,
       stdout:
-        "Order, version 1 of HEAD: all its runs can continue\n  5 of 6 parts match by their schemas, 1 was tested with example values\n",
+        "Order, version 1 of HEAD: all its runs can continue\n  5 of 8 parts match by their schemas, 3 were tested with example values\n",
       stderr: ""
     })
   })
@@ -145,16 +155,14 @@ describe("`sluice check --against`", () => {
       stderr: `\nERROR\n  '${changed.file}' could not continue runs of Order\n`
     })
     expect(stdout).toMatchInlineSnapshot(`
-      "Order, version 1 of HEAD: its runs could not continue, for 4 reasons
-        at Approve                        Missing key at ["currency"]
-                                          example: {"cents":0}
-        at Charge                         the state no longer exists
-                                          example: {"cents":0}
-        signal Approval                   Expected a value greater than 0 at ["upTo"]
-                                          example: {"upTo":0}
-        transition from Check to Approve  Missing key at ["currency"]
-                                          example: {"cents":0}
-        2 of 6 parts match by their schemas, 4 were tested with example values
+      "Order, version 1 of HEAD: its runs could not continue, for 3 reasons
+        at Approve       Missing key at ["currency"]
+                         example: {"cents":0}
+        at Charge        the state no longer exists
+                         example: {"cents":0}
+        signal Approval  Expected a value greater than 0 at ["upTo"]
+                         example: {"upTo":0}
+        2 of 8 parts match by their schemas, 6 were tested with example values
 
       Give 'Order' \`{ version: 2 }\`, and add this migration to the option \`migrations\` of \`Durable.layer\`:
 
@@ -223,9 +231,9 @@ describe("`sluice check --against`", () => {
   })
 
   it("the check reports a transition whose compensation has been removed", async () => {
-    const changed = shop.change(orderModule(1, { ".compensate({ Approve: () => Effect.void })": "" }))
+    const changed = shop.change(orderModule(1, { ".undo(() => Effect.void)": "" }))
     expect((await check(changed)).stdout).toContain(
-      "transition from Check to Approve  the code has no compensation for it any more"
+      "transition from Check to Approve   the code has no compensation for it any more"
     )
   })
 

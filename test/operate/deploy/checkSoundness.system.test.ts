@@ -18,7 +18,7 @@ import { loadPublishedCode } from "../../../src/operate/cli/publishedFile.ts"
 import { compareDefinition } from "../../../src/operate/deploy/compareDefinition.ts"
 import { toPublished, writeDefinitions } from "../../../src/operate/deploy/publishedDefinitions.ts"
 import { isLong } from "../../support/long.ts"
-import { define, untyped } from "../../support/loose.ts"
+import { durable, untyped } from "../../support/loose.ts"
 import { makeShop, removeShops } from "./shop.ts"
 
 afterAll(removeShops)
@@ -71,7 +71,7 @@ interface Model {
   readonly version: number
   readonly kinds: Readonly<Record<(typeof slots)[number], Kind>>
   readonly names: Readonly<Record<"start" | "book" | "wait" | "signal" | "branch", string>>
-  readonly undoes: Readonly<Record<"step" | "branch" | "unfinished", boolean>>
+  readonly undoes: Readonly<Record<"step" | "branch", boolean>>
 }
 
 const pick = <A>(all: ReadonlyArray<A>) => Effect.map(Random.nextIntBetween(0, all.length - 1), (n) => all[n]!)
@@ -79,7 +79,7 @@ const pick = <A>(all: ReadonlyArray<A>) => Effect.map(Random.nextIntBetween(0, a
 const randomModel = Effect.gen(function* () {
   const kinds = yield* Effect.all(Record.fromIterableWith(slots, (slot) => [slot, pick(families.flat())]))
   const names = { start: "Charge", book: "Book", wait: "Wait", signal: "Go", branch: "hotel" }
-  return { version: 1, kinds, names, undoes: { step: true, branch: true, unfinished: true } } as Model
+  return { version: 1, kinds, names, undoes: { step: true, branch: true } } as Model
 })
 
 const changed = Effect.fnUntraced(function* (model: Model) {
@@ -113,7 +113,7 @@ interface Context {
 
 const programOf = (model: Model, isOld: boolean, undone: Array<string> = []) => {
   const { kinds, names, undoes, version } = model
-  const definition = define("Trip", { version })
+  const definition = durable("Trip", { version })
     .failure(CompensationFailed)
     .signal(names.signal, kinds.signal[0])
     .store({ note: kinds.cell[0] })
@@ -125,8 +125,8 @@ const programOf = (model: Model, isOld: boolean, undone: Array<string> = []) => 
   const stand = ({ run }: Context, at: string) => (isOld && run.id.startsWith(at) ? Effect.never : Effect.void)
   const undo =
     (what: string) =>
-    ({ run }: Context) =>
-      void undone.push(`${run.id}: ${what}`)
+    ({ result, run }: Context & { readonly result: unknown }) =>
+      void undone.push(`${run.id}: ${what === "step" && result === undefined ? "unfinished" : what}`)
   const go = (target: string, slot: (typeof slots)[number]) => (context: Context) =>
     context.to[target]!(valueIn(model, slot, context.run.id))
   const charge = definition.task(names.start, (context: Context) =>
@@ -141,16 +141,13 @@ const programOf = (model: Model, isOld: boolean, undone: Array<string> = []) => 
       slow: (context: Context) => stand(context, "book")
     })
     .journal({ [names.branch]: kinds.branch[0] })
-  const book = (undoes.branch ? split.compensate({ [names.branch]: undo("branch") }) : split).join(
+  const book = (undoes.branch ? split.undo({ [names.branch]: undo("branch") }, { grace: 0 }) : split).join(
     Join.all,
     go(names.wait, "wait")
   )
-  const options = undoes.unfinished ? [{ unfinished: undo("unfinished") }] : []
+
   const workflow = definition.implement({
-    [names.start]:
-      undoes.step || undoes.unfinished
-        ? charge.compensate(undoes.step ? { [names.book]: undo("step") } : {}, ...options)
-        : charge,
+    [names.start]: undoes.step ? charge.undo(undo("step"), { grace: 0 }) : charge,
     [names.book]: book,
     [names.wait]: definition.wait(names.wait, { [names.signal]: go("Done", "exit") })
   })

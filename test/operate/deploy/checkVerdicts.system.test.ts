@@ -31,7 +31,7 @@ const Cents = Schema.String.pipe(Schema.decodeTo(Schema.Int, { decode: SchemaGet
  * without conversion functions.
  */
 const moduleWithField = (field: string, version = 1, name = "Order") => `${imports}
-export class Order extends Workflow.define("${name}", { version: ${version} })
+export class Order extends Workflow.durable("${name}", { timeout: Infinity, version: ${version} })
   .state("Open", Schema.Void, ["Hold"]).state("Hold", Schema.Struct({ note: Schema.NullOr(Schema.String), ${field} }), ["Done"])
   .exit("Done", Schema.Void).start("Open") {}
 ${stubs}
@@ -125,15 +125,15 @@ describe.each(isLong ? [1, 2] : [2])("deploy checks of payload schemas (new work
 })
 
 const trip = `${imports}
-export class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Charge") {}
+export class Pay extends Workflow.durable("Pay", { timeout: Infinity }).state("Charge", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Charge") {}
 export const pay = Pay.implement({ Charge: ({ payload, to }) => to.Paid(payload) })
-export class Trip extends Workflow.define("Trip").failure(CompensationFailed).signal("Go", Schema.Void).signal("Stop", Schema.Void)
+export class Trip extends Workflow.durable("Trip", { timeout: Infinity }).failure(CompensationFailed).signal("Go", Schema.Void).signal("Stop", Schema.Void)
   .state("Book", Schema.Int, ["Seat"]).state("Seat", Schema.Int, ["Wait"]).state("Wait", Schema.Int, ["Bill"])
   .state("Bill", Schema.Int, ["Done"]).exit("Done", Schema.Void).start("Book") {}
 export const trip = Trip.implement({
-  Book: Trip.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).compensate({ hotel: () => {} })
+  Book: Trip.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).undo({ hotel: () => {} })
     .join(Join.all, ({ to }) => to.Seat(1)),
-  Seat: Trip.forEach("Seat", () => [1], () => Effect.succeed(1)).journal(Schema.Int).compensate(() => {})
+  Seat: Trip.forEach("Seat", () => [1], () => Effect.succeed(1)).journal(Schema.Int).undo(() => {})
     .join(Join.all, ({ to }) => to.Wait(1)),
   Wait: Trip.wait("Wait", { Go: ({ to }) => to.Bill(1) }),
   Bill: Workflow.call(Pay, ({ payload }) => payload, { Paid: ({ to }) => to.Done() })
@@ -146,7 +146,7 @@ describe("deploy checks of changed workflows", () => {
     ['.signal("Stop", Schema.Void)', "", 1, "signal Stop  the signal no longer exists"],
     ["Paid", "Settled", 1, "exit Paid  the exit no longer exists"],
     ["hotel", "room", 1, "branch hotel of Book  the code has no compensation for it any more"],
-    [".compensate(() => {})", "", 1, "items of Seat  the code has no compensation for it any more"],
+    [".undo(() => {})", "", 1, "items of Seat            the code has no compensation for it any more"],
     ["Done", "Ended", 3, "not looked at: exit Done"],
     ["export const trip", "const trip", 3, "not looked at: branch hotel of Book"],
     ["to.Seat(1)", "to.Seat(2)", 0, "Trip, version 1 of HEAD: all its runs can continue"]
@@ -173,8 +173,8 @@ describe("deploy checks of changed workflows", () => {
   })
 
   it("the check prints starter code for a migration of each changed workflow, with a different variable name for each", async () => {
-    const next = trip.replaceAll('define("Pay")', 'define("Pay", { version: 2 })').replaceAll("Charge", "Debit")
-    const changed = (await published(trip)).change(next.replace('define("Trip")', 'define("Trip", { version: 2 })'))
+    const next = trip.replaceAll('("Pay", {', '("Pay", { version: 2,').replaceAll("Charge", "Debit")
+    const changed = (await published(trip)).change(next.replace('("Trip", {', '("Trip", { version: 2,'))
     const proposed = (await check(changed)).stdout.match(/^export const .*\{\n[\s\S]*?^\}\)|^export const .*\)$/gm)!
     expect(proposed.map((code) => code.split(" ")[2])).toEqual(["fromPay1", "fromTrip1"])
     const module = [readFileSync(changed.file), 'import { Pay1, Trip1 } from "./order.published.ts"', ...proposed]
@@ -187,7 +187,7 @@ describe("the definitions file from `sluice publish`", () => {
   // The names collide as JavaScript identifiers, or are not valid identifiers.
   it("`check --against` finds every workflow in the file, even if their names are similar or contain symbols", async () => {
     const define = (name: string, version: number, n: number) =>
-      `export const w${n} = Workflow.define("${name}", { version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
+      `export const w${n} = Workflow.durable("${name}", { timeout: Infinity, version: ${version} }).state("A", Schema.Void, ["B"]).state("C", Schema.Void, ["B"]).exit("B", Schema.Void).start("A", "C")`
     const names = [
       ["a-b", 1],
       ["a_b", 1],
@@ -247,7 +247,7 @@ describe("the definitions file from `sluice publish`", () => {
     const assumed = { code: 0, stdout: expect.stringMatching(/warning: at Book: .* assumed to be unchanged/) }
     expect(await check(first.change(trip))).toMatchObject(assumed)
 
-    const next = `${trip.replace('define("Trip")', 'define("Trip", { version: 2 })')}
+    const next = `${trip.replace('("Trip", {', '("Trip", { version: 2,')}
 import { Trip1 } from "./order.published.ts"
 export const fromV1 = Durable.migrate(Trip1, Trip)`
     const second = first.change(next)
@@ -288,15 +288,15 @@ export const fromV1 = Durable.migrate(Trip1, Trip)`
  * the state `Last`, and the run's child workflows have ended.
  */
 const meet = `Tour.split("Meet", { name: Workflow.signal("Name"), go: Workflow.signal("Go") }).join(Join.all, ({ to }) => to.Last())`
-const book = `Tour.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).compensate({ hotel: () => {} })`
+const book = `Tour.split("Book", { hotel: () => Effect.succeed(1) }).journal({ hotel: Schema.Int }).undo({ hotel: () => {} })`
 const tour = `${imports}
-export class Card extends Workflow.define("Card").failure(CompensationFailed)
+export class Card extends Workflow.durable("Card", { timeout: Infinity }).failure(CompensationFailed)
   .state("Charge", Schema.Void, ["Paid"]).exit("Paid", Schema.Literal("old")).start("Charge") {}
-export const card = Card.implement({ Charge: Card.task("Charge", ({ to }) => to.Paid("old")).compensate({ Paid: () => {} }) })
-export class Till extends Workflow.define("Till").failure(CompensationFailed)
+export const card = Card.implement({ Charge: Card.task("Charge", ({ to }) => to.Paid("old")).undo(({ result }) => result) })
+export class Till extends Workflow.durable("Till", { timeout: Infinity }).failure(CompensationFailed)
   .state("Ask", Schema.Void, ["Ok"]).exit("Ok", Schema.Void).start("Ask") {}
 export const till = Till.implement({ Ask: Workflow.call(Card, () => undefined, { Paid: ({ to }) => to.Ok() }) })
-export class Tour extends Workflow.define("Tour").failure(CompensationFailed).store({ seats: Schema.Int }, { seats: 5 })
+export class Tour extends Workflow.durable("Tour", { timeout: Infinity }).failure(CompensationFailed).store({ seats: Schema.Int }, { seats: 5 })
   .signal("Go", Schema.Void).signal("Name", Schema.String).signal("Note", Schema.String)
   .state("Bill", Schema.Void, ["Book"]).state("Book", Schema.Void, ["Meet"]).state("Meet", Schema.Void, ["Last"])
   .state("Last", Schema.Void, ["Done"]).exit("Done", Schema.String).start("Bill") {}
@@ -340,21 +340,13 @@ describe("deploying new code while runs wait", () => {
 
   const undone = "1 could not be undone"
   const signal = "1 would continue without a signal"
-  const items = `Tour.forEach("Book", () => [1], () => Effect.succeed(1)).journal(Schema.Int).compensate(() => {})`
+  const items = `Tour.forEach("Book", () => [1], () => Effect.succeed(1)).journal(Schema.Int).undo(() => {})`
   const wait = `Tour.wait("Meet", { Name: ({ to }) => to.Last(), Go: ({ to }) => to.Last() })`
   const lost = "branch name of Meet  the signal that it has taken would be lost"
 
   // Exit code 0 is a pass, 1 is a failure, and 3 is an incomplete check.
   it.each([
-    [
-      "a child workflow loses a compensation",
-      ".compensate({ Paid: () => {} })",
-      "",
-      1,
-      "from Charge to Paid",
-      1,
-      undone
-    ],
+    ["a child workflow loses a compensation", ".undo(({ result }) => result)", "", 1, "from Charge to Paid", 1, undone],
     ["the exit of a child workflow changes", '"old"', '"new"', 1, "exit Paid", 1, undone],
     [
       "the handlers of a child workflow are not exported",
@@ -400,7 +392,7 @@ describe("deploying new code while runs wait", () => {
       const { filename, shop } = await waiting(module)
       return shop.change(module.replaceAll('"old"', '"new"')).sluice("runs", "check", "order.ts", "--db", filename)
     }
-    const plain = tour.replace(".compensate({ Paid: () => {} })", "")
+    const plain = tour.replace(".undo(({ result }) => result)", "")
     expect(await answer(plain)).toMatchObject({ code: 1, stdout: expect.stringContaining(undone) })
     expect(await answer(plain.replace('Literal("old")', 'Literal("old"), { final: true }'))).toMatchObject({ code: 0 })
   })
@@ -470,7 +462,7 @@ it("`runs check` counts the runs that a code change affects, grouped by conseque
   }
   const head = "1 run in progress, 0 would stop"
   expect(await answer("900", "800")).toEqual([0, head, ""])
-  expect(await answer(".compensate({ Approve: () => Effect.void })", "")).toEqual([1, head, "1 could not be undone"])
+  expect(await answer(".undo(() => Effect.void)", "")).toEqual([1, head, "1 could not be undone"])
   expect(await answer("upTo: Schema.Int", "upTo: Schema.String")).toEqual([
     1,
     head,

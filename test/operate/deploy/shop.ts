@@ -10,7 +10,7 @@ import { installed } from "../../types/project.ts"
 import { runHere } from "../cli/project.ts"
 
 const published = `
-export class Order extends Workflow.define("Order", { version: VERSION })
+export class Order extends Workflow.durable("Order", { version: VERSION, timeout: Infinity })
   .signal("Approval", Schema.Struct({ upTo: Schema.Int }))
   .state("Check", Schema.Struct({ cents: Schema.Int }), ["Approve", "Declined"])
   .state("Approve", Schema.Struct({ cents: Schema.Int }), ["Charge", "Declined"])
@@ -22,7 +22,7 @@ export class Order extends Workflow.define("Order", { version: VERSION })
 export const order = Order.implement({
   Check: Order.task("Check", ({ payload, to }) =>
     payload.cents > 900 ? to.Declined("too expensive") : to.Approve(payload)
-  ).compensate({ Approve: () => Effect.void }),
+  ).undo(() => Effect.void),
   Approve: Order.wait("Approve", {
     Approval: ({ payload, signal, to }) => (signal.upTo < payload.cents ? to.Declined("too much") : to.Charge(payload))
   }).after("1 day", ({ to }) => to.Declined("nobody approved it")),

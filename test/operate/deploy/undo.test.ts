@@ -10,12 +10,12 @@ import { compare } from "./compare.ts"
 const nothing = () => Effect.void
 
 describe.each(["undo", "undoBranches"])("removing a state with `.undo` (the migration needs `%s`)", (section) => {
-  const Old = Workflow.define("Order")
+  const Old = Workflow.durable("Order", { timeout: Infinity })
     .state("Pay", Schema.Void, ["Paid"])
     .state("Transfer", Schema.Void, ["Paid"])
     .exit("Paid")
     .start("Pay", "Transfer")
-  const New = Workflow.define("Order", { version: 2 })
+  const New = Workflow.durable("Order", { version: 2, timeout: Infinity })
     .state("Transfer", Schema.Void, ["Paid"])
     .exit("Paid")
     .start("Transfer")
@@ -50,7 +50,7 @@ describe.each([
   ["is replaced", "Settled", Schema.Void, 2]
 ])("if the exit after a charge %s", (_, name, payload, version) => {
   const define = (version: number, exit: "Paid", payload: Schema.Void) =>
-    Workflow.define("Payment", { version: untyped<1>(version) })
+    Workflow.durable("Payment", { version: untyped<1>(version), timeout: Infinity })
       .failure(Failure)
       .state("Charge", Schema.Void, [exit])
       .exit(exit, payload)
@@ -63,12 +63,6 @@ describe.each([
     const [before, now] = [Old, New].map((Payment) => Payment.implement({ Charge: charge(Payment).undo(nothing) }))
     const { problems, unchecked } = compare(before!, now!, migrations)
     expect([...problems, ...unchecked].filter(({ kind }) => kind !== "exit")).toEqual([])
-  })
-
-  it("the check still fails for `.compensate`, which receives the payload", () => {
-    const before = Old.implement({ Charge: charge(Old).compensate({ Paid: nothing }) })
-    const now = New.implement({ Charge: charge(New).compensate({ [untyped<"Paid">(name)]: nothing }) })
-    expect(compare(before, now, migrations).problems).toMatchObject([{ kind: "step" }])
   })
 })
 
@@ -83,7 +77,7 @@ it.effect.each([
     Effect.gen(function* () {
       const office = new Office()
       const release = (version: number, next: "Pack", payload: Schema.Void) => {
-        const Order = Workflow.define("Order", { version: untyped<1>(version) })
+        const Order = Workflow.durable("Order", { version: untyped<1>(version), timeout: Infinity })
           .failure(Failure)
           .state("Charge", Schema.Void, [next])
           .state(next, payload, ["Shipped"])

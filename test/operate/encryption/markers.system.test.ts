@@ -55,7 +55,7 @@ const scenes = {
   ChangedList: "blocked",
   UndoItems: "failed",
   CallChild: "blocked",
-  CallLocal: "blocked",
+
   BadPayload: "blocked",
   BadKey: "blocked",
   BadStore: "blocked",
@@ -86,7 +86,7 @@ class Secret extends Workflow.durable("Secret", { timeout: "1 day" })
     "Endless",
     "ChangedList",
     "CallChild",
-    "CallLocal",
+
     "BadPayload",
     "BadStore",
     "BadResult",
@@ -104,7 +104,7 @@ class Secret extends Workflow.durable("Secret", { timeout: "1 day" })
   .state("Endless", Note, ["Done"])
   .state("ChangedList", Note, ["Done"])
   .state("CallChild", Note, ["Done"])
-  .state("CallLocal", Note, ["Done"])
+
   .state("BadPayload", Note, ["Done"])
   .state("BadStore", Note, ["Done"])
   .state("BadResult", Note, ["Done"])
@@ -154,7 +154,6 @@ const secret = Secret.implement({
     .join(Join.any, ({ to }) => to.Done(result))
     .retry(Schedule.concat(Schedule.recurs(4), Schedule.spaced("1 hour"))),
   ChangedList: Secret.forEach(
-    // @ts-expect-error Only `Workflow.define` accepts objects without a name.
     "ChangedList",
     () => [{ note: "qq_item", n: listVersion++ }],
     async ({ run }) => run.idempotencyKey && fail()
@@ -175,10 +174,6 @@ const secret = Secret.implement({
     () => ["qq_childId"],
     Workflow.call(Child, () => payload)
   ).join(Join.all, ({ to }) => to.Done(result)),
-  // @ts-expect-error Only `Workflow.define` accepts a child in memory.
-  CallLocal: Secret.split("CallLocal", { one: Workflow.call(Local, () => payload) }).join(Join.any, ({ to }) =>
-    to.Done(result)
-  ),
   BadPayload: ({ to }) => to.Done(invalid("qq_invalid")),
   BadKey: ({ to }) => to.Counted({ qq_recordKey: 1.5 }),
   BadStore: async ({ store, to }) => {
@@ -210,7 +205,7 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
     await using runs = await open(secret, {
       journal,
       tags: () => ({ team: "qq_tag" }),
-      provide: [telemetry, Metrics.layer, db.sql, children.layer, Workflow.layer(local)]
+      provide: [telemetry, Metrics.layer, db.sql, children.layer]
     })
     const reaches = (id: string, status: string) =>
       expect.poll(async () => `${id} ${(await runs.get(id)).status}`, patiently).toMatch(new RegExp(` (${status})$`))
@@ -270,7 +265,7 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
   for (const line of [
     "Run 'qq_id-stuck-Quorum' of workflow 'Secret' has failed in state 'Quorum'",
     "is still being retried",
-    "of workflow 'Local' could not be rolled back",
+    "of workflow 'Child' could not be rolled back",
     "is blocked: state 'ChangedList'"
   ])
     expect(log.includes(line), line).toBe(true)
@@ -278,12 +273,12 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
 
 it("the log of a run in memory keeps the payload that could not be undone", async () => {
   class Trip extends Workflow.define("Trip").state("Book", Schema.Void, ["Done"]).exit("Done").start("Book") {}
-  const failing = Local.implement({ Do: Local.task("Do", ({ to }) => to.Back(result)).compensate({ Back: fail }) })
+
   const trip = Trip.implement({
     Book: Trip.split("Book", { one: Workflow.call(Local, () => payload) }).join(Join.allSettled, ({ to }) => to.Done())
   })
   const lines: Array<string> = []
   const logger = Logger.layer([Logger.make(({ cause }) => lines.push(Cause.pretty(cause)))])
-  await Effect.runPromise(Effect.provide(trip.run(undefined), [Workflow.layer(failing), logger]))
+  await Effect.runPromise(Effect.provide(trip.run(undefined), [Workflow.layer(local), logger]))
   expect(lines.join()).toContain("qq_result")
 })

@@ -43,12 +43,12 @@ describe("the typed client", () => {
     }).pipe(Effect.provide(served(routes)))
   )
 
-  it.live("the `retry` endpoint can send a cancelled run straight to a terminal state that the client chooses", () =>
+  it.live("the `retry` endpoint can send a blocked run straight to a terminal state that the client chooses", () =>
     Effect.gen(function* () {
       const orders = yield* client
-      yield* orders.start({ payload: { id: "o/1", input } })
-      yield* orders.cancel({ params })
-      yield* orders.start({ payload: { id: "o/1", input, wait: "60s" } })
+      soldOut.add("lamp")
+      yield* orders.start({ payload: { id: "o/1", input, wait: "60s", unlessBlocked: true } })
+      soldOut.delete("lamp")
       yield* orders.retry({ params, payload: { state: "Shipped", payload: { by: "Ada" } } })
       const { outcome } = yield* orders.start({ payload: { id: "o/1", input, wait: "60s" } })
       assert.deepStrictEqual(outcome, { _tag: "Shipped", payload: { by: "Ada" } })
@@ -61,12 +61,11 @@ describe("the typed client", () => {
       Effect.gen(function* () {
         const orders = yield* client
         soldOut.add("lamp")
-        const failed = yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
-        assert.deepStrictEqual([failed.status, failed.reason], ["failed", "no lamp"])
-        soldOut.delete("lamp")
+        const settled = orders.start({ payload: { id: "lamp", input, wait: "60s", unlessBlocked: true } })
+        assert.strictEqual((yield* settled).status, "blocked")
         yield* orders.retry({ params: { id: "lamp" }, payload: undefined })
-        yield* orders.cancel({ params: { id: "lamp" } })
-        yield* orders.start({ payload: { id: "lamp", input, wait: "60s" } })
+        assert.strictEqual((yield* settled).status, "blocked")
+        soldOut.delete("lamp")
         yield* orders.retry({ params: { id: "lamp" }, payload: { state: "Approve", payload: { receipt: "by hand" } } })
         const visits = yield* orders.history({ params: { id: "lamp" }, query: {} })
         assert.deepInclude(visits.at(-1), { state: "Approve", payload: { receipt: "by hand" } })

@@ -156,8 +156,8 @@ describe("error responses", () => {
   })
 })
 
-it.live("clients see the message of a declared failure, but never the message of an unexpected error", () => {
-  class Pay extends Workflow.define("Pay")
+it.live("clients never see the message of an error that has blocked a run or failed its rollback", () => {
+  class Pay extends Workflow.durable("Pay", { timeout: Infinity })
     .failure(Schema.Union([Schema.String, CompensationFailed]))
     .state("Reserve", Schema.String, ["Charge"])
     .state("Charge", Schema.String, ["Paid"])
@@ -166,9 +166,10 @@ it.live("clients see the message of a declared failure, but never the message of
   const fail = (how: string) =>
     how === "declared" ? Effect.fail("no money") : Effect.die(new Error("billing-db:5432"))
   const pay = Pay.implement({
-    Reserve: Pay.task("Reserve", ({ payload, to }) => Effect.succeed(to.Charge(payload))).compensate({
-      Charge: ({ payload }) => (payload === "not undone" ? Effect.die(new Error("billing-db:5432")) : Effect.void)
-    }),
+    Reserve: Pay.task("Reserve", ({ payload, to }) => Effect.succeed(to.Charge(payload))).undo(
+      ({ payload }) => (payload === "not undone" ? Effect.die(new Error("billing-db:5432")) : Effect.void),
+      { retry: { times: 0 } }
+    ),
     Charge: Pay.task("Charge", ({ payload, to }) => Effect.as(fail(payload), to.Paid()))
   })
   class Api extends HttpApi.make("Payments").add(Http.group(Pay, everything)) {}
@@ -179,18 +180,19 @@ it.live("clients see the message of a declared failure, but never the message of
   return Effect.gen(function* () {
     const reasons: Record<string, string> = {}
     for (const id of ["declared", "unexpected", "not undone"]) {
-      const { body } = yield* send("POST", "/Pay?wait=45s", { id, input: id })
-      assert.strictEqual(body.status, "failed")
-      reasons[id] = body.reason
       const path = `/Pay/${encodeURIComponent(id)}`
+      const { body } = yield* send("POST", "/Pay?wait=45s", { id, input: id, unlessBlocked: true })
+      assert.deepInclude(body, { status: "blocked", reason: "the application cannot continue the run" })
+      yield* send("POST", `${path}/cancel`)
+      reasons[id] = (yield* send("GET", `${path}?wait=45s`)).body.reason
       for (const { text } of [yield* send("GET", "/Pay"), yield* send("GET", path)])
         assert.notInclude(text, "billing-db")
       const events = yield* HttpClient.get(`${path}/events`)
       assert.notInclude(yield* events.text, "billing-db")
     }
     assert.deepStrictEqual(reasons, {
-      declared: "no money",
-      unexpected: "unexpected error",
+      declared: "interrupted",
+      unexpected: "interrupted",
       "not undone":
         "CompensationFailed: Run 'not undone' of workflow 'Pay' could not be rolled back: the compensations of 'Reserve' failed"
     })

@@ -13,7 +13,7 @@ import { send, served } from "./shop.ts"
 /** How many times the connection is cut. The run takes eleven steps for each cut. */
 const cuts = 40
 
-class Count extends Workflow.define("Count")
+class Count extends Workflow.durable("Count", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .state("Wait", Schema.Finite, ["Step", "Done"])
   .state("Step", Schema.Finite, ["Step", "Wait"])

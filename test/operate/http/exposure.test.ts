@@ -9,7 +9,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { send, served } from "./shop.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .store({ account: Schema.String })
   .event("Checked", Schema.String, { keep: true })
   .signal("Approval")

@@ -14,7 +14,7 @@ import { send, served } from "./shop.ts"
 it.live.each(bookings)(
   "a schema's refinements are checked for new requests, but not for data that is already stored (schema library: %s)",
   ([, Booking]) => {
-    const W = Workflow.define("W")
+    const W = Workflow.durable("W", { timeout: Infinity })
       .tag("on", z.string().refine(isOffered))
       .signal("Change", Booking, { reply: Booking })
       .state("A", Booking, ["B"])

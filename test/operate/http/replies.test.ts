@@ -12,7 +12,7 @@ import { send, served } from "./shop.ts"
 const Welcome = Schema.TaggedStruct("Welcome", { name: Schema.String })
 const WrongToken = Schema.TaggedStruct("WrongToken", {}).pipe(HttpApiSchema.status(403))
 
-class Onboarding extends Workflow.define("Onboarding")
+class Onboarding extends Workflow.durable("Onboarding", { timeout: Infinity })
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Schema.Union([Welcome, WrongToken]) })
   .signal("Resend", Schema.Void, { reply: Schema.Void })
   .state("Confirm", Schema.Struct({ name: Schema.String, token: Schema.String }), ["Create", "Confirm"])

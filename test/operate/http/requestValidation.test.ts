@@ -40,7 +40,7 @@ const recommended: ReadonlyArray<readonly [string, StandardSchema]> = [
 it.each(recommended)(
   "with the date schema that the manual recommends, a workflow's `decodeInput` accepts only ISO timestamps (schema library: %s)",
   (_, schema) => {
-    const W = Workflow.define("W").state("A", schema, ["B"]).exit("B").start("A")
+    const W = Workflow.durable("W", { timeout: Infinity }).state("A", schema, ["B"]).exit("B").start("A")
     const reads = (json: unknown) => Effect.runSync(Effect.isSuccess(W.decodeInput(json)))
     expect([dates.filter(reads), noDates.filter(reads)]).toEqual([dates, []])
   }
@@ -129,7 +129,11 @@ it.live.each<readonly [string, StandardSchema, allowed: ReadonlyArray<unknown>, 
 ])(
   "the start and signal endpoints accept values that match the schema, and reject the others with 400 (schema: %s)",
   ([, schema, allowed, refused]) => {
-    const W = Workflow.define("W").signal("S", schema).state("A", schema, ["B"]).exit("B").start("A")
+    const W = Workflow.durable("W", { timeout: Infinity })
+      .signal("S", schema)
+      .state("A", schema, ["B"])
+      .exit("B")
+      .start("A")
     const Api = HttpApi.make("Api").add(Http.group(W, { path: "/w", endpoints: ["start", "signalS"], showData: true }))
     const runs = Layer.provide(
       Durable.layer(W.implement({ A: W.wait("A", { S: ({ to }) => to.B() }) })),

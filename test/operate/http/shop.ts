@@ -10,7 +10,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Http from "sluice/http"
 import { everything } from "../../support/endpoints.ts"
 
-export class Order extends Workflow.define("Order")
+export class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.String)
   .tag("customer", Schema.String)
   .signal("Approval", Schema.Struct({ by: Schema.NonEmptyString }))

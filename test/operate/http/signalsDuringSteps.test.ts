@@ -46,7 +46,7 @@ it.live("a run accepts signals over HTTP while one of its steps is executing", (
   }).pipe(Effect.provide(served(routes)))
 )
 
-class Release extends Workflow.define("Release")
+class Release extends Workflow.durable("Release", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Signed", Schema.Void)
   .state("Gather", Schema.Void, ["Out"])

@@ -11,7 +11,7 @@ import { z } from "zod"
 import { makeShop, Order } from "../../durable/worker/blockedRuns/orders.ts"
 import { everything } from "../../support/endpoints.ts"
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .event("Token", z.string(), { keep: "all" })
   .event("Login", Schema.Struct({ at: Schema.Date, key: Schema.RedactedFromValue(Schema.String) }), { keep: "all" })
   .signal("Bye")

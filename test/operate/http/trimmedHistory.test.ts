@@ -5,7 +5,10 @@ import { open } from "sluice/promise"
 import { expect, it } from "vitest"
 import { make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Count extends Workflow.define("Count").state("Add", Schema.Number, ["Add", "Done"]).exit("Done").start("Add") {}
+class Count extends Workflow.durable("Count", { timeout: Infinity })
+  .state("Add", Schema.Number, ["Add", "Done"])
+  .exit("Done")
+  .start("Add") {}
 
 const count = Count.implement({
   Add: ({ payload, to }) => (payload < 5 ? to.Add(payload + 1) : to.Done.after("1 day"))

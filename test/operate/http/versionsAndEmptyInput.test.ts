@@ -13,7 +13,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { everything } from "../../support/endpoints.ts"
 import { send, served } from "./shop.ts"
 
-class Nightly extends Workflow.define("Nightly")
+class Nightly extends Workflow.durable("Nightly", { timeout: Infinity })
   .state("Report", Schema.Void, ["Sent"])
   .exit("Sent", Schema.String)
   .start("Report") {}
@@ -37,8 +37,8 @@ it.live("a workflow without an input can be started by a request that has no bod
 it.live(
   "a payload from an older version that the current definition cannot decode is never included in a response",
   () => {
-    const table = Workflow.define("Login", { version: 2 }).exit("Done", Schema.Void)
-    class Old extends Workflow.define("Login")
+    const table = Workflow.durable("Login", { version: 2, timeout: Infinity }).exit("Done", Schema.Void)
+    class Old extends Workflow.durable("Login", { timeout: Infinity })
       .state("Ask", Schema.RedactedFromValue(Schema.String), ["Done"])
       .exit("Done", Schema.Void)
       .start("Ask") {}
@@ -83,8 +83,14 @@ it.live(
 
 it.live("one API can serve two versions of a workflow under different group names", () => {
   const Sum = Schema.Struct({ cents: Schema.Int })
-  class Old extends Workflow.define("Pay").state("Ask", Schema.Int, ["Paid"]).exit("Paid", Schema.Int).start("Ask") {}
-  class Pay extends Workflow.define("Pay", { version: 2 }).state("Ask", Sum, ["Paid"]).exit("Paid", Sum).start("Ask") {}
+  class Old extends Workflow.durable("Pay", { timeout: Infinity })
+    .state("Ask", Schema.Int, ["Paid"])
+    .exit("Paid", Schema.Int)
+    .start("Ask") {}
+  class Pay extends Workflow.durable("Pay", { version: 2, timeout: Infinity })
+    .state("Ask", Sum, ["Paid"])
+    .exit("Paid", Sum)
+    .start("Ask") {}
   class Api extends HttpApi.make("Payments").add(
     Http.group(Old, { ...everything, name: "OldPay", path: "/v1/pay" }),
     Http.group(Pay, { ...everything, path: "/v2/pay" })

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest"
 
 class SupplierDown extends Schema.TaggedError<SupplierDown>()("SupplierDown", { message: Schema.String }) {}
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .tag("desk", Schema.String, { concurrency: 1 })
   .signal("Approval")
   .failure(SupplierDown)
@@ -17,13 +17,10 @@ class Trip extends Workflow.define("Trip")
   .start("Book") {}
 
 const message = "no answer from the hotel's booking system"
-const trip = Trip.implement(
-  {
-    Book: ({ payload, to }) => (payload === "good" ? to.Approve() : Effect.fail(new SupplierDown({ message }))),
-    Approve: Trip.wait("Approve", { Approval: ({ to }) => to.Booked() })
-  },
-  { onFailure: "block" }
-)
+const trip = Trip.implement({
+  Book: ({ payload, to }) => (payload === "good" ? to.Approve() : Effect.fail(new SupplierDown({ message }))),
+  Approve: Trip.wait("Approve", { Approval: ({ to }) => to.Booked() })
+})
 
 const trips = await open(trip, { journal: MemoryJournal.layer, logger: false, tags: ({ input }) => ({ desk: input }) })
 afterAll(() => trips.close())

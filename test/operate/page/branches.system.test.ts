@@ -19,7 +19,7 @@ import { runHere } from "../cli/project.ts"
 
 class SupplierDown extends Schema.TaggedError<SupplierDown>()("SupplierDown", { message: Schema.String }) {}
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(SupplierDown)
   .state("Notify", Schema.String, ["Book"])
   .state("Book", Schema.String, ["Booked"])
@@ -31,24 +31,21 @@ const outage = "no answer from https://ada:hunter2@hotel.example/rooms <img src=
 const shown = "SupplierDown: no answer from https://<redacted>@hotel.example/rooms <img src=x onerror=alert(1)>"
 const mended = new Set<string>()
 
-const trip = Trip.implement(
-  {
-    Notify: Trip.forEach(
-      "Notify",
-      () => Array.range(1, 200),
-      ({ item }) => (item % 25 === 0 ? down("mailbox is full") : Effect.void),
-      { name: ({ item }) => `guest-${item}` }
-    ).join(Join.allSettled, ({ payload, to }) => to.Book(payload)),
-    Book: Trip.split("Book", {
-      flight: () => Effect.void,
-      hotel: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.delay(down(outage), 20)),
-      car: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.never)
-    })
-      .policy({ hotel: (branch) => branch.retry({ times: 2 }) })
-      .join(Join.all, ({ to }) => to.Booked())
-  },
-  { onFailure: "block" }
-)
+const trip = Trip.implement({
+  Notify: Trip.forEach(
+    "Notify",
+    () => Array.range(1, 200),
+    ({ item }) => (item % 25 === 0 ? down("mailbox is full") : Effect.void),
+    { name: ({ item }) => `guest-${item}` }
+  ).join(Join.allSettled, ({ payload, to }) => to.Book(payload)),
+  Book: Trip.split("Book", {
+    flight: () => Effect.void,
+    hotel: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.delay(down(outage), 20)),
+    car: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.never)
+  })
+    .policy({ hotel: (branch) => branch.retry({ times: 2 }) })
+    .join(Join.all, ({ to }) => to.Booked())
+})
 
 const folder = mkdtempSync(join(tmpdir(), "sluice-branches-"))
 const filename = join(folder, "trips.db")

@@ -19,7 +19,7 @@ import { copyRun } from "../../support/copies.ts"
 import { longOf } from "../../support/long.ts"
 import { Parcel, parcel } from "../../support/parcel.ts"
 import { served } from "../http/shop.ts"
-import { Order, shop } from "./shop.ts"
+import { Order, shop, soldOut } from "./shop.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "sluice-page-"))
 const filename = join(folder, "orders.db")
@@ -79,12 +79,6 @@ layer(browsed, { excludeTestServices: true })("the dashboard in a browser", (it)
         await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         assert.deepStrictEqual(await violations(page, "light"), [])
 
-        await press(page, "Cancel the run…")
-        await press(page, "Cancel the run")
-        await waitForStatus(page, "Cancelled at Approve")
-        await press(page, "Retry…")
-        await press(page, "Retry")
-        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
         await page.getByLabel("by").fill("Ada")
       })
       // Someone else approves first. The live update must not clear what the operator has typed.
@@ -92,6 +86,25 @@ layer(browsed, { excludeTestServices: true })("the dashboard in a browser", (it)
       yield* Effect.promise(async () => {
         await waitForStatus(page, "Done at Shipped")
         assert.strictEqual(await page.getByLabel("by").inputValue(), "Ada")
+      })
+    })
+  )
+
+  it.effect("an operator can retry a blocked run, and then cancel it", () =>
+    Effect.gen(function* () {
+      const page = yield* openShop()
+      soldOut.add("vase")
+      yield* Durable.start(Order, { item: "vase", card: Redacted.make("4111") }, { id: "v-1" })
+      yield* Effect.promise(async () => {
+        await page.goto("/runs/Order/v-1")
+        await waitForStatus(page, "Blocked in Reserve")
+        soldOut.clear()
+        await press(page, "Retry…")
+        await press(page, "Retry")
+        await waitForStatus(page, "Waiting for Approval or Refusal in Approve")
+        await press(page, "Cancel the run…")
+        await press(page, "Cancel the run")
+        await waitForStatus(page, "Cancelled at Approve")
       })
     })
   )

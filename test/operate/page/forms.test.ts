@@ -1,5 +1,6 @@
 /** Submits the dashboard's forms as a browser does: with their prefilled values, and sometimes twice. */
 
+import { Effect } from "effect"
 import { Rejected, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
@@ -34,7 +35,7 @@ const Terms = z.object({
   coupon: z.union([z.string(), z.literal(false)])
 })
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .state("Book", Terms, ["Booked"])
   .exit("Booked", Terms)
   .failure(Rejected)
@@ -47,13 +48,15 @@ it("editing one field in the retry form preserves the payload's other values and
   })
   await using sales = await open(sale, { journal })
   const terms = { vat: 7, isAgreed: true, fee: null, note: "", title: "", capture: "later", coupon: false } as const
-  await expect(sales.wait(await sales.start(terms, { id: "s-1" }))).rejects.toThrow("wrong rate")
+  await expect(sales.wait(await sales.start(terms, { id: "s-1" }), { unlessBlocked: true })).rejects.toThrow(
+    "wrong rate"
+  )
   const send = await loadForm(sales.handler({ page: "/runs", authorize: () => true }), "Sale/s-1", "retry")
   expect((await send({ "payload.vat": "19" })).status).toBe(303)
   expect((await sales.wait("s-1")).payload).toStrictEqual({ ...terms, vat: 19 })
 })
 
-class Account extends Workflow.define("Account")
+class Account extends Workflow.durable("Account", { timeout: Infinity })
   .signal("Refund", z.int())
   .state("Open", z.array(z.int()), ["Open", "Closed"])
   .exit("Closed", z.array(z.int()))
@@ -61,7 +64,8 @@ class Account extends Workflow.define("Account")
 
 const account = Account.implement({
   Open: Account.wait("Open", {
-    Refund: ({ payload, signal, to }) => (signal === 0 ? to.Closed(payload) : to.Open([...payload, signal]))
+    Refund: ({ payload, signal, to }) =>
+      signal < 0 ? Effect.die("negative refund") : signal === 0 ? to.Closed(payload) : to.Open([...payload, signal])
   })
 })
 
@@ -90,8 +94,8 @@ it.each([
   ['"1"', '">Invalid input: expected array']
 ])("a form says whether %s has a mistake in its syntax or in its type", async (payload, message) => {
   await using accounts = await open(account, { journal, logger: false })
-  await accounts.cancel(await accounts.start([], { id: "a-1" }))
-  await expect(accounts.wait("a-1")).rejects.toThrow()
+  await accounts.signal(await accounts.start([], { id: "a-1" }), { signal: "Refund", payload: -1 })
+  await expect(accounts.wait("a-1", { unlessBlocked: true })).rejects.toThrow()
   const send = await loadForm(accounts.handler({ page: "/runs", authorize: () => true }), "Account/a-1", "retry")
   expect(await (await send({ payload })).text()).toContain(message)
 })

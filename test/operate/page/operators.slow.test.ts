@@ -67,9 +67,6 @@ it.live("the fork dialog warns if a forked run would rely on steps that the orig
     assert.isEmpty(yield* stepsWith("was rolled back"))
     yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
     assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
-    yield* Durable.retry(Payout, "p")
-    yield* until(Durable.get(Payout, "p"), ({ status }) => status === "waiting")
-    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
   }).pipe(Effect.provide(site()))
 )
 

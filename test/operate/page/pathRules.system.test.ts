@@ -26,7 +26,7 @@ layer(Layer.provideMerge(Chrome.layer, site), { excludeTestServices: true })("pa
     () =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Refund", { id: "o" })
-        yield* Effect.flip(Durable.wait(Order, "o"))
+        yield* Effect.flip(Durable.wait(Order, "o", { unlessBlocked: true }))
         const page = yield* HttpServer.addressFormattedWith((url) => open(url))
         yield* Effect.promise(async () => {
           await page.goto("/runs/Order")

@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 const Secret = Schema.RedactedFromValue(Schema.String)
 const Asked = Schema.Struct({ cents: Schema.Int, pin: Secret })
 
-export class Old extends Workflow.define("Payout")
+export class Old extends Workflow.durable("Payout", { timeout: Infinity })
   .signal("Approval")
   .state("Check", Asked, ["Book"])
   .state("Book", Schema.Struct({ cents: Schema.Int, iban: Schema.String }), ["Approve"])
@@ -17,7 +17,7 @@ export class Old extends Workflow.define("Payout")
   .exit("Paid")
   .start("Check") {}
 
-export class Payout extends Workflow.define("Payout", { version: 2 })
+export class Payout extends Workflow.durable("Payout", { version: 2, timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Approval")
   .state("Check", Asked, ["Book", "Paid", "Failed"])
@@ -41,9 +41,9 @@ export const payout = Payout.implement({
     if (cents < 0) return to.Failed()
     return cents < 100 ? to.Paid() : to.Book({ cents, iban: Redacted.make("DE89370400") })
   },
-  Book: Payout.task("Book", ({ payload, to }) => Effect.succeed(to.Review(payload.cents))).compensate({
-    Review: ({ payload }) => Effect.sync(() => void unbooked.push(payload))
-  }),
+  Book: Payout.task("Book", ({ payload, to }) => Effect.succeed(to.Review(payload.cents))).undo(
+    ({ payload }) => void unbooked.push(payload.cents)
+  ),
   Review: Payout.wait("Review", { Approval: ({ to }) => to.Paid() }).after("90 minutes", ({ to }) => to.Paid())
 })
 
@@ -58,7 +58,7 @@ export const migrations = [
 
 export const asked = (cents: number) => ({ cents, pin: Redacted.make("hunter2") })
 
-export class Batch extends Workflow.define("Batch")
+export class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Next", Schema.Int, ["Pay", "Sent"])
   .state("Pay", Schema.Int, ["Next"])

@@ -11,9 +11,13 @@ import * as z from "zod"
 import { untyped } from "../../support/loose.ts"
 import { patiently } from "../outage.ts"
 
-class Old extends Workflow.define("Job").signal("Go").state("Wait", z.void(), ["Done"]).exit("Done").start("Wait") {}
+class Old extends Workflow.durable("Job", { timeout: Infinity })
+  .signal("Go")
+  .state("Wait", z.void(), ["Done"])
+  .exit("Done")
+  .start("Wait") {}
 
-class Job extends Workflow.define("Job", { version: 2 })
+class Job extends Workflow.durable("Job", { version: 2, timeout: Infinity })
   .signal("Go")
   .state("Hold", z.void(), ["Done"])
   .exit("Done")
@@ -45,7 +49,7 @@ it("the pages and bulk actions of a renamed state have each old and new run once
   expect(workflowPage).toContain("count under their stored state, so those at &#39;Wait&#39; are in no row")
 })
 
-class Errand extends Workflow.define("Errand")
+class Errand extends Workflow.durable("Errand", { timeout: Infinity })
   .state("Wait", z.void(), ["Hold"])
   .state("Hold", z.void(), ["Done"])
   .exit("Done")

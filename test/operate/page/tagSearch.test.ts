@@ -5,7 +5,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import { afterAll, expect, it } from "vitest"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .tag("crm:customer", Schema.String, { concurrency: 1 })
   .tag("shelf", Schema.Int)
   .signal("Approval")

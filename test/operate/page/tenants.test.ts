@@ -15,13 +15,13 @@ import { expect, it, onTestFinished } from "vitest"
 import { z } from "zod"
 import { runHere } from "../cli/project.ts"
 
-class Page extends Workflow.define("Page")
+class Page extends Workflow.durable("Page", { timeout: Infinity })
   .state("Ask", z.string(), ["Read"])
   .exit("Read")
   .failure(Rejected)
   .start("Ask") {}
 
-class Document extends Workflow.define("Document")
+class Document extends Workflow.durable("Document", { timeout: Infinity })
   .tag("tenant", z.string(), { concurrency: 1 })
   .signal("Approval")
   .state("Read", z.object({ tenant: z.string(), pages: z.array(z.string()) }), ["Approve"])
@@ -30,15 +30,12 @@ class Document extends Workflow.define("Document")
   .failure(Rejected)
   .start("Read") {}
 
-const page = Page.implement(
-  {
-    Ask: async ({ payload, to }) => {
-      if (payload === "torn") throw new Error("503")
-      return to.Read()
-    }
-  },
-  { onFailure: "block" }
-)
+const page = Page.implement({
+  Ask: async ({ payload, to }) => {
+    if (payload === "torn") throw new Error("503")
+    return to.Read()
+  }
+})
 
 const document = Document.implement({
   Read: Document.forEach(
@@ -136,18 +133,14 @@ it("the 'Cancel all' button cancels fewer runs at once if their IDs are too long
 })
 
 it("submitting the 'Retry all' confirmation form twice does not retry a run twice", async () => {
-  const { ask, documents, start, until } = await service()
-  const cancel = async () => {
-    await until("a", "waiting")
-    await documents.cancel("a")
-    await until("a", "cancelled")
-  }
-  await start("a", "big")
-  await cancel()
-  const confirm = await ask("status=cancelled", "retry")
+  const { ask, pages } = await service()
+  const blocked = () => expect(pages.wait("a", { unlessBlocked: true })).rejects.toThrow("blocked")
+  await pages.start("torn", { id: "a" })
+  await blocked()
+  const confirm = await ask("status=blocked", "retry")
   expect(await confirm()).toContain("1 run changed.")
-  await cancel()
-  expect(await confirm()).toContain("0 runs changed, 1 skipped. Document a: it has changed")
+  await blocked()
+  expect(await confirm()).toContain("0 runs changed, 1 skipped. Page a: it has changed")
 })
 
 // Covers the dashboard's 'Delete all' button and the `sluice runs retry` command.

@@ -26,13 +26,11 @@ export class Order extends Workflow.define("OrderSaga")
 /** Highest price of an order that needs no approval, in cents. */
 const limit = 100_000
 
-const release = ({ payload }: { readonly payload: Reservation }) => Stock.use((_) => _.release(payload))
-
 export const Reserve = Order.task("Reserve", function* ({ input, to }) {
   const reservation = yield* Stock.use((_) => _.reserve(input.item))
   return input.cents > limit ? to.Review(reservation) : to.Charge(reservation)
 })
-  .compensate({ Review: release, Charge: release })
+  .undo(({ result }) => result && Stock.use((_) => _.release(result.payload)))
   .catchTag("OutOfStock", ({ error, to }) => to.Cancelled({ reason: `there is no ${error.item} left` }))
 
 export const Review = Order.wait("Review", {
@@ -44,10 +42,10 @@ export const Charge = Order.task("Charge", function* ({ input, to }) {
   return to.Ship(yield* Payments.use((_) => _.charge(input.card, input.cents)))
 })
   // A charge is not interrupted: afterwards, the shop would not know whether there is money to refund.
-  .compensate(
-    { Ship: ({ payload }) => Payments.use((_) => _.refund(payload)) },
-    { retry: { schedule: Schedule.spaced("1 minute"), times: 3 }, uninterruptible: true }
-  )
+  .undo(({ result }) => result && Payments.use((_) => _.refund(result.payload)), {
+    retry: { schedule: Schedule.spaced("1 minute"), times: 3 },
+    grace: Infinity
+  })
   .catchTag("CardDeclined", ({ error, to }) => to.Cancelled({ reason: `the ${error.card} card was declined` }))
 
 export const Ship = Order.task("Ship", function* ({ input, to }) {

@@ -36,11 +36,11 @@ export const FlightLive = Workflow.layer(
     Hold: Flight.task("Hold", function* ({ payload, to }) {
       return to.Issue(yield* Airline.use((_) => _.hold(payload.destination)))
     })
-      .compensate({ Issue: ({ payload }) => Airline.use((_) => _.release(payload.seat)) })
+      .undo(({ result }) => result && Airline.use((_) => _.release(result.payload.seat)))
       .catchTag("NoSeat", ({ to }) => to.SoldOut()),
 
     Issue: Flight.task("Issue", function* ({ input, payload: { cents, seat }, to }) {
       return to.Booked({ ticket: yield* Airline.use((_) => _.issue(seat, input.traveller)), cents })
-    }).compensate({ Booked: ({ payload }) => Airline.use((_) => _.annul(payload.ticket)) })
+    }).undo(({ result }) => result && Airline.use((_) => _.annul(result.payload.ticket)))
   })
 )

@@ -36,13 +36,13 @@ export const HotelLive = Workflow.layer(
     Room: Hotel.task("Room", function* ({ payload: { nights, town }, to }) {
       return to.Table(yield* Rooms.use((_) => _.reserve(town, nights)))
     })
-      .compensate({ Table: ({ payload }) => Rooms.use((_) => _.cancel(payload.room)) })
+      .undo(({ result }) => result && Rooms.use((_) => _.cancel(result.payload.room)))
       .catchTag("Full", ({ to }) => to.NoRoom()),
 
     Table: Hotel.task("Table", function* ({ input, payload, to }) {
       return to.WithTable({ ...payload, table: yield* Rooms.use((_) => _.reserveTable(input.town)) })
     })
-      .compensate({ WithTable: ({ payload }) => Rooms.use((_) => _.cancelTable(payload.table)) })
+      .undo(({ result }) => result && Rooms.use((_) => _.cancelTable(result.payload.table)))
       .catchTag("Full", ({ payload, to }) => to.RoomOnly(payload))
   })
 )

@@ -50,15 +50,12 @@ const tagged = (schema: string, value: string): Shop => ({
   declarations: `.signal("Approval").tag("plan", ${schema})`,
   more: `export const options = { tags: () => ({ plan: ${value} }) }`
 })
-const compensated = (next: string) =>
-  `${task("Charge", "charge", next)}.compensate({ ${next}: undo }, { unfinished: undo })`
 
 // biome-ignore format: One change per line is easier to scan.
 export const graphChanges: ReadonlyArray<readonly [string, Shop, Shop]> = [
   ["no change", {}, {}],
   ["add a retry", {}, { states: charge(`${task("Charge", "charge", "Approve")}.retry({ times: 3 }).undo(undo)`) }],
   ["add a state after the charge", {}, { states: { Charge: ['"Screen"', `${task("Charge", "charge", "Screen")}.undo(undo)`], Screen: ['"Approve"', task("Screen", "screen", "Approve")] } }],
-  ["add a state after a charge with .compensate", { states: charge(compensated("Approve")) }, { states: { Charge: ['"Screen"', compensated("Screen")], Screen: ['"Approve"', task("Screen", "screen", "Approve")] } }],
   ["add a first state", {}, { start: "Screen", states: { Screen: ['"Charge"', task("Screen", "screen", "Charge")] } }],
   ["add a signal", {}, { declarations: '.signal("Approval").signal("Note")' }],
   ["add a store key", {}, { declarations: '.signal("Approval").store({ n: z.int() }, { n: 0 })' }],
@@ -76,7 +73,6 @@ export const graphChanges: ReadonlyArray<readonly [string, Shop, Shop]> = [
   ["charge before the approval instead of after", { start: "Approve", states: { Approve: ['"Charge", "Expired"', approve(undefined, undefined, undefined, "Charge")], Charge: ['"Ship"', `${task("Charge", "charge", "Ship")}.undo(undo)`] } }, {}],
   ["remove an undo", {}, { states: charge(task("Charge", "charge", "Approve")) }],
   ["add an undo", {}, { states: ship(`${task("Ship", "ship", "Done")}.undo(undo)`) }],
-  [".compensate to .undo", { states: charge(compensated("Approve")) }, {}],
   ["mark a waiting state final", {}, { states: { Approve: ['"Ship", "Expired"', approve(), "{ final: true }"] } }],
   ["rename a signal", {}, { declarations: '.signal("Approved")', states: { Approve: ['"Ship", "Expired"', approve(undefined, "Approved")] } }],
   ["rename a signal, with an empty migration", {}, { migration: "", declarations: '.signal("Approved")', states: { Approve: ['"Ship", "Expired"', approve(undefined, "Approved")] } }],

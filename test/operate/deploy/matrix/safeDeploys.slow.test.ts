@@ -123,7 +123,7 @@ describe("transitions", () => {
   it("if a fallback provider becomes the first choice, each order pays once, but the check asks for a new version", async () => {
     const pay = (state: string, otherwise: string) => `Order.task("${state}", (c) =>
       c.payload === "${state}" ? Effect.succeed(c.to.${otherwise}(c.payload)) : Effect.as(work("pay", c), c.to.Ship(c.payload))
-    ).compensate({ Ship: undo }, { unfinished: undo })`
+    ).undo(undo)`
     const code = (first: string, second: string) => `
       export class Order extends Workflow.durable("Order", { timeout: "30 days" })
         .state("${first}", z.string(), ["Ship", "${second}"]).state("${second}", z.string(), ["Ship", "Declined"])
