@@ -7,7 +7,6 @@ import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
 import type { Order } from "./Order.ts"
-import { warnedLimit } from "./warnings.ts"
 
 /**
  * Whether a retry policy or an operator has repeated the work, or a call that leads to it. `Timeouts` checks that the
@@ -101,12 +100,6 @@ export const judgeRecharges = (business: Business, order: Order): void => {
         "a retry calls the loser of a race again",
         payment.id
       )
-    if (!isCalledFor(business, earlier, payment))
-      world.violateUnlessLimit(
-        stepIn(world.life, framesOf(payment.id).at(-1)!.step)?.join === "within" &&
-          warnedLimit(world, payment.runId!, "repeatedLateBranch"),
-        "charged, refunded and charged again",
-        payment.id
-      )
+    if (!isCalledFor(business, earlier, payment)) world.violate("charged, refunded and charged again", payment.id)
   }
 }

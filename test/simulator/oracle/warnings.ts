@@ -5,8 +5,6 @@ import type { World } from "../world/World.ts"
 const limits = {
   discardedWinner: [/discards the winner of a join/, "a limit discarded a race's winner"],
   lateParent: [/late, and undoes its child/, "a late parent undid its child"],
-  repeatedCatch: [/may repeat a request of a catch/, "a catch got another key"],
-  repeatedLateBranch: [/repeats undone branches/, "a crash made a late join repeat its undone branches"],
   strandedChild: [/has passed a `final` state, but is cancelled/, "a retry cannot repeat a child that was cut off"],
   lateChild: [/was taken from this process/, "a former owner created a child after the rollback"],
   cutOffStep: [/did not end within the `timeout` of `work`/, "a call to `work` cut off a step"],

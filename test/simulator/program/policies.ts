@@ -62,7 +62,7 @@ const compensated = ({ program, step, steps }: State, handler: Handler): Handler
 const send = ({ program, step }: State, context: Context, part: string) =>
   program.pay({
     id: `${visitIn(context, step)}/${part}`,
-    key: `${context.run.idempotencyKey}/${part}`,
+    key: part === "voucher" ? context.run.idempotencyKey : `${context.run.idempotencyKey}/${part}`,
     runId: context.run.id,
     followsUndo: part === "voucher" && allSteps([step]).some(({ undo }) => undo),
     account: part

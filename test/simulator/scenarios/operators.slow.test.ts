@@ -10,7 +10,7 @@ itHolds({
     events: [{ act: "suspend", step: "S0", on: "pay" }],
     forward: "retry"
   },
-  "a run warns of a second voucher if a signal handler blocks it just as its catch has paid the first": {
+  "a run pays no second voucher if a signal handler blocks it just as its catch has paid the first": {
     steps: [{ id: "S0", undo: true, catch: "refuse", voucher: true, byKey: true }],
     faults: [
       { step: "tip", by: "tip" },

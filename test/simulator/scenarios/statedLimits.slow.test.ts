@@ -5,20 +5,6 @@ import { itHoldsOnceSettled, limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
-    "a crash made a late join repeat its undone branches, with a warning",
-    {
-      forward: "retry",
-      durable: true,
-      grace: 100,
-      work: 10000,
-      steps: [{ id: "S0", kind: "split", undo: true, byKey: true, join: "within" }],
-      events: [
-        { step: "S0", act: "stop", down: 100000 },
-        { act: "kill", step: "S0", on: "refund" }
-      ]
-    }
-  ],
-  [
     "a retry cannot repeat a child that was cut off, with a warning",
     {
       steps: [
@@ -432,6 +418,17 @@ it.each<[string, Life]>([
 ])("recognises a stated limit: %s", async (limit, life) => expect(await limitsOf(life)).toEqual([limit]))
 
 itHoldsOnceSettled({
+  "a late join repeats no undone branch after a crash during its refund": {
+    forward: "retry",
+    durable: true,
+    grace: 100,
+    work: 10000,
+    steps: [{ id: "S0", kind: "split", undo: true, byKey: true, join: "within" }],
+    events: [
+      { step: "S0", act: "stop", down: 100000 },
+      { act: "kill", step: "S0", on: "refund" }
+    ]
+  },
   "a step of `Durable.once` is refunded if a deploy outdates its exit's payload during a pause after a crash": {
     steps: [{ id: "S2" }, { id: "S3", kind: "once", undo: true }],
     events: [

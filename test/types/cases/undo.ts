@@ -97,3 +97,8 @@ export const options = task.undo(() => Effect.void, {
 })
 export const unfinished = task.undo(() => refund(), { grace: 0, unfinished: true }) // expect: "'unfinished' is not an option"
 export const uncalled = task.undo(() => refund) // expect: "the function of .undo returns a function, which nothing calls"
+
+// Only an undo or a catch has other work to refer to.
+export const inCatch = task.catch(({ run, to }) => (run.workKey === run.idempotencyKey ? to.Paid() : to.Unpaid()))
+export const inBranchCatch = split.policy({ card: (card) => card.catch(({ run }) => run.workKey) })
+export const inWork = Order.task("Charge", ({ run, to }) => (run.workKey ? to.Paid() : to.Unpaid())) // expect: "'workKey' does not exist"

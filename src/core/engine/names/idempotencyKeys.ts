@@ -9,7 +9,7 @@
  *
  * These are the keys of step 3 in a run whose prefix (origin) is `o`:
  *
- *     o/3               the state's main handler, its join function and its `.catch`
+ *     o/3               the state's main handler and its join function
  *     o/3.2             the same, after their work was undone once
  *     o/3/1.flight      the branch or item `flight`, whose `1` increases each time the whole state is undone
  *     o/3/1.flight.2    the same, after that branch alone was undone once
@@ -18,6 +18,7 @@
  *     o/3/1/0           the first step of the state's child workflow, whose id is `o/3/1`
  *     o/3/undo/0        the compensation of the completed step in journal row 0
  *     o/3/refund        an `.undo` function, which appends `/refund` to its step's key even if the step never finished
+ *     o/3/catch         a `.catch`, which appends this to its work's first key, or `/catch/Declined` for a tag
  *
  * A branch's child has the branch's key as its id. An item without a `name` is named by its content, or by a hash of
  * content longer than 40 characters. If two items have the same name, the second gets the suffix `~2`.
@@ -81,6 +82,13 @@ export const formatKey = (origin: string, seq: number, generation: WorkId = firs
     ? `${origin}/${seq}${suffix}`
     : `${origin}/${seq}/${state}.${encodeName(branch.name)}${suffix}`
 }
+
+/**
+ * Returns what a catch appends to its work's first key. `earlier` counts the catches before it in the chain that have the
+ * same tag, or that have none either: the second `.catch` gets `/catch.2`.
+ */
+export const catchSuffix = (tag: string | undefined, earlier: number): string =>
+  `/catch${tag === undefined ? "" : `/${encodeName(tag)}`}${earlier === 0 ? "" : `.${earlier + 1}`}`
 
 /**
  * Returns the id of the child run that a state or a branch calls. The id is also the prefix of all that child's
@@ -284,7 +292,7 @@ export class Generations {
   }
 }
 
-const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
+export const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /**

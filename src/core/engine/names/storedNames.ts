@@ -213,6 +213,16 @@ export const parsePolicyRecord = (
   return layer === undefined ? undefined : { layer: Number(layer), branch }
 }
 
+/** Names the failure of the signal or timer handler `call` that the catch at `layer` is handling. */
+export const handlerCatchRecord = (layer: number, call: string): string => `handler ${layer} ${call}`
+
+export const parseHandlerCatchRecord = (
+  name: string
+): { readonly layer: number; readonly call: string } | undefined => {
+  const [, layer, call] = /^handler (\d+) (.*)$/s.exec(name) ?? []
+  return call === undefined ? undefined : { layer: Number(layer), call }
+}
+
 export const isStateWorkRecord = (name: string): boolean => name.startsWith("state ")
 
 /** Names the record which says that a `.guard` policy has picked a winning attempt and is undoing the others. */

@@ -10,7 +10,6 @@ export const inMemoryFailures: FailureLog = {
   withEarlierVerdict: (_visit, _layer, options) => options,
   runUndo: (_visit, _layer, _error, undo) => undo,
   runCatch: (_visit, _layer, _error, call) => call(),
-  holdResult: (_result, wait) => wait,
   keepDuring: (_name, _cause, handling) => handling,
   take: () => undefined,
   forget: () => {}

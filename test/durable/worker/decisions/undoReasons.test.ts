@@ -16,6 +16,11 @@ const failures: ReadonlyArray<readonly [string, Form, string]> = [
   ["a catch for one tag", (bank) => task(bank).undo(bank.refund).catchTag("Down", giveUp), "GaveUp +a -a"],
   ["a timeout's catch", (bank) => task(bank).timeout(500).undo(bank.refund).catch(giveUp), "GaveUp +a -a"],
   [
+    "a retry after the undo",
+    (bank) => task(bank).undo(bank.refund).retry({ times: 1, delay: "1 minute" }).catch(giveUp),
+    "GaveUp +a +a -a -a"
+  ],
+  [
     "a join's catch",
     (bank) => items(bank, "ba").undo(bank.refund).join(Join.all, done).catch(giveUp),
     "GaveUp +a +b -a -b"
@@ -100,6 +105,25 @@ describe.each(mishaps)("after %s during a refund", (mishap) => {
     })
   )
 })
+
+it.live("a branch that a late join has skipped is not repeated after two kills during its refund", () =>
+  playShop(function* (world) {
+    const { bank } = world
+    bank.slow.set("b", 60_000)
+    bank.down.add("refund")
+    const shops = shopsOf(
+      items(bank, "ab")
+        .undo(bank.refund, { grace: 0, retry: { delay: 20_000 } })
+        .join(Join.allSettled({ within: "10 seconds" }), done)
+    )
+    const shutDown = yield* boot(shops)
+    yield* Effect.all([startShop(), Effect.sleep(3000), shutDown, Effect.sleep("1 minute")])
+    const kill = yield* bootUntil("a kill", world, shops)
+    yield* Effect.all([untilRequest(world, "refund"), kill, Effect.sleep("15 seconds"), kill])
+    bank.down.clear()
+    expect([yield* outcomeOf(bank), bank.timesOf("b").length]).toEqual(["Done +a", 1])
+  })
+)
 
 it.live("a shutdown during a refund does not send the run back into a guarded delay that a signal has ended", () =>
   playShop(function* (world) {
@@ -262,7 +286,7 @@ it.live("a catch gets the failure that was undone after a kill, and not an earli
   })
 )
 
-it.live("a failure that is too large to store is still undone and caught", () =>
+it.live("a failure that exceeds `payloadLimit` is stored too", () =>
   playShop(function* ({ bank }) {
     bank.slow.set("refund", 5000)
     const Pay = Shop.task("Pay", ({ run, to }) =>
@@ -271,7 +295,10 @@ it.live("a failure that is too large to store is still undone and caught", () =>
       .undo(bank.refund)
       .catch(giveUp)
     yield* Effect.all([boot(shopsOf(Pay, { payloadLimit: 4000 })), startShop(), Effect.sleep(3000)])
-    expect([yield* rowsOf("Shop", "s"), yield* outcomeOf(bank)]).toEqual(["1 over, 1 unfinished", "GaveUp +a -a"])
+    expect([yield* rowsOf("Shop", "s"), yield* outcomeOf(bank)]).toEqual([
+      "1 aside, 1 over, 1 unfinished",
+      "GaveUp +a -a"
+    ])
   })
 )
 

@@ -1,4 +1,3 @@
-/** A catch shares its handler's key. Whoever used that key first decides whether an operator's retry may reuse it. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -15,28 +14,6 @@ class Sale extends Workflow.define("Sale")
   .start("Quote") {}
 
 const playSale = playWith(Durable.client(Sale))
-
-it.live.each([
-  ["keeps its key if it had sent it", true, 1],
-  ["gets a new key if only its catch had used the old one", false, 2]
-] as const)("a caught handler that an operator's retry repeats %s", ([, sendsKey, keyCount]) =>
-  playSale(function* ({ bank }) {
-    const sale = Sale.implement({
-      Quote: Sale.task("Quote", ({ to }) => to.Charge(100)).compensate({ Charge: () => Effect.void }),
-      Charge: Sale.task("Charge", ({ run, to }) =>
-        sendsKey || bank.down.size === 0 ? Effect.as(bank.pay("ada", run), to.Ship()) : Effect.fail("closed")
-      ).catch(({ run, to }) => Effect.as(bank.pay("voucher", run), to.Ship())),
-      Ship: ({ run, to }) => Effect.as(bank.pay("parcel", run), to.Done())
-    })
-    bank.down.add("ada").add("parcel")
-    yield* Effect.andThen(boot(Durable.layer(sale)), Effect.flip(Sale.run(undefined, { id: "s" })))
-    bank.down.clear()
-    yield* Effect.andThen(Durable.retry(Sale, "s"), Durable.wait(Sale, "s"))
-    const calls = bank.calls.filter(({ to }) => to !== "parcel")
-    expect(calls.at(-1)?.to).toBe("ada")
-    expect(new Set(calls.map(({ key }) => key)).size).toBe(keyCount)
-  })
-)
 
 it.live("a signal's handler has a key of its own, so a retry that changes its state's payload does not block it", () =>
   playSale(function* ({ bank }) {

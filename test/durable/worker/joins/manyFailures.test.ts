@@ -46,37 +46,21 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
   const untilLastLetter = (bank: Bank) =>
     Effect.repeat(Effect.sleep(5), { until: () => bank.timesOf("Declined:\nc59").length > 0 })
 
-  /** Bills the customers, and returns each checkpoint that was written with failures. */
-  const checkpointsOf = function* (bank: Bank, payloadLimit: number) {
-    const real = yield* Durable.Journal
-    const checkpoints: Array<string> = []
-    const commit: typeof real.commit = (change) => {
-      const { standing } = change
-      if (standing?.notes?.includes("failures")) checkpoints.push(standing.notes)
-      return real.commit(change)
-    }
-    const journal = Layer.succeed(Durable.Journal, { ...real, commit })
-    yield* boot(Layer.provide(Durable.layer(billingOf(bank), { payloadLimit }), journal))
-    expect(yield* Effect.provide(bill, journal)).toMatchObject({ status: "done", store: { attempts: 60 } })
-    return checkpoints
-  }
-
-  it.live("only the first ten failures are stored with their stack traces", () =>
+  it.live("each failure is written once, without its stack trace, and never as part of the checkpoint", () =>
     play(function* ({ bank }) {
-      const checkpoints = yield* checkpointsOf(bank, 1_000_000)
-      const failures = Object.values<string>(JSON.parse(JSON.parse(checkpoints.at(-1)!).failures))
-      expect(failures.map((json) => json.includes("manyFailures.test"))).toEqual(
-        customers.map((_, index) => index < 10)
-      )
-    })
-  )
-
-  it.live("a checkpoint that is full is not written again", () =>
-    play(function* ({ bank }) {
-      const checkpoints = yield* checkpointsOf(bank, 8000)
-      expect(checkpoints).not.toEqual([])
-      expect(checkpoints.length).toBe(new Set(checkpoints).size)
-      expect(checkpoints.length).toBeLessThan(30)
+      const real = yield* Durable.Journal
+      const written: Array<string> = []
+      const commit: typeof real.commit = (change) => {
+        const rows = change.parts?.flatMap(({ kind, value }) => (kind === "aside" ? value : [])) ?? []
+        written.push(...rows, change.standing?.notes ?? "")
+        return real.commit(change)
+      }
+      const journal = Layer.succeed(Durable.Journal, { ...real, commit })
+      yield* boot(Layer.provide(Durable.layer(billingOf(bank)), journal))
+      expect(yield* Effect.provide(bill, journal)).toMatchObject({ status: "done", store: { attempts: 60 } })
+      const failures = written.filter((json) => json.includes("Declined"))
+      expect(failures).toHaveLength(60)
+      expect(failures.join()).not.toContain("manyFailures.test")
     })
   )
 

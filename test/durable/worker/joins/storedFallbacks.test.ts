@@ -3,7 +3,7 @@
  * process stops during the join. After the restart, the card works again.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Option, Schema } from "effect"
+import { Cause, Effect, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -89,24 +89,23 @@ const wrapped =
   (...given: [Context]) =>
     f(...given)
 
-// If the handler may have had a side effect, repeating the branch could do the same work twice.
-// The branch is repeated (2 calls) if the engine can tell that the handler had no side effect.
+// Any handler may have had a side effect, whatever its source looks like.
 it.effect.each([
-  ["a wrapped function that returns a constant", wrapped(() => null), 2],
-  ["a bound function that returns a constant", (() => null).bind(null), 2],
-  ["a wrapped function that returns a constant Effect", wrapped(() => Effect.succeed(null)), 2],
-  ["a wrapped function that reads its idempotency key", wrapped(({ run }) => run.idempotencyKey), 1],
-  ["a wrapped function that builds a key from the run id", wrapped(({ run }) => `${run.id}/cheque`), 1],
-  ["a function that reads `run` in a later callback", ({ run }: Context) => void setImmediate(() => run.id), 1],
-  ["a function that clones `run`", ({ run }: Context) => structuredClone(run).id, 1],
-  ["a wrapped function that changes the store", wrapped(({ store }) => store.set("cheques", 1)), 1],
-  ["a function that returns a constant", () => null, 2],
-  ["a function that returns a constant Effect", () => Effect.succeed(null), 2],
-  ["an async function", async () => null, 1],
-  ["a function that reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
+  ["a wrapped function that returns a constant", wrapped(() => null)],
+  ["a bound function that returns a constant", (() => null).bind(null)],
+  ["a wrapped function that returns a constant Effect", wrapped(() => Effect.succeed(null))],
+  ["a wrapped function that reads its idempotency key", wrapped(({ run }) => run.idempotencyKey)],
+  ["a wrapped function that builds a key from the run id", wrapped(({ run }) => `${run.id}/cheque`)],
+  ["a function that reads `run` in a later callback", ({ run }: Context) => void setImmediate(() => run.id)],
+  ["a function that clones `run`", ({ run }: Context) => structuredClone(run).id],
+  ["a wrapped function that changes the store", wrapped(({ store }) => store.set("cheques", 1))],
+  ["a function that returns a constant", () => null],
+  ["a function that returns a constant Effect", () => Effect.succeed(null)],
+  ["an async function", async () => null],
+  ["a function that reads its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey]
 ] as const)(
   "retrying a run does not risk repeating a side effect of a branch's `catch` handler (handler: %s)",
-  ([, fallback, expected]) => {
+  ([, fallback]) => {
     let calls = 0
     const card = (): Effect.Effect<typeof Receipt.Type, number> => Effect.fail(++calls)
     const Pay = Payout.split("Pay", { card })
@@ -118,7 +117,7 @@ it.effect.each([
       yield* Effect.flip(Payout.run(undefined, { id: "p" }))
       yield* Durable.retry(Payout, "p")
       yield* Effect.flip(Durable.wait(Payout, "p"))
-      expect(calls).toBe(expected)
+      expect(calls).toBe(1)
     }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
   }
 )
@@ -131,7 +130,7 @@ class Declined {
 }
 
 it.effect.each([new Skipped({ id: "a" }), new Declined()])(
-  "a branch's `catch` result is still an instance of its class after the run is retried (value: %o)",
+  "a branch's `catch` result that would lose its class is a defect, and never reaches the join (value: %o)",
   (value) => {
     const seen: Array<unknown> = []
     const card = (): Effect.Effect<{ readonly id: string }, string> => Effect.fail("down")
@@ -140,40 +139,9 @@ it.effect.each([new Skipped({ id: "a" }), new Declined()])(
       .journal({ card: Schema.Struct({ id: Schema.String }) })
       .join(Join.all, ({ results, to }) => Effect.as(Effect.fail(seen.push(results.card)), to.Done()))
     return Effect.gen(function* () {
-      yield* Effect.flip(Payout.run(undefined, { id: "p" }))
-      yield* Durable.retry(Payout, "p")
-      yield* Effect.flip(Durable.wait(Payout, "p"))
-      expect(seen).toStrictEqual([value, value])
+      const cause = yield* Effect.flip(Effect.sandbox(Payout.run(undefined, { id: "p" })))
+      expect([Cause.hasDies(cause), seen]).toEqual([true, []])
+      expect(Cause.pretty(cause)).toContain("has returned a value that the journal cannot store")
     }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
-  }
-)
-
-class Quote extends Workflow.define("Quote")
-  .failure(Schema.String)
-  .event("Asked", Schema.Void, { keep: "all" })
-  .state("Ask", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("Ask") {}
-
-// A handler that reads its idempotency key may have side effects, so retrying the run does not repeat its branch.
-it.effect.each([
-  ["a constant", () => "none", 2],
-  ["a constant Effect", () => Effect.succeed("none"), 2],
-  ["its idempotency key", ({ run }: Pick<Context, "run">) => run.idempotencyKey, 1]
-] as const)(
-  "retrying a run repeats a failed branch whose `catch` handler is a bound function that returns a constant (handler's return value: %s)",
-  ([, fallback, expected]) => {
-    let calls = 0
-    const Ask = Quote.split("Ask", { price: (): Effect.Effect<string, number> => Effect.fail(++calls) })
-      // The cases differ only in the type of a value that nothing reads.
-      .policy({ price: (branch) => branch.catch((fallback as () => string).bind(null)) })
-      .journal({ price: Schema.String })
-      .join(Join.all, ({ to }) => Effect.as(Effect.fail("no price"), to.Done()))
-    return Effect.gen(function* () {
-      yield* Effect.flip(Quote.run(undefined, { id: "q" }))
-      yield* Durable.retry(Quote, "q")
-      yield* Effect.flip(Durable.wait(Quote, "q"))
-      expect(calls).toBe(expected)
-    }).pipe(Effect.provide(Durable.layer(Quote.implement({ Ask }))), Effect.provide(MemoryJournal.layer))
   }
 )

@@ -271,8 +271,6 @@ it.live.each<[string, Price, string, number]>([
   ],
   ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "failed", 0],
   ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "failed", 0],
-  ["a different function in its catch", V1.task("Price", thenFail).catch(tax), "done", 0],
-  ["an equal function in its catch", V1.task("Price", thenFail).catch(sell), "done", 0],
   [
     "a different function in its next attempt",
     V1.task("Price", (c) => (c.attempt === 1 ? thenFail(c) : tax(c))).retry(everySecond(1)),
@@ -288,4 +286,12 @@ it.live.each<[string, Price, string, number]>([
       expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
       expect(world.warnings).toEqual(Array(warningCount).fill(expect.stringContaining("has not written the SQL")))
     })
+)
+
+it.live("a catch has a key of its own, so its SQL commits even if the failed work had committed", () =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    const { status } = yield* serve(world, ledger, { Price: V1.task("Price", thenFail).catch(tax) }, start)
+    expect([status, ledger.booked, world.warnings]).toEqual(["done", ["sale", "tax"], []])
+  })
 )

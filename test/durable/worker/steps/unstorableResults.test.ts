@@ -78,22 +78,6 @@ it.live.each([
   })
 )
 
-it.live("a state warns once if its catches return values that the journal cannot store", () =>
-  playShow(function* ({ warnings }) {
-    const Reserve = Show.forEach(
-      "Reserve",
-      () => [1, 2, 3],
-      () => Effect.as(Effect.fail("sold out"), { row: 1 })
-    )
-      .journal(Seat)
-      .policy((seat) => seat.catch(() => Effect.as(Effect.sleep(1), seatOf([]))))
-      .join(Join.all, print)
-    yield* boot(Durable.layer(Show.implement({ Reserve, Print: ({ to }) => to.Done() })))
-    expect((yield* Show.run(undefined))._tag).toBe("Done")
-    expect(warnings).toEqual([expect.stringContaining("a restart executes that branch again")])
-  })
-)
-
 it.live.each([
   ["is consumed if its branch can store it", 2, "done", [], 0],
   ["is not consumed if its branch can store it only for the compensation", 2.5, "failed", [2.5], 1]

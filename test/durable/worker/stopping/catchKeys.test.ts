@@ -1,7 +1,7 @@
 /** A `.catch` that follows an undo keeps its idempotency key through crashes, shutdowns and deploys. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Struct } from "effect"
-import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
@@ -14,14 +14,6 @@ class Sale extends Workflow.durable("Sale", { timeout: "7 days" })
   .start("Charge") {}
 
 class Card extends Workflow.durable("Card", { timeout: 500 })
-  .state("Pay", Schema.Void, ["Paid"])
-  .exit("Paid")
-  .start("Pay") {}
-
-class Gift extends Workflow.define("Gift")
-  .failure(CompensationFailed)
-  .failure(Down)
-  .failure(Rejected)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid")
   .start("Pay") {}
@@ -109,7 +101,7 @@ const cardTask = (bank: Bank) =>
 const workersOf = (bank: Bank, sale: Workflow.Workflow<typeof Sale, unknown, Card>) =>
   Layer.provideMerge(Durable.layer(sale, abruptly), Durable.layer(Card.implement({ Pay: cardTask(bank) }), abruptly))
 
-const asClient = Effect.provide([Durable.client(Sale), Durable.client(Gift)])
+const asClient = Effect.provide(Durable.client(Sale))
 const start = asClient(
   Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Durable.signal(Sale, "s", { signal: "Go" }))
 )
@@ -122,8 +114,7 @@ describe.each(Struct.keys(sales(new Bank())))(
   "a catch that sends a voucher after an undo (failed work: %s)",
   (form) => {
     const layerOf = (bank: Bank) => workersOf(bank, Sale.implement({ Charge: sales(bank)[form] }))
-    // A signal or timer handler is undone only after its catch, so a restart repeats its charge with the same key.
-    const charges = /retries|handler/.test(form) ? 2 : 1
+    const charges = /retries/.test(form) ? 2 : 1
     const expectOneVoucher = function* (bank: Bank) {
       const { status, store } = yield* saleLater
       expect([status, voucherKeys(bank), bank.timesOf("voucher").length]).toEqual(["done", 1, 2])
@@ -156,12 +147,10 @@ describe.each(["no undo", "task with retries", "task with a guard", "join", "cal
   "a catch whose transition waits for a signal handler (failed work: %s)",
   (form) => {
     const layerOf = (bank: Bank) => {
-      const { apologize, payAndEnd, task } = partsOf(bank)
-      // Without an undo, a shutdown keeps only an error that has no class to lose.
-      const declined = Sale.task("Charge", (context) => Effect.mapError(payAndEnd(context), () => "declined"))
+      const { apologize, task } = partsOf(bank)
       const caught = {
         ...sales(bank),
-        "no undo": declined.catch(apologize),
+        "no undo": task.catch(apologize),
         "outer policies": task.undo(bank.refund).catch(apologize).retry(everySecond(1)).timeout("1 minute")
       }
       // The forms differ only in their errors and services, and the compiler cannot call `.on` on their union.
@@ -309,28 +298,5 @@ describe("a stored failure ends with its catch", () => {
         kill()
         expect([(yield* saleLater).status, bank.statement]).toEqual(["done", ["+ada", "-ada", "+ada"]])
       })
-  )
-})
-
-describe("a crash in a catch of `Workflow.define`", () => {
-  const startGift = asClient(Durable.start(Gift, undefined, { id: "c" }))
-  const giftLater = asClient(Effect.delay(Durable.get(Gift, "c"), "2 minutes"))
-  class HttpError extends Error {}
-
-  it.live.each([
-    { Thrown: Error, keys: 1 },
-    { Thrown: HttpError, keys: 2 }
-  ])("the key stays the same unless the error would lose its class (keys: $keys)", ({ keys, Thrown }) =>
-    play(function* ({ bank, memory }) {
-      bank.slow.set("voucher", 2000)
-      const Pay = Gift.task("Pay", () => Effect.fail(new Rejected({ cause: new Thrown("503") })))
-        .undo(bank.refund)
-        .catch(({ error, run, to }) =>
-          error.cause instanceof Thrown ? Effect.as(sendVoucher(bank, run), to.Paid()) : Effect.die("another class")
-        )
-      const kill = yield* keepUp(memory, Durable.layer(Gift.implement({ Pay })))
-      yield* Effect.all([startGift, untilRequest(bank, "voucher"), Effect.sync(kill)])
-      expect([(yield* giftLater).status, voucherKeys(bank)]).toEqual(["done", keys])
-    })
   )
 })

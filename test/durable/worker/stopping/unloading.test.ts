@@ -127,38 +127,31 @@ describe.each(Struct.keys(sales(new Bank())))("a charge that keeps failing (chai
   )
 })
 
-it.live(
-  "a catch that a shutdown interrupts still gets an error of the application's class, if nothing was undone",
-  () =>
-    play(function* ({ bank }) {
-      const Charge = chargeOf(bank).catch(({ error, to }) =>
-        Effect.as(Effect.sleep(2000), error instanceof Down ? to.Declined() : to.Ship())
-      )
-      const workers = Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) }), abruptly)
-      bank.losing.add("ada")
-      yield* Durable.start(Order, "ada", { id: "o" })
-      yield* Effect.delay(yield* boot(workers), 1000)
-      yield* boot(workers)
-      expect([(yield* orderAfter("1 minute")).state, bank.statement]).toEqual(["Declined", ["+ada"]])
-    })
+it.live("a catch that a shutdown interrupts gets the stored error, and its work is not repeated", () =>
+  play(function* ({ bank }) {
+    const Charge = chargeOf(bank).catch(({ error, to }) =>
+      Effect.as(Effect.sleep(2000), error._tag === "Down" ? to.Declined() : to.Ship())
+    )
+    const workers = Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) }), abruptly)
+    bank.losing.add("ada")
+    yield* Durable.start(Order, "ada", { id: "o" })
+    yield* Effect.delay(yield* boot(workers), 1000)
+    yield* boot(workers)
+    expect([(yield* orderAfter("1 minute")).state, bank.timesOf("ada").length]).toEqual(["Declined", 1])
+  })
 )
 
-it.live.each(["catch", "join"] as const)("after a shutdown, a %s still sees the class of what was thrown", (form) =>
+it.live("after a shutdown, a join still sees the class of what was thrown", () =>
   play(function* ({ bank }) {
     class CardDeclined extends Error {}
     const decline = ({ run }: Pick<Context, "run">) =>
       Effect.andThen(bank.pay("ada", run), Effect.fail(new Rejected({ cause: new CardDeclined() })))
     const choose = (error: Rejected | Down | undefined, to: Context["to"]) =>
       Effect.as(Effect.sleep(2000), error?.cause instanceof CardDeclined ? to.Unpaid() : to.Paid())
-    const forms = {
-      catch: Sale.implement({ Charge: Sale.task("Charge", decline).catch(({ error, to }) => choose(error, to)) }),
-      join: Sale.implement({
-        Charge: Sale.forEach("Charge", () => ["card"], decline).join(Join.allSettled, ({ results, to }) =>
-          choose(results.failures[0]?.error, to)
-        )
-      })
-    }
-    const workers = Durable.layer(forms[form], abruptly)
+    const Charge = Sale.forEach("Charge", () => ["card"], decline).join(Join.allSettled, ({ results, to }) =>
+      choose(results.failures[0]?.error, to)
+    )
+    const workers = Durable.layer(Sale.implement({ Charge }), abruptly)
     yield* Effect.provide(Durable.start(Sale, undefined, { id: "s" }), Durable.client(Sale))
     yield* Effect.delay(yield* boot(workers), 1000)
     yield* boot(workers)

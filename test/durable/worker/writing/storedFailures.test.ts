@@ -28,7 +28,7 @@ class Party extends Workflow.define("Party")
   .exit("Done")
   .start("Book") {}
 
-/** Only `Workflow.durable` stores the reason for an undo in a row. The client sees no difference. */
+/** The client sees no difference. */
 const DurableParty = untyped<typeof Party>(
   Workflow.durable("Party", { timeout: "1 day" })
     .failure(Down)
@@ -147,38 +147,38 @@ it.live.each<[Form, keyof typeof hosts, string, string, string]>([
     "a kill",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "21 commit, 11 deletion, 3 entry, 6 find, 16 row, 4 toUndo, 2 visits"
+    "21 commit, 11 deletion, 2 entry, 6 find, 16 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "a shutdown",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "22 commit, 12 deletion, 4 entry, 6 find, 17 row, 4 toUndo, 2 visits"
+    "22 commit, 11 deletion, 3 entry, 6 find, 16 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "the end of `work`",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "22 commit, 11 deletion, 4 entry, 6 find, 16 row, 4 toUndo, 2 visits"
+    "22 commit, 11 deletion, 3 entry, 6 find, 16 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's stored catch",
     "a kill",
     once,
     "2 aside, 2 called, 1 item, 1 list, 1 over",
-    "23 commit, 13 deletion, 4 entry, 6 find, 20 row, 4 toUndo, 2 visits"
+    "23 commit, 11 deletion, 3 entry, 6 find, 18 row, 4 toUndo, 2 visits"
   ],
   [
     "a catch after a child's retry",
     "a kill",
     twice,
     "2 aside, 4 called, 1 list, 1 over",
-    "2 cellsAt, 39 commit, 19 deletion, 3 entry, 16 find, 28 row, 8 toUndo, 6 visits"
+    "2 cellsAt, 39 commit, 19 deletion, 2 entry, 16 find, 28 row, 8 toUndo, 6 visits"
   ],
-  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "11 commit, 6 deletion, 5 entry, 9 row"],
-  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "12 commit, 6 deletion, 6 entry, 9 row"]
+  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 9 row"],
+  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "10 commit, 6 deletion, 4 entry, 9 row"]
 ])("%s that meets %s repeats no payment, and needs a fixed number of rows and calls", ([form, mishap, ...expected]) =>
   playParty(function* (world) {
     const calls = new Tally()
@@ -196,19 +196,19 @@ it.live.each<[Form, string, string, string]>([
     "a child's catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 list, 1 over, 1 run",
-    "16 commit, 7 deletion, 4 entry, 5 find, 1 inbox, 13 row, 2 toUndo, 1 visits"
+    "16 commit, 7 deletion, 3 entry, 5 find, 1 inbox, 13 row, 2 toUndo, 1 visits"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 item, 1 list, 1 over, 1 run",
-    "18 commit, 8 deletion, 4 entry, 5 find, 1 inbox, 16 row, 2 toUndo, 1 visits"
+    "18 commit, 7 deletion, 3 entry, 5 find, 1 inbox, 15 row, 2 toUndo, 1 visits"
   ],
   [
     "a catch after a child's retry",
     "done 1 +b -b +b -b +voucher b",
     "1 aside, 3 called, 1 list, 1 over, 1 run",
-    "1 cellsAt, 25 commit, 12 deletion, 4 entry, 10 find, 1 inbox, 20 row, 4 toUndo, 3 visits"
+    "1 cellsAt, 25 commit, 12 deletion, 3 entry, 10 find, 1 inbox, 20 row, 4 toUndo, 3 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
   playParty(function* (world) {

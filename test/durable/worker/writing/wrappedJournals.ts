@@ -62,12 +62,22 @@ export const counting = (tally: Tally) =>
     }
   })
 
-/** Writes as an older release does, which never deletes the rows of caught failures and of the reasons for an undo. */
+/**
+ * Writes as an older release does. It never deletes the rows of caught failures and of the reasons for an undo, but stores
+ * in them the first row number that was unused.
+ */
 export const keepingAsides = () => {
   const asides = new Set<number>()
+  const nextNumbers = new Map<number, number>()
   return rewriting((change) => {
-    for (const { kind, n } of change.parts ?? []) if (kind === "aside") asides.add(n)
-    return { ...change, settled: change.settled?.filter(({ n }) => !asides.has(n)) }
+    const after = Math.max(nextNumbers.get(change.run) ?? 0, ...(change.parts ?? []).map(({ n }) => n + 1))
+    nextNumbers.set(change.run, after)
+    const parts = change.parts?.map((part) => {
+      if (part.kind !== "aside") return part
+      asides.add(part.n)
+      return { ...part, value: JSON.stringify({ after, ...JSON.parse(part.value) }) }
+    })
+    return { ...change, parts, settled: change.settled?.filter(({ n }) => !asides.has(n)) }
   })
 }
 

@@ -71,13 +71,6 @@ const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<u
       ),
     receipt
   ],
-  "a catch": [
-    (shop) => {
-      const caught = failing().catch((c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
-      return both(caught, caught.compensate(refunding(shop)))
-    },
-    receipt
-  ],
   "a wait": [
     (shop) => {
       const wait = Order.wait("Pay", { Approval: join }).after(1, (c) =>
