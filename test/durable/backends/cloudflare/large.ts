@@ -40,7 +40,9 @@ export default {
   fetch: async (request: Request, { SCANS }: { SCANS: { getByName(name: string): { pieces(): Promise<number> } } }) => {
     const name = new URL(request.url).pathname.slice(1)
     await using scans = await open.client(Scan, { journal: ObjectJournal.layer(SCANS, name) })
-    const end = await scans.wait(await scans.start(name)).then(({ _tag }) => _tag, String)
+    const id = await scans.start(name)
+    const end = await scans.wait(id, { unlessBlocked: true }).then(({ _tag }) => _tag, String)
+    if (end !== "Refused") await scans.cancel(id).then(() => scans.wait(id).catch(() => {}))
     return Response.json({ end, refunds: refunds.splice(0), pieces: await SCANS.getByName(name).pieces() })
   }
 }

@@ -5,7 +5,7 @@ import { startWorkerd } from "../../../support/workerd.ts"
 it("a Durable Object compensates a step even if the step's result is too large for a SQLite row", async () => {
   const workerd = await startWorkerd({ entry: join(import.meta.dirname, "large.ts"), objects: { SCANS: "Scans" } })
   onTestFinished(() => workerd.stop())
-  for (const [name, end] of Object.entries({ usual: "payloadLimit", raised: "SQLITE_TOOBIG", branch: "Refused" }))
+  for (const [name, end] of Object.entries({ usual: "PayloadTooLarge", raised: "SQLITE_TOOBIG", branch: "Refused" }))
     expect
       .soft(await (await workerd.fetch(`/${name}`)).json())
       .toEqual({ end: expect.stringContaining(end), refunds: [true], pieces: 0 })
