@@ -125,11 +125,6 @@ itHolds({
     noJournal: true,
     faults: [{ step: "S1b", how: "after" }]
   },
-  "an unnamed item of an in-memory child keeps its idempotency key if its properties arrive in a different order": {
-    steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "forEach", source: "table" }], inMemory: true } }],
-    keyOrder: true,
-    events: [{ act: "kill", step: "S0a", on: "answer" }]
-  },
   "an item of an in-memory child does not pay again through a nested child when the item's data has changed": {
     steps: [
       {

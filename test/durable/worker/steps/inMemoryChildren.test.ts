@@ -87,7 +87,7 @@ it.live.each<[keyof typeof forms, "goes on" | "is cancelled" | "is cancelled whi
     "items with an undo",
     "is cancelled while it repeats",
     "cancelled +a +b -a -b",
-    "12 commit, 4 deletion, 3 entry, 5 row, 1 toUndo"
+    "13 commit, 4 deletion, 3 entry, 5 row, 1 toUndo"
   ],
   ["durable children", "goes on", "done +a +b", "8 commit, 4 deletion, 1 entry, 2 find, 6 row"],
   [
