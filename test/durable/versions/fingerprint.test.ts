@@ -11,7 +11,7 @@ import { loadStoredGraphs } from "../../../src/operate/cli/storedGraphs.ts"
 import { storedClient } from "../storedClient.ts"
 
 const order = (payload: Schema.Codec<unknown, unknown>) =>
-  Workflow.durable("Order", { version: 2, timeout: Infinity })
+  Workflow.define("Order", { version: 2 })
     .signal("Approval", Schema.String)
     .store({ total: Schema.Number }, { total: 0 })
     .state("Charge", payload, ["Done"])
@@ -24,7 +24,7 @@ const storedFingerprint = ({ graph }: { readonly graph: Parameters<typeof finger
 
 describe("storing and comparing workflow definitions", () => {
   it("declaring the same states and fields in a different order does not change the fingerprint", () => {
-    const other = Workflow.durable("Order", { version: 2, timeout: Infinity })
+    const other = Workflow.define("Order", { version: 2 })
       .exit("Done", Schema.Void)
       .state("Charge", Schema.Struct({ at: Schema.Date, sum: Schema.Number }), ["Done"])
       .store({ total: Schema.Number })
@@ -42,7 +42,7 @@ describe("storing and comparing workflow definitions", () => {
       "the payload of 'Charge' changed",
       "'Send' is new"
     ])
-    class Other extends Workflow.durable("Order", { version: 2, timeout: Infinity })
+    class Other extends Workflow.define("Order", { version: 2 })
       .failure(Schema.String)
       .signal("Approval", Schema.Number)
       .signal("Withdrawal", Schema.Void)

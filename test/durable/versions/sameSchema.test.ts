@@ -16,7 +16,7 @@ type Given = StandardSchema | Schema.Top
 
 const storedOf = (given: Given) => {
   const schema = given as StandardSchema
-  const definition = Workflow.durable("W", { timeout: Infinity }).signal("S", schema).store({ schema }).failure(schema)
+  const definition = Workflow.define("W").signal("S", schema).store({ schema }).failure(schema)
   return JSON.parse(JSON.stringify(fingerprint(definition.state("A", schema, ["B"]).exit("B").start("A").graph)))
 }
 
