@@ -40,6 +40,16 @@ export class Commits implements RunCommits {
     return this.enqueue(change.run, () => ({ change, onAnswer: Effect.succeed }), false)
   }
 
+  takeSignals(run: RunInVisit, change: Pick<Change, "taken" | "parts" | "cells">): Effect.Effect<Committed> {
+    return this.write({
+      ...change,
+      run: run.key,
+      get seq() {
+        return run.seq
+      }
+    })
+  }
+
   writeInVisit(
     run: RunInVisit,
     build: () => Omit<Change, "run" | "seq"> | undefined

@@ -157,7 +157,8 @@ it.each(["stay", "leave"] as const)(
     }
     await using imports = await open(importWith(reply), { ...options, journal })
     await imports.retry("i")
-    expect(await imports.signal("i", ask)).toBe(reply)
+    // The handler has begun for the first id, so that id is used up.
+    expect(await imports.signal("i", { ...ask, id: "ask-2" })).toBe(reply)
   }
 )
 
