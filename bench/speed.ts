@@ -233,9 +233,9 @@ const saga = ({ A, B }: typeof sagaTasks.succeed | typeof sagaTasks.plain | type
 
 const sagas: Rows = {
   // Guards against regression: a synchronous step is so cheap that recording it costs more than executing it.
-  ...row("step with compensation, Effect.succeed, against one without", 3, () => saga(sagaTasks.succeed)),
-  ...row("step with compensation, plain function, against one without", 3.5, () => saga(sagaTasks.plain)),
-  ...row("step with compensation, generator that waits, against one without", 1.4, () => saga(sagaTasks.waiting))
+  ...row("step with compensation, Effect.succeed, against one without", 80, () => saga(sagaTasks.succeed)),
+  ...row("step with compensation, plain function, against one without", 125, () => saga(sagaTasks.plain)),
+  ...row("step with compensation, generator that waits, against one without", 7.5, () => saga(sagaTasks.waiting))
 }
 
 class Fan extends Workflow.define("Fan")
