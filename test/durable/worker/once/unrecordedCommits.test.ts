@@ -14,7 +14,7 @@ import { keepUp } from "../../../support/processes.ts"
 import { book, Ledger } from "./ledger.ts"
 
 const define = (version: number, amount: Schema.Codec<number> = Schema.Finite) =>
-  Workflow.define("Transfer", { version: untyped<1>(version) })
+  Workflow.durable("Transfer", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
     .signal("Go")
     .state("Open", Schema.Void, ["Debit", "Hold"])
@@ -31,21 +31,23 @@ type Context = Pick<Workflow.Context<typeof V1, "Debit">, "to">
 type Debit = Handler<typeof V1, "Debit", "Sent" | "Kept", unknown, SqlClient.SqlClient>
 
 const debit = Durable.once(({ to }: Context) => Effect.as(book("debit"), to.Sent(5)))
-const credit = { Sent: ({ payload }: { readonly payload: number }) => book(`credit ${payload}`) }
+const credit = ({ result }: { readonly result: { readonly _tag: string; readonly payload: unknown } | undefined }) =>
+  result?._tag === "Sent" ? book(`credit ${result.payload}`) : Effect.void
+const immediately = { grace: 0 }
 const endless = (Transfer: typeof V1) => Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Kept()))
 
 const forms = {
-  "a task": (Transfer) => Transfer.task("Debit", debit).compensate(credit),
-  "a signal handler": (Transfer) => endless(Transfer).on({ Go: debit }).compensate(credit),
-  "a wait's handler": (Transfer) => Transfer.wait("Debit", { Go: debit }).compensate(credit),
+  "a task": (Transfer) => Transfer.task("Debit", debit).undo(credit, immediately),
+  "a signal handler": (Transfer) => endless(Transfer).on({ Go: debit }).undo(credit, immediately),
+  "a wait's handler": (Transfer) => Transfer.wait("Debit", { Go: debit }).undo(credit, immediately),
   "a handler that stays": (Transfer) =>
     endless(Transfer)
       .on({ Go: Durable.once(({ stay }) => Effect.as(book("debit"), stay())) })
       .after("1 hour", debit)
-      .compensate(credit),
+      .undo(credit, immediately),
   "a task without a compensation": (Transfer) => Transfer.task("Debit", debit),
-  "a task with `unfinished`": (Transfer) =>
-    Transfer.task("Debit", debit).compensate(credit, { unfinished: () => book("credit if debited") })
+  "a task whose undo ignores its result": (Transfer) =>
+    Transfer.task("Debit", debit).undo(() => book("credit if debited"), immediately)
 } satisfies Record<string, (Transfer: typeof V1) => Debit>
 
 type Form = keyof typeof forms
@@ -94,10 +96,10 @@ it.live.each<[Form, string, string]>([
   ["a wait's handler", "Hold", "done, credit 5"],
   ["a handler that stays", "Hold", "done"],
   ["a task without a compensation", "Hold", "done"],
-  ["a task with `unfinished`", "Hold", "done, credit if debited"],
+  ["a task whose undo ignores its result", "Hold", "done, credit if debited"],
   ["a task", "Kept", "blocked, Debit"],
   ["a signal handler", "Kept", "blocked, Debit"],
-  ["a handler that stays", "Kept", "done"],
+  ["a handler that stays", "Kept", "blocked, Debit"],
   ["a task without a compensation", "Kept", "done"]
 ])("after a debit by %s, a migration to %s ends as: %s", ([form, place, outcome]) =>
   playTransfer(function* (world) {
@@ -108,7 +110,7 @@ it.live.each<[Form, string, string]>([
 )
 
 it.live.each<[string, Form, typeof V1, object | undefined, string]>([
-  ["nothing", "a task with `unfinished`", V1, undefined, "cancelled, credit if debited"],
+  ["nothing", "a task whose undo ignores its result", V1, undefined, "cancelled, credit if debited"],
   ["nothing", "a handler that stays", V1, undefined, "cancelled"],
   ["euros to cents", "a task", V2, inCents((euros) => euros * 100), "cancelled, credit 500"],
   ["euros with a bug", "a task", V2, inCents(() => JSON.parse("?")), "failed, Debit"],
@@ -130,7 +132,7 @@ it.live.each<[string, Form, typeof V1, object | undefined, string]>([
 
 it.live.each<[string, Form, string]>([
   ["a compensation", "a task", "cancelled, credit 5"],
-  ["an `unfinished` compensation", "a task with `unfinished`", "cancelled, credit if debited"]
+  ["a compensation that ignores the result", "a task whose undo ignores its result", "cancelled, credit if debited"]
 ])("a debit is refunded once by %s that a deploy has added since the crash", ([, form, outcome]) =>
   playTransfer(function* (world) {
     const ledger = yield* crashAfterDebit(world, "a task without a compensation")
@@ -154,7 +156,7 @@ it.live.each([
       if (act === "cancelled") yield* Durable.cancel(V1, "t")
       ledger.break("before", /./, Infinity)
       const stop = yield* boot(workers)
-      expect(yield* outcomeOf(ledger)).toBe("running")
+      expect(yield* outcomeOf(ledger)).toBe("running, Debit")
       expect(world.warnings).toEqual([expect.stringContaining("is waiting for its database")])
       if (restarts) yield* stop
       ledger.disturb = () => undefined
@@ -165,7 +167,7 @@ it.live.each([
 
 it.live.each([
   ["lists the debit in `toUndo`", 0, "cancelled, Debit"],
-  ["does not wait for a database that is down", Infinity, "cancelled"]
+  ["does not wait for a database that is down", Infinity, "cancelled, Debit"]
 ] as const)("terminating the run %s", ([, failures, outcome]) =>
   playTransfer(function* (world) {
     const ledger = yield* crashAfterDebit(world, "a task")
@@ -188,14 +190,17 @@ it.live("a moved run finds its debit although the first query fails", () =>
 it.live("a moved run finds the debit that a step committed under the key of an earlier visit", () =>
   playTransfer(function* (world) {
     const failing = V1.implement({
-      Open: V1.task("Open", ({ run, to }) => (run.id === "t" ? to.Debit() : to.Hold())).compensate({
-        Debit: () => Effect.void
-      }),
-      Debit: untyped<Debit>(V1.task("Debit", ({ run, to }) => Effect.as(Effect.fail(run.idempotencyKey), to.Kept()))),
+      Open: V1.task("Open", ({ run, to }) => (run.id === "t" ? to.Debit() : to.Hold())),
+      Debit: untyped<Debit>(
+        V1.task("Debit", ({ run, to }) => Effect.as(Effect.fail(run.idempotencyKey), to.Kept())).undo(
+          credit,
+          immediately
+        )
+      ),
       Hold: ({ to }) => to.Kept(),
       Sent: ({ to }) => to.Kept()
     })
-    const running = Effect.flip(V1.run(undefined, { id: "t" }))
+    const running = Effect.andThen(Durable.start(V1, undefined, { id: "t" }), Effect.sleep(2000))
     yield* Effect.all([
       Effect.scoped(Effect.andThen(boot(Layer.provide(Durable.layer(failing), new Ledger().layer)), running)),
       Durable.retry(V1, "t")
@@ -210,7 +215,7 @@ it.live("a migration that throws blocks a crashed run, and its debit is refunded
   playTransfer(function* (world) {
     const ledger = yield* crashAfterDebit(world, "a task")
     const stop = yield* boot(workersOf(V2, "a task", ledger, { states: { Debit: () => JSON.parse("?") } }))
-    expect(yield* outcomeOf(ledger)).toBe("blocked")
+    expect(yield* outcomeOf(ledger)).toBe("blocked, Debit")
     yield* Effect.andThen(stop, boot(workersOf(V2, "a task", ledger, moveTo("Hold"))))
     expect(yield* outcomeOf(ledger)).toBe("done, credit 5")
   })
