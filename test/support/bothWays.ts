@@ -10,7 +10,10 @@ export const declare = <const Name extends string>(name: Name, isDurable: boolea
   return isDurable ? durable : untyped<typeof durable>(Workflow.define(name))
 }
 
-/** `Workflow.layer` for a workflow that was declared with `declare(name, false)`. */
+/**
+ * `Workflow.layer` for a workflow that has durable types. It may also be durable, if a test shares its handlers between
+ * both ways, because only the types keep a durable definition from running in memory.
+ */
 export const inMemoryLayer = <D extends AnyDefinition, E, R>(
   workflow: Workflow.Workflow<D, E, R>
 ): Layer.Layer<ServiceOf<D>, never, R> => untyped(Workflow.layer(untyped<never>(workflow)))

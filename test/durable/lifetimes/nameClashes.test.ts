@@ -16,7 +16,7 @@ it.effect.each([
   Effect.gen(function* () {
     const key = untyped<"total">(name)
     const define = (version: 1) =>
-      Workflow.define("Room", { version })
+      Workflow.durable("Room", { version, timeout: Infinity })
         .signal("Set", Schema.Int)
         .store({ [key]: Schema.Int })
         .state("Wait", Schema.Void, ["Wait"])
@@ -55,7 +55,7 @@ it.effect.each(["late", "keys", "store", "signal"])(
   (name) =>
     Effect.gen(function* () {
       const state = untyped<"Wait">(name)
-      const Bill = Workflow.define("Bill")
+      const Bill = Workflow.durable("Bill", { timeout: Infinity })
         .signal("Again")
         .state(state, Schema.Void, [state, "Due"])
         .exit("Due")

@@ -7,9 +7,10 @@ import { Effect, Exit, Layer, Schedule, Schema, Semaphore } from "effect"
 import { Join, Rejected, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { inMemoryLayer } from "../../support/bothWays.ts"
 import { passing } from "../../support/processes.ts"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, StateTimeout, Rejected]))
   .state("Work", Schema.Void, ["Done"])
   .exit("Done")
@@ -140,7 +141,7 @@ const programs: ReadonlyArray<readonly [name: string, expected: Log, make: (log:
 ]
 
 describe.each([
-  ["in memory", (job: JobWorkflow) => job.run()],
+  ["in memory", (job: JobWorkflow) => Effect.provide(Job.run(), inMemoryLayer(job))],
   [
     "in a journal",
     (job: JobWorkflow) => Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))

@@ -12,7 +12,7 @@ import { MemoryDatabase, make } from "../../../src/durable/backends/memory/Memor
 import { collecting, step } from "../../support/events.ts"
 import { keepUp } from "../../support/processes.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Paid", Schema.Void)
   .state("Reserve", Schema.Void, ["Pay"])
@@ -22,7 +22,7 @@ class Order extends Workflow.define("Order")
 
 const orderOf = (work: Effect.Effect<void>) =>
   Order.implement({
-    Reserve: Order.task("Reserve", ({ to }) => Effect.as(work, to.Pay())).compensate({ Pay: () => Effect.void }),
+    Reserve: Order.task("Reserve", ({ to }) => Effect.as(work, to.Pay())).undo(() => Effect.void, { grace: 0 }),
     Pay: Order.wait("Pay", { Paid: ({ to }) => to.Shipped() })
   })
 

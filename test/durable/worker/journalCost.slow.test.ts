@@ -5,7 +5,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Array, Effect, Exit, Layer, Logger, Option, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { Join, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { vi } from "vitest"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
@@ -13,7 +13,7 @@ import { ChangeAuthor, UnwrittenKey } from "../../../src/durable/encoding/pendin
 import { growingWork } from "../../support/growingWork.ts"
 import { passing } from "../../support/processes.ts"
 
-class Count extends Workflow.define("Count")
+class Count extends Workflow.durable("Count", { timeout: Infinity })
   .signal("Go", Schema.Void)
   .state("Step", Schema.Int, ["Step", "Wait"])
   .state("Wait", Schema.Int, ["Done"])
@@ -121,7 +121,7 @@ describe("many workflows in one process", () => {
    * arrives.
    */
   const many = Array.makeBy(21, (n) => {
-    const Many = Workflow.define(`Many${n}` as "Many")
+    const Many = Workflow.durable(`Many${n}` as "Many", { timeout: Infinity })
       .signal("Go")
       .signal("Stop")
       .state("Wait", Schema.Void, ["Work"])
@@ -287,44 +287,3 @@ describe("processing cost as runs grow", () => {
     }
   )
 })
-
-// The retry starts the `forEach` over, so it needs the same signals again.
-// The caller resends them with their original ids.
-it.effect.each(["its join", "a later state"])(
-  "a retried run accepts a resent signal that the run had already received before failing (where the run failed: %s)",
-  (where) => {
-    class Collect extends Workflow.define("Collect")
-      .failure(Schema.Unknown)
-      .signal("Receipt", Schema.Int, { early: "keep" })
-      .state("Begin", Schema.Void, ["Wait"])
-      .state("Wait", Schema.Void, ["Book"])
-      .state("Book", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Begin") {}
-    let failing = where
-    const collect = Collect.implement({
-      Begin: Collect.task("Begin", ({ to }) => to.Wait()).compensate({ Wait: () => Effect.void }),
-      Wait: Collect.forEach(
-        "Wait",
-        () => Array.range(1, 40),
-        Workflow.signal("Receipt", ({ item, signal }) => item === signal)
-      ).join(Join.all, ({ to }) => (failing === "its join" ? Effect.fail("down") : Effect.succeed(to.Book()))),
-      Book: ({ to }) => (failing === "a later state" ? Effect.fail("down") : Effect.succeed(to.Done()))
-    })
-    const inProcess = Effect.provide(
-      Layer.provide(Durable.layer(collect), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))
-    )
-    const send = (from: number, to: number) =>
-      Effect.gen(function* () {
-        for (const n of Array.range(from, to)) yield* Collect.signal("c", "Receipt", n, { id: `r-${n}` })
-        return (yield* Effect.delay(Durable.get(Collect, "c"), "1 minute")).status
-      }).pipe(inProcess)
-    return Effect.gen(function* () {
-      yield* inProcess(Durable.start(Collect, undefined, { id: "c" }))
-      assert.deepStrictEqual([yield* send(1, 36), yield* send(37, 40)], ["waiting", "failed"])
-      failing = "nothing"
-      yield* inProcess(Durable.retry(Collect, "c"))
-      assert.deepStrictEqual([yield* send(1, 39), yield* send(40, 40)], ["waiting", "done"])
-    }).pipe(passing, Effect.provide(Logger.layer([])))
-  }
-)

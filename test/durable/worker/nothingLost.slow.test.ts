@@ -3,7 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Array, Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, allOrders, Batch, batchAfter, boot, Down, orderOf, play } from "../../support/business.ts"
+import { allOrders, Batch, batchAfter, boot, orderOf, play } from "../../support/business.ts"
 import { Fault } from "../../support/faults.ts"
 
 it.live("a removed store key stays removed while steps are trimmed around some that can be undone", () =>
@@ -74,39 +74,5 @@ it.live("a defect after every fifth claim repeats no request", () =>
       120
     ])
     expect(fault.thrown).toBeGreaterThan(0)
-  })
-)
-
-it.live.each([true, false])("a caught child can still be retried an hour later (`withParent: %s`)", (withParent) =>
-  play(function* ({ bank }) {
-    class Job extends Workflow.define("Job")
-      .failure(Down)
-      .state("Pay", Schema.Int, ["Paid"])
-      .exit("Paid")
-      .start("Pay") {}
-    class Plan extends Workflow.define("Plan")
-      .state("Bill", Schema.Int, ["Idle"])
-      .state("Idle", Schema.Int, ["Bill"], { final: true })
-      .start("Bill") {}
-    const job = Job.implement({ Pay: ({ payload, run, to }) => Effect.as(bank.pay(`bill ${payload}`, run), to.Paid()) })
-    const plan = Plan.implement({
-      Bill: Plan.task(
-        "Bill",
-        Workflow.call(Job, ({ payload }) => payload, { Paid: ({ payload, to }) => to.Idle(payload) })
-      ).catch(({ payload, to }) => to.Idle(payload)),
-      Idle: ({ payload, to }) => to.Bill.after("10 minutes", payload + 1)
-    })
-    const group = Durable.group()
-      .add(job, { keep: { done: "1 minute", withParent } })
-      .add(plan, { keep: { visits: 3 } })
-    const retrying = Effect.gen(function* () {
-      bank.down.add("bill 1")
-      yield* Effect.andThen(Durable.start(Plan, 0), Effect.sleep("75 minutes"))
-      bank.down.clear()
-      const [failed] = yield* Durable.list(Job, { status: "failed" })
-      yield* Effect.andThen(Durable.retry(Job, failed!.id), Effect.sleep("1 minute"))
-    })
-    yield* Effect.provide(retrying, group.layer(abruptly))
-    expect(bank.statement.filter((entry) => entry === "+bill 1")).toHaveLength(1)
   })
 )

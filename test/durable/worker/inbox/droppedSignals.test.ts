@@ -9,7 +9,7 @@ import { playIn } from "../signals/places.ts"
 type Early = "keep" | "drop" | "dropInTurn"
 
 const quizWith = (early: Early) => {
-  const Quiz = Workflow.define("Quiz")
+  const Quiz = Workflow.durable("Quiz", { timeout: Infinity })
     .failure(CompensationFailed)
     .signal("Next", Schema.Int)
     .signal("Quit", Schema.Int)
@@ -22,7 +22,7 @@ const quizWith = (early: Early) => {
     .exit("Late")
     .exit("Left", Schema.Void, { rollback: true })
     .start("Enter")
-  const Enter = Quiz.task("Enter", ({ to }) => to.Ask()).compensate({ Ask: () => Effect.sleep("10 minutes") })
+  const Enter = Quiz.task("Enter", ({ to }) => to.Ask()).undo(() => Effect.sleep("10 minutes"))
   const ask = Quiz.wait("Ask", {
     Next: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Ask.after("1 hour")),
     Quit: ({ to }) => Effect.as(Effect.sleep("1 second"), to.Left()),
@@ -90,7 +90,7 @@ it.live.each([
 it.each(["drop", "dropInTurn"] as const)(
   "a stray `%s` signal does not make a late worker end a delay, and so make a step final, before a running timer",
   (early) => {
-    const Offer = Workflow.define("Offer")
+    const Offer = Workflow.durable("Offer", { timeout: Infinity })
       .failure(CompensationFailed)
       .signal("Next", Schema.Int)
       .signal("Buzz", Schema.Int, { early })
@@ -104,9 +104,7 @@ it.each(["drop", "dropInTurn"] as const)(
       Ask: Offer.wait("Ask", { Next: ({ to }) => to.Hold(), Buzz: ({ to }) => to.Won() })
         .after("1 day", ({ to }) => to.Late())
         .after("30 minutes", ({ to }) => to.Late(), { since: "first" }),
-      Hold: Offer.task("Hold", ({ to }) => to.Ask.after("1 hour")).compensate({
-        Ask: () => Effect.sync(() => releases++)
-      })
+      Hold: Offer.task("Hold", ({ to }) => to.Ask.after("1 hour")).undo(() => Effect.sync(() => releases++))
     })
     return playIn("a journal", { Definition: Offer, workflow }, function* ({ send, state, whileDown }) {
       yield* Effect.andThen(send("Next"), aMinute)

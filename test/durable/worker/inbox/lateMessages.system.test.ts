@@ -10,7 +10,7 @@ import { connect, forgetfulNetwork, newSchema, openIn, openWith, serverOfTests, 
 
 const server = serverOfTests()
 
-class Account extends Workflow.define("Account")
+class Account extends Workflow.durable("Account", { timeout: Infinity })
   .signal("Pay", Schema.Number)
   .signal("Note")
   .state("Open", Schema.Void, ["Open", "Closed"])

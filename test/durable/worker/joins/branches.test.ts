@@ -1,6 +1,6 @@
 /** `forEach` items and child workflows of a durable run, across restarts. */
 import { assert, it } from "@effect/vitest"
-import { Cause, Effect, Fiber, Layer, Schema } from "effect"
+import { Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -8,14 +8,14 @@ import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/Me
 import { called, short } from "../../../support/keys.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
-class Hotel extends Workflow.define("Hotel")
+class Hotel extends Workflow.durable("Hotel", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Book", Schema.String, ["Confirm"])
   .state("Confirm", Schema.String, ["Booked"])
   .exit("Booked", Schema.String)
   .start("Book") {}
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .state("Flights", Schema.Array(Schema.String), ["Hotel"])
   .state("Hotel", Schema.String, ["Pay"])
@@ -28,9 +28,9 @@ it.effect("a rollback undoes the `forEach` items and child runs that were starte
     const log: Array<string> = []
     const say = (text: string) => Effect.sync(() => void log.push(text))
     const hotel = Hotel.implement({
-      Book: Hotel.task("Book", ({ payload, to }) => Effect.as(say("book"), to.Confirm(payload))).compensate({
-        Confirm: ({ payload }) => say(`unbook ${payload}`)
-      }),
+      Book: Hotel.task("Book", ({ payload, to }) => Effect.as(say("book"), to.Confirm(payload))).undo(({ payload }) =>
+        say(`unbook ${payload}`)
+      ),
       Confirm: Hotel.wait("Confirm", {}).after("1 day", ({ payload, to }) => to.Booked(payload))
     })
     const trip = Trip.implement({
@@ -40,7 +40,7 @@ it.effect("a rollback undoes the `forEach` items and child runs that were starte
         ({ item }) => Effect.as(say(`fly ${item}`), item.length)
       )
         .journal(Schema.Number)
-        .compensate(({ item, value }) => say(`unfly ${item} ${value}`))
+        .undo(({ item, result }) => say(`unfly ${item} ${result}`))
         .join(Join.all, ({ to }) => to.Hotel("Ritz")),
       Hotel: Workflow.call(Hotel, ({ payload }) => payload, { Booked: ({ result, to }) => to.Pay(result) }),
       Pay: Trip.wait("Pay", {}).after("1 day", ({ payload, to }) =>
@@ -62,17 +62,16 @@ it.effect("a rollback undoes the `forEach` items and child runs that were starte
       assert.strictEqual((yield* Durable.get(Hotel, callee!)).state, "Confirm")
     }).pipe(Effect.provide(live))
     assert.deepStrictEqual(log, ["fly a", "fly bb", "book"])
-    const error = yield* Effect.gen(function* () {
-      const run = yield* Effect.forkChild(Effect.flip(Durable.wait(Trip, "t")))
+    yield* Effect.gen(function* () {
       yield* TestClock.adjust("3 days")
-      return yield* Fiber.join(run)
+      assert.include((yield* Durable.get(Trip, "t")).reason, "broke")
+      yield* Effect.andThen(Durable.cancel(Trip, "t"), TestClock.adjust("1 minute"))
     }).pipe(Effect.provide(live))
-    assert.strictEqual(error, "broke")
     assert.deepStrictEqual(log.slice(3), ["unbook Ritz", "unfly bb 2", "unfly a 1"])
   })
 )
 
-class Rest extends Workflow.define("Rest")
+class Rest extends Workflow.durable("Rest", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Sleep", Schema.String, ["Rested"])
   .exit("Rested", Schema.String)
@@ -123,10 +122,14 @@ it.effect(
           { concurrency: 1 }
         )
           .journal(Schema.Number)
-          .compensate(({ item }) => {
-            log.push(`unfly ${item}`)
-            return Effect.die("nobody answers")
-          })
+          .undo(
+            ({ item, result }) => {
+              if (result === undefined) return Effect.void
+              log.push(`unfly ${item}`)
+              return Effect.die("nobody answers")
+            },
+            { retry: { times: 0 } }
+          )
           .join(Join.all, ({ to }) => to.Hotel("Ritz")),
         Hotel: ({ payload, to }) => to.Pay(payload),
         Pay: ({ payload, to }) => to.Done(payload)
@@ -135,52 +138,18 @@ it.effect(
         Durable.layer(trip),
         Layer.sync(Durable.Journal, () => make())
       )
-      const error = yield* Effect.provide(Effect.flip(Trip.run(["a", ""])), live)
+      const error = yield* Effect.gen(function* () {
+        const id = yield* Durable.start(Trip, ["a", ""])
+        yield* Effect.flip(Durable.wait(Trip, id, { unlessBlocked: true }))
+        yield* Durable.cancel(Trip, id)
+        return yield* Effect.flip(Durable.wait(Trip, id))
+      }).pipe(Effect.provide(live))
       assert.instanceOf(error, CompensationFailed)
       assert.deepStrictEqual(log, ["unfly a"])
     })
 )
 
-it.effect(
-  "if a `forEach` state is retried and an item completes in both attempts, the item's compensation runs once for each attempt",
-  () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const isSoldOut = (reason: Cause.Reason<unknown>) => Cause.isFailReason(reason) && reason.error === "sold out"
-      const trip = Trip.implement(
-        {
-          Flights: Trip.forEach(
-            "Flights",
-            ({ payload }) => payload,
-            ({ attempt, item }) => {
-              if (item !== "") return attempt
-              return attempt === 1 ? Effect.fail("sold out") : Effect.never
-            },
-            { concurrency: 1 }
-          )
-            .journal(Schema.Number)
-            .compensate(({ item, value }) => void log.push(`unfly ${item} ${value}`))
-            .join(Join.all, ({ to }) => to.Hotel("Ritz"))
-            .retry({ times: 1 })
-            .timeout("1 hour")
-            .catchTag("JoinTimeout", ({ to }) => to.Hotel("Palace")),
-          Hotel: ({ payload, to }) => to.Pay(payload),
-          Pay: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done(payload)) : Effect.fail("broke"))
-        },
-        { rollback: ({ reasons }) => !reasons.some(isSoldOut) }
-      )
-      const live = Layer.provide(
-        Durable.layer(trip),
-        Layer.sync(Durable.Journal, () => make())
-      )
-      const run = yield* Effect.forkChild(Effect.provide(Effect.flip(Trip.run(["a", ""])), live))
-      yield* TestClock.adjust("2 hours")
-      assert.strictEqual(yield* Fiber.join(run), "broke")
-      assert.deepStrictEqual(log, ["unfly a 1", "unfly a 2"])
-    })
-)
-
-class Search extends Workflow.define("Search")
+class Search extends Workflow.durable("Search", { timeout: Infinity })
   .state("Ask", Schema.Array(Schema.String), ["Found"])
   .exit("Found", Schema.Array(Schema.Number))
   .start("Ask") {}

@@ -7,7 +7,7 @@ import type { Handler } from "sluice/types"
 import { boot, play } from "../../../support/business.ts"
 import { textsOf } from "../../../support/streams.ts"
 
-class Answer extends Workflow.define("Answer")
+class Answer extends Workflow.durable("Answer", { timeout: Infinity })
   .failure(Schema.Unknown)
   .event("Token", Schema.String, { keep: "all" })
   .state("Write", Schema.Void, ["Done"])
@@ -50,7 +50,7 @@ it.live.each<[string, Handler<typeof Answer, "Write", "Done", unknown, never>, R
   [
     "a failed join with compensations",
     Answer.split("Write", { good, bad })
-      .compensate({ good: () => Effect.void })
+      .undo({ good: () => Effect.void })
       .journal({ good: Schema.Void })
       .join(Join.all, done)
       .catch(done),

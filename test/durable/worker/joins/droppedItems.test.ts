@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, Order, orderOf, playWith } from "../../../support/business.ts"
 
-class Billing extends Workflow.define("Billing")
+class Billing extends Workflow.durable("Billing", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid", Schema.Int)

@@ -6,13 +6,13 @@ import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { playInMemory, workFor } from "../../scenario.ts"
 
-class Batch extends Workflow.define("Batch")
+class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("All", Schema.Void, ["Done"])
   .exit("Done")
   .start("All") {}
 
-class Parcel extends Workflow.define("Parcel")
+class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .state("Send", Schema.String, ["Track"])
   .state("Track", Schema.Void, ["Arrived"])
   .exit("Arrived")
@@ -45,7 +45,7 @@ it.live("a branch gets all its retries again if the worker restarts between two 
     yield* workFor(500, worker, start)
     expect(calls).toEqual({ card: 3, wallet: 1 })
     yield* workFor("1 hour", worker)
-    expect([yield* status, calls]).toEqual(["failed", { card: 6, wallet: 2 }])
+    expect([yield* status, calls]).toEqual(["blocked", { card: 6, wallet: 2 }])
   })
 )
 
@@ -67,22 +67,6 @@ it.live("a rate-limited `forEach` under `Join.atLeast` starts no more items whil
     yield* workFor("1 minute", worker, Durable.resume(Batch, "b"))
     expect([yield* status, calls]).toEqual(["done", [1, 2, 3, 4, 5]])
   }).pipe(Random.withSeed(1))
-)
-
-it.live("a `forEach` of children finishes if its join fails once, is undone as unfinished, and is retried", () =>
-  playInMemory(Durable.client(Batch), function* () {
-    const calls = { joins: 0, undos: 0 }
-    const All = Batch.forEach(
-      "All",
-      () => ["ada", "bob"],
-      Workflow.call(Parcel, ({ item }) => item)
-    )
-      .join(Join.all, ({ to }) => (++calls.joins === 1 ? Effect.fail("lost") : Effect.succeed(to.Done())))
-      .compensate({}, { unfinished: () => Effect.sync(() => calls.undos++) })
-      .retry({ times: 1 })
-    yield* workFor("1 hour", Layer.provide(Durable.layer(Batch.implement({ All })), parcels([])), start)
-    expect([yield* status, calls]).toEqual(["done", { joins: 2, undos: 1 }])
-  })
 )
 
 // The content of an unnamed object identifies its child, and may differ when an unloaded run reads its list again.

@@ -9,7 +9,7 @@ import { lastJoinEntryName } from "../../../../src/durable/journal/storedNames.t
 import { playWith, type Scenario } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Vote", Schema.String)
   .state("Book", Schema.Int, ["Book", "Booked"])
@@ -83,21 +83,17 @@ describe("the summary of a join's branches in `lastJoin`", () => {
     expect(DateTime.toEpochMillis(branches[0]!.at!)).toBe(1)
   })
 
-  for (const [status, options] of [
-    ["failed", {}],
-    ["blocked", { onFailure: "block" }]
-  ] as const)
-    itOnTrip(`the summary of a ${status} run shows the state's last attempt, including a defect`, function* (world) {
-      const Book = Trip.split("Book", {
-        hotel: ({ attempt }) => (attempt === 1 ? failAfter(10, "busy") : Effect.delay(Effect.die("bug"), 30)),
-        car: () => takes(9000)
-      })
-        .join(Join.all, done)
-        .retry({ times: 1 })
-      yield* world.work(Trip.implement({ Book }, options))
-      expect(yield* Durable.get(Trip, "t")).toMatchObject({ status, lastJoin: { attempt: 2 } })
-      expect(yield* lines).toEqual(["hotel failed 30 x1 bug", "car interrupted 30 x1"])
+  itOnTrip("the summary of a blocked run shows the state's last attempt, including a defect", function* (world) {
+    const Book = Trip.split("Book", {
+      hotel: ({ attempt }) => (attempt === 1 ? failAfter(10, "busy") : Effect.delay(Effect.die("bug"), 30)),
+      car: () => takes(9000)
     })
+      .join(Join.all, done)
+      .retry({ times: 1 })
+    yield* world.work(Trip.implement({ Book }))
+    expect(yield* Durable.get(Trip, "t")).toMatchObject({ status: "blocked", lastJoin: { attempt: 2 } })
+    expect(yield* lines).toEqual(["hotel failed 30 x1 bug", "car interrupted 30 x1"])
+  })
 
   itOnTrip("if a guard races two copies of a `split`, the summary shows the copy that won", function* (world) {
     const Book = Trip.split("Book", { flight: () => takes(100) })
@@ -236,7 +232,7 @@ describe("the summary of a join's branches across restarts", () => {
     })
       .journal({ flight: Schema.Void })
       .join(Join.all, done)
-    const trip = Trip.implement({ Book }, { onFailure: "block" })
+    const trip = Trip.implement({ Book })
     yield* world.work(trip)
     isDown = false
     yield* Effect.andThen(Durable.retry(Trip, "t"), world.work(trip))
@@ -277,7 +273,7 @@ describe("`history` with `joins`", () => {
 it.live(
   "the engine does not overwrite a user's store key named `last join` with its own summary of the branches",
   () => {
-    class Old extends Workflow.define("Old")
+    class Old extends Workflow.durable("Old", { timeout: Infinity })
       .store({ "last join": Schema.String }, { "last join": "" })
       .state("Ask", Schema.Void, ["Done"])
       .exit("Done")

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, playWith } from "../../../support/business.ts"
 
-class Ballot extends Workflow.define("Ballot")
+class Ballot extends Workflow.durable("Ballot", { timeout: Infinity })
   .signal("Vote")
   .state("Ask", Schema.Void, ["Done"])
   .exit("Done")

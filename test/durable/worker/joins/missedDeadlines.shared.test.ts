@@ -31,12 +31,6 @@ describe.each(shareOf(forms))("a race with a deadline among %s", (form) => {
     )
   )
 
-  it.effect("does not book a loser again whose `.compensate` was interrupted by a crash", () =>
-    Effect.map(race({ form, rule, needsResult: true, stop: "a crash", stopAtSeconds: 31 }), (result) =>
-      expect(result).toEqual(bookedOnce)
-    )
-  )
-
   it.effect(
     "counts or refunds each booking that was under way when the process went down until after the deadline",
     () =>
@@ -49,22 +43,6 @@ describe.each(shareOf(forms))("a race with a deadline among %s", (form) => {
 })
 
 local.describe("children that miss a deadline", () => {
-  it.effect(
-    "a branch whose compensation needs its result still runs again after the deadline, so that its booking is not lost",
-    () =>
-      Effect.gen(function* () {
-        const { kept, winners } = yield* race({
-          form: "a list",
-          rule,
-          needsResult: true,
-          stop: "a crash",
-          stopAtSeconds: 7,
-          downSeconds: 60
-        })
-        expect(kept).toEqual(winners)
-      })
-  )
-
   it.effect("a child that missed the deadline is not called again, wherever the process crashes", () =>
     Effect.gen(function* () {
       const bookings = new Set<string>()

@@ -51,7 +51,7 @@ describe("the bytes that failures write", () => {
 
 describe.each(forms)("with more failures than a checkpoint holds (%s)", (form) => {
   const [count, payloadLimit] = [24, 2000]
-  const charges = Array.replicate(form === "retried children" ? 2 : 1, count)
+  const charges = Array.replicate(1, count)
 
   it.live.each(["crash", "shutdown"])("each catch keeps its key after a %s, and the rows are deleted", (stop) =>
     play(function* ({ bank, memory }) {
@@ -69,8 +69,8 @@ describe.each(forms)("with more failures than a checkpoint holds (%s)", (form) =
       expect([status, bank.timesOf(`letter ${count - 2}`).length]).toEqual(["done", 2])
       expect([letterKeyCounts(bank, count), chargeCounts(bank, count)]).toEqual([Array.replicate(1, count), charges])
       expect(store.letters).toBe(form === "stored children" ? count : 0)
-      // A catch that returns leaves its value in place of its failure, so the checkpoint never fills up.
-      expect([seen[0]! > 0, rows()]).toEqual([form !== "undo and return", []])
+
+      expect([seen[0]! > 0, rows()]).toEqual([true, []])
     })
   )
 })
@@ -123,28 +123,14 @@ it.live("a journal's codec encodes the rows of failures, and a restart reads the
 describe.each(["children", "undo and throw"] as const)("a row's failure is not replayed (%s)", (form) => {
   const [count, payloadLimit] = [24, 2000]
 
-  it.live.each([100, 10_000])("in the state's next attempt, %i ms later, even after a crash", (retryMillis) =>
-    play(function* ({ bank, memory }) {
-      const { bill, workers } = billingOf(bank, { form, payloadLimit, retryMillis })
-      const kill = yield* keepUp(memory, workers)
-      const untilRepeated = Effect.repeat(Effect.sleep(4), {
-        times: 5000,
-        until: () => bank.timesOf("card 21").length > 1
-      })
-      yield* Effect.forkScoped(Effect.map(untilRepeated, kill))
-      expect((yield* bill(count)).status).toBe("blocked")
-      expect(Math.min(...chargeCounts(bank, count))).toBeGreaterThan(1)
-    })
-  )
-
   it.live("after an operator's `retry`", () =>
     play(function* ({ bank, memory }) {
-      const { bill, retry, workers } = billingOf(bank, { form, payloadLimit, retryMillis: 100 })
+      const { bill, retry, workers } = billingOf(bank, { form, payloadLimit, joinFails: true })
       yield* boot(workers)
       expect((yield* bill(count)).status).toBe("blocked")
       expect([...memory.runs.values()].flatMap(({ parts }) => parts.inVisit(0)).filter(isFailureRow)).toEqual([])
       yield* Effect.andThen(retry, Effect.sleep("1 minute"))
-      expect(chargeCounts(bank, count)).toEqual(Array.replicate(4, count))
+      expect(chargeCounts(bank, count)).toEqual(Array.replicate(2, count))
     })
   )
 })

@@ -8,7 +8,7 @@ export const currentRelease = { ...Sluice, Durable }
 
 class Declined extends Schema.TaggedError<Declined>()("Declined", { reason: Schema.String }) {}
 
-export const childForms = ["children", "stored children", "retried children"] as const
+export const childForms = ["children", "stored children"] as const
 export const forms = [...childForms, "children with a timeout", "undo and throw", "undo and return"] as const
 
 export interface Outage {
@@ -19,23 +19,23 @@ export interface Outage {
   readonly counts?: boolean
   /** Whether each charge that is not a child's counts itself in the store. */
   readonly countsCharges?: boolean
-  /** Whether the join fails, and the state is retried once after this delay. */
-  readonly retryMillis?: number
+  /** Whether the join fails, which blocks the run. */
+  readonly joinFails?: boolean
   /** How long a charge takes to fail. */
   readonly millis?: number
 }
 
 export const billingOf = (
   bank: Bank,
-  { concurrency = 1, counts = false, countsCharges = false, form, millis = 0, payloadLimit, retryMillis }: Outage,
+  { concurrency = 1, counts = false, countsCharges = false, form, millis = 0, payloadLimit, joinFails = false }: Outage,
   { CompensationFailed, Durable, Join, Workflow }: typeof currentRelease = currentRelease
 ) => {
-  class Invoice extends Workflow.define("Invoice")
-    .failure(Declined)
+  // A failure would only block the child, so it waits for its timeout, which fails the call.
+  class Invoice extends Workflow.durable("Invoice", { timeout: millis + 100 })
     .state("Charge", Schema.Int, ["Paid"])
     .exit("Paid")
     .start("Charge") {}
-  class Billing extends Workflow.define("Billing")
+  class Billing extends Workflow.durable("Billing", { timeout: Infinity })
     .failure(Declined)
     .failure(CompensationFailed)
     .store({ charges: Schema.Int, letters: Schema.Int }, { charges: 0, letters: 0 })
@@ -64,7 +64,7 @@ export const billingOf = (
     Effect.andThen(countsCharges ? store.update("charges", (n) => n + 1) : Effect.void, charge(item, run))
   const charges = Billing.forEach("All", list, countAndCharge, { concurrency }).journal(Schema.String)
   const done = ({ to }: Pick<Sluice.Workflow.Context<typeof Billing, "All">, "to">) =>
-    retryMillis === undefined ? Effect.succeed(to.Done()) : Effect.fail(new Declined({ reason: "Nobody has paid" }))
+    joinFails ? Effect.fail(new Declined({ reason: "Nobody has paid" })) : Effect.succeed(to.Done())
   const All = {
     children: () => children.policy((item) => item.catch(write)).join(Join.allSettled, done),
     "stored children": () =>
@@ -72,8 +72,7 @@ export const billingOf = (
         .journal(Schema.Any)
         .policy((item) => item.catch(write))
         .join(Join.allSettled, done),
-    "retried children": () =>
-      children.policy((item) => item.retry({ times: 1, delay: 10 }).catch(write)).join(Join.allSettled, done),
+
     "children with a timeout": () =>
       children.policy((item) => item.timeout("1 hour").catch(write)).join(Join.allSettled, done),
     "undo and throw": () =>
@@ -88,14 +87,13 @@ export const billingOf = (
         .join(Join.allSettled, done)
   }[form]()
   const invoice = Invoice.implement({
-    Charge: ({ payload, run, to }) => Effect.as(charge(payload, run), to.Paid())
+    Charge: ({ payload, run, to }) =>
+      Effect.as(
+        Effect.catch(charge(payload, run), () => Effect.never),
+        to.Paid()
+      )
   })
-  const billing = Billing.implement(
-    {
-      All: retryMillis === undefined ? All : All.retry({ times: 1, delay: retryMillis, maxDelay: retryMillis })
-    },
-    { onFailure: "block" }
-  )
+  const billing = Billing.implement({ All })
   const options = { payloadLimit, shutdownTimeout: 0 }
   const workers = Layer.provide(Durable.layer(billing, options), Durable.layer(invoice))
   const bill = (count: number) =>

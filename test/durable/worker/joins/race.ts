@@ -6,7 +6,7 @@ import type { Strategy } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
-class Stay extends Workflow.define("Stay")
+class Stay extends Workflow.durable("Stay", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Book", Schema.Void, ["Booked"])
   .exit("Booked", Schema.Array(Schema.String))
@@ -33,8 +33,6 @@ export interface Race {
   readonly stop: "a crash" | "a shutdown" | "parking"
   readonly stopAtSeconds: number
   readonly downSeconds?: number
-  /** Whether the branches use `.compensate`, which needs their result, instead of `.undo`. */
-  readonly needsResult?: boolean
 }
 
 interface Keyed<Key extends string> {
@@ -45,7 +43,7 @@ interface Keyed<Key extends string> {
  * Returns the join's winners, the rooms that stay booked, and all rooms that were ever booked. After the restart, every
  * hotel answers immediately, so a loser that runs again has the best chance to overtake a stored winner.
  */
-export const race = ({ downSeconds = 0, form, needsResult, rule, stop, stopAtSeconds }: Race) => {
+export const race = ({ downSeconds = 0, form, rule, stop, stopAtSeconds }: Race) => {
   const bookings = new Map<string, Hotel>()
   const refunded = new Set<string>()
   let hasRestarted = false
@@ -83,22 +81,18 @@ export const race = ({ downSeconds = 0, form, needsResult, rule, stop, stopAtSec
     }
     const stored = Stay.split("Book", branches).journal(forAll(() => Schema.String))
     const refunds = forAll(() => refund)
-    return needsResult
-      ? stored.compensate(refunds, { retry, uninterruptible: true }).join(rule, join)
-      : stored.undo(refunds, { retry, grace: "1 minute" }).join(rule, join)
+    return stored.undo(refunds, { retry, grace: "1 minute" }).join(rule, join)
   }
   const forEach = () => {
     const items = (): Iterable<Hotel> | Stream.Stream<Hotel> =>
       form === "a stream" ? Stream.fromIterable(hotels) : form === "an iterator" ? hotels.values() : hotels
     // The guard also delays a stored result, and delays those of the winners most.
-    const stored = Stay.forEach("Book", items, (context) => book(context.item)(context))
+    const stored = Stay.forEach("Book", items, (context) => book(context.item)(context), { name: ({ item }) => item })
       .policy((each) =>
         form === "guarded items" ? each.guard((work, { item }) => Effect.delay(work, 100 - seconds[item])) : each
       )
       .journal(Schema.String)
-    return needsResult
-      ? stored.compensate(refund, { retry, uninterruptible: true }).join(rule, join)
-      : stored.undo(refund, { retry, grace: "1 minute" }).join(rule, join)
+    return stored.undo(refund, { retry, grace: "1 minute" }).join(rule, join)
   }
   const stay = Stay.implement({ Book: form.startsWith("a split") ? split() : forEach() })
 

@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { untyped } from "../../../support/loose.ts"
 import { ends, Failure, minute, Office, options, Transfer } from "../office.ts"
 
-class Batch extends Workflow.define("Batch")
+class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(Failure)
   .state("Pay", Schema.Void, ["Book"])
   .state("Book", Schema.Array(Schema.String), ["Paid"])
@@ -30,7 +30,7 @@ interface Program {
   readonly source?: keyof typeof sources
   readonly name?: (row: Row) => string
   readonly rule?: object
-  readonly work?: "plain" | "stored" | "compensated" | "unfinished" | "child"
+  readonly work?: "plain" | "stored" | "undone" | "child"
 }
 
 const layerOf = (
@@ -45,8 +45,7 @@ const layerOf = (
   const paying = {
     plain: each,
     stored,
-    compensated: stored.compensate(refund),
-    unfinished: stored.compensate(refund, { unfinished: refund }),
+    undone: stored.undo(refund, { grace: 0 }),
     child: Batch.forEach(
       "Pay",
       items,
@@ -82,84 +81,79 @@ const restarted = (office: Office, before: Program, after: Program, end: "stop" 
 describe.each(Object.keys(sources) as Array<keyof typeof sources>)(
   "`forEach` lists recomputed after a restart (list type: %s)",
   (source) => {
-    describe.each(["stored", "compensated", "unfinished", "child"] as const)(
-      "missing or renamed items (item kind: %s)",
-      (work) => {
-        const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
-        const program = (office: Office): Program => ({
-          rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
-          name: byId,
-          source,
-          work
-        })
-        const known = ["A", "B", "C"]
+    describe.each(["stored", "undone", "child"] as const)("missing or renamed items (item kind: %s)", (work) => {
+      const fees = work === "child" ? ["fee A", "fee B", "fee C"] : []
+      const program = (office: Office): Program => ({
+        rows: () => abc({ due: new Date(0) }).filter(({ id }) => !office.paid.has(id)),
+        name: byId,
+        source,
+        work
+      })
+      const known = ["A", "B", "C"]
 
-        it.effect.each(ends)(
-          "the join receives a finished item's saved result when the recomputed list lacks that item (process ended by: %s)",
-          (end) =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const run = yield* restarted(office, program(office), program(office), end)
-              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
-              office.bank.check("A", "B", "C", ...fees)
-            })
-        )
-
-        it.effect(
-          "`Join.atLeast` counts an item that succeeded before the restart but is missing from the recomputed list",
-          () =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
-              const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
-              const run = yield* restarted(office, early, early)
-              assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
-              office.bank.check("A", "B", "C", ...fees)
-            })
-        )
-
-        it.effect(
-          "a rollback compensates an item that was processed before the restart but is missing from the recomputed list",
-          () =>
-            Effect.gen(function* () {
-              const office = new Office()
-              office.failing.add("book")
-              assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "failed")
-              office.bank.check(...(work === "stored" ? ["A", "B", "C"] : work === "compensated" ? [] : fees))
-            })
-        )
-      }
-    )
-
-    describe.each(["plain", "stored", "compensated", "unfinished", "child"] as const)(
-      "changed items (item kind: %s)",
-      (work) => {
-        const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
-        const named: Program = { rows: abc, source, work, name: byId }
-        const changed = () => ["C", "B", "A"].map((id) => ({ readAt: 1, id }))
-        const unnamed: Program = { rows: abc, source, work }
-        const changes: Readonly<Record<string, readonly [Program, Program]>> = {
-          "different contents and order": [named, { ...named, rows: changed }],
-          "a different `name` option": [named, { ...named, name: ({ id }) => `row ${id}` }],
-          ...(source === "a list" && {
-            "different contents without a `name`": [unnamed, { ...unnamed, rows: changed }],
-            "a newly added `name` option": [unnamed, named],
-            "a removed `name` option": [named, unnamed]
+      it.effect.each(ends)(
+        "the join receives a finished item's saved result when the recomputed list lacks that item (process ended by: %s)",
+        (end) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const run = yield* restarted(office, program(office), program(office), end)
+            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", known])
+            office.bank.check("A", "B", "C", ...fees)
           })
-        }
+      )
 
-        it.effect.each(Object.entries(changes))(
-          "a restarted run pays each item once (change to the items: %s)",
-          ([, [before, after]]) =>
-            Effect.gen(function* () {
-              const office = new Office()
-              const run = yield* restarted(office, before, after)
-              assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
-              office.bank.check(...kept("A", "B", "C"))
-            })
-        )
+      it.effect(
+        "`Join.atLeast` counts an item that succeeded before the restart but is missing from the recomputed list",
+        () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const rows = () => ["A", "B", "C", "D"].filter((id) => !office.paid.has(id)).map((id) => ({ id }))
+            const early = { ...program(office), rows, rule: Join.atLeast(known.length) }
+            const run = yield* restarted(office, early, early)
+            assert.sameMembers([...(run.state === "Paid" ? run.payload : [])], known)
+            office.bank.check("A", "B", "C", ...fees)
+          })
+      )
+
+      it.effect(
+        "a rollback compensates an item that was processed before the restart but is missing from the recomputed list",
+        () =>
+          Effect.gen(function* () {
+            const office = new Office()
+            office.failing.add("book")
+            assert.strictEqual((yield* restarted(office, program(office), program(office))).status, "blocked")
+            yield* office.process(layerOf(office, program(office)), Durable.cancel(Batch, "b"))
+            office.bank.check(...(work === "stored" ? ["A", "B", "C"] : fees))
+          })
+      )
+    })
+
+    describe.each(["plain", "stored", "undone", "child"] as const)("changed items (item kind: %s)", (work) => {
+      const kept = (...ids: Array<string>) => [...ids, ...(work === "child" ? ids.map((id) => `fee ${id}`) : [])]
+      const named: Program = { rows: abc, source, work, name: byId }
+      const changed = () => ["C", "B", "A"].map((id) => ({ readAt: 1, id }))
+      const unnamed: Program = { rows: abc, source, work }
+      const changes: Readonly<Record<string, readonly [Program, Program]>> = {
+        "different contents and order": [named, { ...named, rows: changed }],
+        "a different `name` option": [named, { ...named, name: ({ id }) => `row ${id}` }],
+        ...(source === "a list" && {
+          "different contents without a `name`": [unnamed, { ...unnamed, rows: changed }],
+          "a newly added `name` option": [unnamed, named],
+          "a removed `name` option": [named, unnamed]
+        })
       }
-    )
+
+      it.effect.each(Object.entries(changes))(
+        "a restarted run pays each item once (change to the items: %s)",
+        ([, [before, after]]) =>
+          Effect.gen(function* () {
+            const office = new Office()
+            const run = yield* restarted(office, before, after)
+            assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
+            office.bank.check(...kept("A", "B", "C"))
+          })
+      )
+    })
   }
 )
 
@@ -169,7 +163,7 @@ it.effect(
   () =>
     Effect.gen(function* () {
       const office = new Office()
-      const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "unfinished" }
+      const program: Program = { rows: () => abc().filter(({ id }) => !office.paid.has(id)), work: "undone" }
       const run = yield* restarted(office, program, program)
       assert.deepStrictEqual([run.status, run.state && run.payload], ["done", ["A", "B", "C"]])
       office.bank.check("A", "B", "C")
@@ -180,7 +174,7 @@ it.effect(
 it.effect("migrating a run in the middle of a `forEach` does not duplicate the items' side effects", () =>
   Effect.gen(function* () {
     const office = new Office()
-    const V2 = Workflow.define("Batch", { version: 2 })
+    const V2 = Workflow.durable("Batch", { version: 2, timeout: Infinity })
       .failure(Failure)
       .state("Pay", Schema.Void, ["Book"])
       .state("Book", Schema.Array(Schema.String), ["Paid"])

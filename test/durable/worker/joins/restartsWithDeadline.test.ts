@@ -5,13 +5,13 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Book", Schema.Void, ["Done"])
   .exit("Done", Schema.Int)
   .start("Book") {}
 
-class Hotel extends Workflow.define("Hotel")
+class Hotel extends Workflow.durable("Hotel", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.String, ["Booked"])
   .exit("Booked", Schema.Void, { final: true })
@@ -41,14 +41,14 @@ it.live("a join with `within` counts its stored results before it repeats an int
         { concurrency: 2 }
       )
         .journal(Schema.String)
-        .compensate(bank.refund)
+        .undo(bank.refund)
         .join(
           Join.allSettled({ within: "1 hour", until: ({ successes }) => successes.length > 0 }),
           ({ results, to }) => Effect.delay(Effect.succeed(to.Done(results.successes.length)), "10 seconds")
         )
     })
     expect(yield* successesAfterRestart(Durable.layer(trip, abruptly), Effect.void)).toBe(1)
-    expect(bank.calls.map(({ to }) => to)).toEqual(["far", "near"])
+    expect(bank.calls.map(({ to }) => to)).toEqual(["far", "near", "refund"])
   })
 )
 
@@ -68,23 +68,5 @@ it.live("a join that has missed its deadline calls no child for the slot that a 
     expect(yield* successesAfterRestart(workers, Effect.sleep("1 minute"))).toBe(1)
     yield* Effect.sleep("1 minute")
     expect(bank.calls.map(({ to }) => to)).toEqual(["first"])
-  })
-)
-
-it.live("a join that has missed its deadline still repeats an interrupted child that has a `final` exit", () =>
-  play(function* ({ bank }) {
-    let calls = 0
-    const hotel = Hotel.implement({ Pay: ({ to }) => (calls++ === 0 ? Effect.never : Effect.succeed(to.Booked())) })
-    const trip = Trip.implement({
-      Book: Trip.split("Book", {
-        flight: ({ run }) => bank.pay("flight", run),
-        hotel: Workflow.call(Hotel, () => "inn")
-      })
-        .journal({ flight: Schema.String })
-        .join(Join.allSettled({ within: "30 seconds" }), ({ results, to }) => to.Done(results.successes.length))
-    })
-    const workers = Layer.provide(Durable.layer(trip, abruptly), Workflow.layer(hotel))
-    expect(yield* successesAfterRestart(workers, Effect.sleep("1 minute"))).toBe(2)
-    expect(calls).toBe(2)
   })
 )

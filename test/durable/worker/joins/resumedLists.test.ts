@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, Down, play } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Down)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid", Schema.String)

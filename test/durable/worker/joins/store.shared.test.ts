@@ -8,7 +8,7 @@ import { keepUp, passing } from "../../../support/processes.ts"
 import { local, shareOf } from "../../../support/shares.ts"
 import { beside, upUntilStop } from "../beside.ts"
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Tip", Schema.Int)
   .store({ total: Schema.Int, lines: Schema.Array(Schema.Int) }, { total: 0, lines: [] })
@@ -112,29 +112,22 @@ local.describe("updating the store from `forEach` items", () => {
 // In each test, the result of one branch is saved with `.journal`.
 local.describe("updating the store from `split` branches", () => {
   it.effect.each(endings)(
-    "a compensation reverts a branch's update exactly once despite a restart (how and when the process ends: %j)",
+    "a branch and its compensation each update the store exactly once despite a restart (how and when the process ends: %j)",
     (ends) =>
       Effect.gen(function* () {
-        let hasFailed = false
         const bill = Bill.implement({
           Serve: Bill.split("Serve", {
-            a: ({ store }) => Effect.andThen(seconds(1), ways.update(store, 10)),
-            b: function* () {
-              yield* seconds(3)
-              if (hasFailed) return
-              hasFailed = true
-              yield* Effect.fail("down")
-            }
+            a: ({ store }) => Effect.andThen(seconds(1), Effect.as(ways.update(store, 10), 10)),
+            b: () => Effect.andThen(seconds(3), Effect.fail("down"))
           })
-            .journal({ a: Schema.Void })
-            .compensate({ a: ({ store }) => ways.update(store, -10) })
+            .journal({ a: Schema.Int })
+            .undo({ a: ({ result, store }) => (result === undefined ? Effect.void : ways.update(store, -3)) })
             .join(Join.all, ({ to }) => to.Sum())
-            .retry({ times: 1 })
-            .catch(({ error }) => Effect.die(error)),
+            .catch(({ to }) => to.Sum()),
           Sum
         })
         const layer = Durable.layer(bill, options)
-        expect((yield* billed(layer, () => Effect.void, ends))?.total).toBe(10)
+        expect((yield* billed(layer, () => Effect.void, ends))?.total).toBe(7)
       })
   )
 

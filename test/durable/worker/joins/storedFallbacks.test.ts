@@ -3,7 +3,7 @@
  * process stops during the join. After the restart, the card works again.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Option, Schema } from "effect"
+import { Effect, Option, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -11,7 +11,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 
 const Receipt = Schema.Struct({ by: Schema.Option(Schema.String) })
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ cheques: Schema.Int }, { cheques: 0 })
   .signal("Paid", Receipt)
@@ -21,7 +21,7 @@ class Payout extends Workflow.define("Payout")
 
 type Context = Workflow.Context<typeof Payout, "Pay">
 
-describe.each(["split", "signal", "items", "compensated", "unfinished", "compensated later"] as const)(
+describe.each(["split", "signal", "items", "compensated"] as const)(
   "fallback values from a branch's `catch` (branch kind: %s)",
   (kind) => {
     // The `catch` handler is not called again, and a rollback does not compensate the branch.
@@ -43,12 +43,12 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
           value
         )
       }
-      const refund = () => void log.push("refund")
+      const refund = ({ result }: { readonly result: unknown }) => void (result === undefined || log.push("refund"))
       const join = ({ results, store, to }: Context & { readonly results: object }) =>
         Effect.gen(function* () {
           if (isDown) yield* Effect.never
           log.push(...Object.values(results), yield* store.get("cheques"))
-          yield* Effect.fail("roll back")
+          yield* Effect.never
           return to.Done()
         })
       const items = Payout.forEach("Pay", () => ["a"], card)
@@ -64,9 +64,7 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
             .policy({ paid: (branch) => branch.timeout("1 second").catch(cheque) })
             .join(Join.all, join),
           items: items.join(Join.all, join),
-          compensated: items.compensate(refund).join(Join.all, join),
-          unfinished: items.compensate(refund, { unfinished: true }).join(Join.all, join),
-          "compensated later": isDown ? items.join(Join.all, join) : items.compensate(refund).join(Join.all, join)
+          compensated: items.undo(refund).join(Join.all, join)
         }[kind]
         return Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
       }
@@ -74,15 +72,19 @@ describe.each(["split", "signal", "items", "compensated", "unfinished", "compens
         const id = yield* Durable.start(Payout, undefined).pipe(Effect.tap(TestClock.adjust("10 seconds")), worker())
         expect(log.splice(0).at(-1)).toBe("cheque")
         isDown = false
-        const failure = yield* TestClock.adjust("1 minute").pipe(
-          Effect.andThen(Effect.flip(Durable.wait(Payout, id))),
-          worker()
-        )
-        expect([failure, ...log]).toEqual(["roll back", value, 1])
+        const { status } = yield* Effect.all([
+          TestClock.adjust("1 minute"),
+          Durable.cancel(Payout, id),
+          TestClock.adjust("1 minute")
+        ]).pipe(Effect.andThen(Durable.get(Payout, id)), worker())
+        expect([status, ...log]).toEqual(["cancelled", value, 1])
       }).pipe(Effect.provide(MemoryJournal.layer))
     })
   }
 )
+
+const start = Durable.start(Payout, undefined, { id: "p" })
+const untilBlocked = Effect.flip(Durable.wait(Payout, "p", { unlessBlocked: true }))
 
 const wrapped =
   (f: (context: Context) => unknown) =>
@@ -114,9 +116,9 @@ it.effect.each([
       .journal({ card: Receipt })
       .join(Join.all, ({ to }) => Effect.as(Effect.fail("no receipt"), to.Done()))
     return Effect.gen(function* () {
-      yield* Effect.flip(Payout.run(undefined, { id: "p" }))
+      yield* Effect.andThen(start, untilBlocked)
       yield* Durable.retry(Payout, "p")
-      yield* Effect.flip(Durable.wait(Payout, "p"))
+      yield* untilBlocked
       expect(calls).toBe(1)
     }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
   }
@@ -139,9 +141,9 @@ it.effect.each([new Skipped({ id: "a" }), new Declined()])(
       .journal({ card: Schema.Struct({ id: Schema.String }) })
       .join(Join.all, ({ results, to }) => Effect.as(Effect.fail(seen.push(results.card)), to.Done()))
     return Effect.gen(function* () {
-      const cause = yield* Effect.flip(Effect.sandbox(Payout.run(undefined, { id: "p" })))
-      expect([Cause.hasDies(cause), seen]).toEqual([true, []])
-      expect(Cause.pretty(cause)).toContain("has returned a value that the journal cannot store")
+      yield* Effect.andThen(start, untilBlocked)
+      expect(seen).toEqual([])
+      expect((yield* Durable.get(Payout, "p")).reason).toContain("has returned a value that the journal cannot store")
     }).pipe(Effect.provide(Durable.layer(Payout.implement({ Pay }))), Effect.provide(MemoryJournal.layer))
   }
 )

@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { Bank, type Context } from "../../Bank.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid", Schema.Array(Schema.String))
@@ -53,7 +53,7 @@ describe.each(["split", "list", "stream", "list with policies"] as const)(
             "Pay",
             () => Stream.make("a", "b", "c"),
             (context) => pay(context.item)(context),
-            inTurn
+            { ...inTurn, name: ({ item }) => item }
           )
             .journal(Schema.String)
             .join(rule, join),
@@ -115,7 +115,7 @@ it.effect("a restart does not lose the compensation of a `forEach` item that fai
       )
   )
     .journal(Schema.Void)
-    .compensate(bank.refund, { uninterruptible: true })
+    .undo(bank.refund, { grace: Infinity })
     .join(Join.any, ({ to }) => (bank.isDown ? Effect.never : Effect.succeed(to.Paid([]))))
   const worker = () => Effect.provide(Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 }))
   return Effect.gen(function* () {

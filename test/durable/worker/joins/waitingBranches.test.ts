@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
 import { abruptly, boot, play } from "../../../support/business.ts"
 
-class Ballot extends Workflow.define("Ballot")
+class Ballot extends Workflow.durable("Ballot", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Vote", Schema.String)
   .state("Ask", Schema.Void, ["Done"])
@@ -27,7 +27,7 @@ const voters = (items: () => Iterable<string> | Stream.Stream<string> = () => ["
     "Ask",
     items,
     Workflow.signal("Vote", ({ item, signal }) => item === signal),
-    { concurrency }
+    { concurrency, name: ({ index, item }) => `${item} ${index}` }
   )
 const withWork = Ballot.split("Ask", { vote: Workflow.signal("Vote", ({ signal }) => signal === "a"), work: () => 1 })
 const done = ({ to }: Context) => to.Done("")
@@ -108,7 +108,7 @@ it.live("an operator can skip a signal for which a branch's filter has thrown", 
       Join.all,
       ({ results, to }) => to.Done(results.vote)
     )
-    yield* boot(Durable.layer(Ballot.implement({ Ask }, { onFailure: "block" })))
+    yield* boot(Durable.layer(Ballot.implement({ Ask })))
     yield* Effect.all([start, vote("{"), vote("1")])
     expect(yield* later).toMatchObject({ status: "blocked" })
     yield* client(Durable.retry(Ballot, "b", { skipSignal: true }))

@@ -5,14 +5,14 @@
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import type { SqlClient } from "effect/sql"
-import { Join, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
-import { abruptly, boot, Down, Order, orderOf, play } from "../../../support/business.ts"
+import { abruptly, boot, Down, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { book, Ledger } from "./ledger.ts"
 
-class Transfer extends Workflow.define("Transfer")
+class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Go")
   .state("Debit", Schema.Void, ["Sent", "Kept"])
@@ -21,65 +21,30 @@ class Transfer extends Workflow.define("Transfer")
   .start("Debit") {}
 
 type Context = Pick<Workflow.Context<typeof Transfer, "Debit">, "to">
-type Debit = Handler<typeof Transfer, "Debit", "Sent" | "Kept", unknown, SqlClient.SqlClient | Order>
+type Debit = Handler<typeof Transfer, "Debit", "Sent" | "Kept", unknown, SqlClient.SqlClient>
 
 const debit = Durable.once(({ to }: Context) => Effect.as(book("debit"), to.Sent()))
 const fee = Durable.once(({ to }: Context) => Effect.as(book("debit"), to.Kept()))
-const credit = { Sent: () => book("credit") }
+const credit = ({ result }: { readonly result: { readonly _tag: string } | undefined }) =>
+  result?._tag === "Sent" ? book("credit") : Effect.void
+const immediately = { grace: 0 }
 const declined = Transfer.task("Debit", ({ to }) => Effect.as(Effect.fail(new Down()), to.Sent()))
 const endless = Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Kept()))
-const keep = ({ to }: Context) => to.Kept()
 
 const refunded = ["debit", "credit"]
 
 const cases: ReadonlyArray<readonly [string, Debit, ReadonlyArray<string>]> = [
-  ["a task", Transfer.task("Debit", debit).compensate(credit), refunded],
-  ["a `catch`", declined.catch(debit).compensate(credit), refunded],
-  ["a `catchTag`", declined.catchTag("Down", debit).compensate(credit), refunded],
-  ["a signal handler", endless.on({ Go: debit }).compensate(credit), refunded],
-  ["a wait's handler", Transfer.wait("Debit", { Go: debit }).compensate(credit), refunded],
-  [
-    "the join of a split",
-    Transfer.split("Debit", { a: () => Effect.void })
-      .join(Join.all, debit)
-      .compensate(credit),
-    refunded
-  ],
-  [
-    "the join of a `forEach`",
-    Transfer.forEach(
-      "Debit",
-      () => [1],
-      () => Effect.void
-    )
-      .join(Join.all, debit)
-      .compensate(credit),
-    refunded
-  ],
-  [
-    "the handler of a child's exit",
-    Transfer.task(
-      "Debit",
-      Workflow.call(Order, () => "ada", { Shipped: debit, Declined: keep })
-    ).compensate(credit),
-    refunded
-  ],
-  [
-    "a task whose transition has no compensation",
-    Transfer.task("Debit", fee)
-      .catch(({ to }) => to.Sent())
-      .compensate(credit),
-    ["debit"]
-  ],
-  ["a `catch` after the compensation", declined.compensate(credit).catch(debit), ["debit"]]
+  ["a task", Transfer.task("Debit", debit).undo(credit, immediately), refunded],
+  ["a signal handler", endless.on({ Go: debit }).undo(credit, immediately), refunded],
+  ["a wait's handler", Transfer.wait("Debit", { Go: debit }).undo(credit, immediately), refunded],
+  ["a task whose result the undo ignores", Transfer.task("Debit", fee).undo(credit, immediately), ["debit"]],
+  ["a `catch` after the compensation", declined.undo(credit, immediately).catch(debit), ["debit"]]
 ]
 
 it.live.each(cases)("a rollback undoes a debit exactly if a compensation covers it (made by %s)", ([, Debit, booked]) =>
-  play(function* ({ bank, memory }) {
+  play(function* ({ memory }) {
     const ledger = new Ledger()
-    const workers = Durable.layer(Transfer.implement({ Debit }), abruptly).pipe(
-      Layer.provide([ledger.layer, Durable.layer(orderOf(bank))])
-    )
+    const workers = Durable.layer(Transfer.implement({ Debit }), abruptly).pipe(Layer.provide(ledger.layer))
     yield* Effect.gen(function* () {
       const diesAt = ({ call, isWritten }: { call: string; isWritten: boolean }) =>
         call === "commit" && !isWritten && ledger.booked.length > 0

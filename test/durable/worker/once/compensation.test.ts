@@ -9,6 +9,7 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { Handler, ServiceOf } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 import { newFile } from "../../files.ts"
 import { durableHosts, serve } from "../../hosts.ts"
@@ -46,7 +47,7 @@ const ledgerAfter = <E>(
     Effect.scoped
   )
 
-class Transfer extends Workflow.define("Transfer")
+class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Go")
   .signal("Stop")
@@ -61,9 +62,14 @@ type Context = Pick<Workflow.Context<typeof Transfer, "Debit">, "to">
 type Debit = Handler<typeof Transfer, "Debit", "Send" | "Stopped", unknown, SqlClient.SqlClient>
 
 const debit = Durable.once(({ to }: Context) => Effect.as(book(-100), to.Send()))
-const credit = Durable.once(() => Effect.asVoid(book(100)))
+const credit = Durable.once(({ result }: { readonly result: unknown }) =>
+  result === undefined ? Effect.void : Effect.asVoid(book(100))
+)
+const alwaysCredit = Durable.once(() => Effect.asVoid(book(100)))
+/** Without a grace period, the work is interrupted while its commit is unconfirmed. */
+const immediately = { grace: 0 }
 const stop = ({ to }: Context) => to.Stopped()
-const task = Transfer.task("Debit", debit).compensate({ Send: credit })
+const task = Transfer.task("Debit", debit).undo(credit, immediately)
 const transferOf = (Debit: Debit) => Transfer.implement({ Debit, Send: ({ to }) => to.Refused() })
 
 const id = "t"
@@ -78,17 +84,14 @@ const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
   ["the step times out during the commit", task.timeout("10 seconds").catch(stop), Effect.void],
   ["a signal interrupts the step during the commit", task.on({ Stop: stop }), soon(Transfer.signal(id, "Stop"))],
   [
-    "a step that also has `unfinished` times out",
-    Transfer.task("Debit", debit)
-      .compensate({ Send: credit }, { unfinished: credit })
-      .timeout("10 seconds")
-      .catch(stop),
+    "a step whose undo ignores its result times out",
+    Transfer.task("Debit", debit).undo(alwaysCredit, immediately).timeout("10 seconds").catch(stop),
     Effect.void
   ],
   [
     "the handler times out later, after the commit",
     Transfer.task("Debit", (context) => Effect.tap(debit(context), Effect.sleep("1 hour")))
-      .compensate({ Send: credit })
+      .undo(credit, immediately)
       .timeout("10 minutes")
       .catch(stop),
     Effect.void
@@ -98,7 +101,7 @@ const cases: ReadonlyArray<readonly [what: string, debit: Debit, act: Act]> = [
 const inMemory = (pay: Debit, act: Act, database: Layer.Layer<SqlClient.SqlClient>) =>
   Effect.provide(
     Effect.all([Transfer.run(undefined, { id }), act], { concurrency: 2 }),
-    Layer.provide(Workflow.layer(transferOf(pay)), database)
+    Layer.provide(inMemoryLayer(transferOf(pay)), database)
   )
 
 describe("compensating a debit made with `Durable.once`", () => {
@@ -116,7 +119,7 @@ describe("compensating a debit made with `Durable.once`", () => {
         Durable.once(({ payload, to }) => Effect.as(book(-100), payload === undefined ? to.Send() : to.Stopped()))
       )
       const interrupted = (database: Layer.Layer<SqlClient.SqlClient>) =>
-        Effect.flatMap(Effect.forkChild(inMemory(bare.compensate({ Send: credit }), Effect.void, database)), (fiber) =>
+        Effect.flatMap(Effect.forkChild(inMemory(bare.undo(credit, immediately), Effect.void, database)), (fiber) =>
           soon(Fiber.interrupt(fiber))
         )
       assert.deepStrictEqual(yield* ledgerAfter(interrupted), [-100, 100])
@@ -128,22 +131,19 @@ describe("compensating a debit made with `Durable.once`", () => {
     ["the run is cancelled during the commit", plain, cancel],
     [
       "a `wait` handler makes the debit and the run is cancelled",
-      Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit }),
+      Transfer.wait("Debit", { Go: debit, Stop: stop }).undo(credit, immediately),
       Effect.andThen(go, cancel)
     ],
     [
-      "a signal handler with `unfinished` is cancelled",
+      "a signal handler whose undo ignores its result is cancelled",
       Transfer.task("Debit", ({ to }) => Effect.as(Effect.never, to.Stopped()))
         .on({ Go: debit })
-        .compensate(
-          { Send: credit },
-          { unfinished: (context) => (context.run.workKey.includes("signal") ? credit(context) : Effect.void) }
-        ),
+        .undo((context) => (context.run.workKey.includes("signal") ? alwaysCredit(context) : Effect.void), immediately),
       Effect.andThen(go, cancel)
     ],
     [
       "an `.on` handler makes the debit and the run is cancelled",
-      Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit }),
+      Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).undo(credit, immediately),
       Effect.andThen(go, cancel)
     ]
   ]
@@ -200,8 +200,8 @@ describe("a debit whose process loses the run", () => {
 
   describe.each<[string, Debit]>([
     ["a task", plain],
-    ["a `wait` handler", Transfer.wait("Debit", { Go: debit, Stop: stop }).compensate({ Send: credit })],
-    ["an `.on` handler", Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).compensate({ Send: credit })]
+    ["a `wait` handler", Transfer.wait("Debit", { Go: debit, Stop: stop }).undo(credit, immediately)],
+    ["an `.on` handler", Transfer.wait("Debit", { Stop: stop }).on({ Go: debit }).undo(credit, immediately)]
   ])("in %s", (_, pay) => {
     it.effect.each([
       ["cancel", "1 hour"],
@@ -285,7 +285,7 @@ describe("a debit whose process loses the run", () => {
               commit: (change) => (hasWoken ? Effect.succeed("Lost") : journal.commit(change))
             }
             yield* Durable.start(Transfer, undefined, { id })
-            const frozen = workerOf(late.compensate({ Send: credit }).catch(stop), database)
+            const frozen = workerOf(late.undo(credit, immediately).catch(stop), database)
             yield* Layer.build(Layer.provide(frozen, Layer.succeed(Durable.Journal, deaf)))
             yield* soon(Scope.close(lease, Exit.void))
             yield* status === "paused" ? Durable.pause(Transfer, id) : Durable.cancel(Transfer, id)
@@ -304,7 +304,7 @@ describe("a debit whose process loses the run", () => {
       class Refund extends Workflow.define("Refund").state("Book", Schema.Void, ["Done"]).exit("Done").start("Book") {}
       const refund = Refund.implement({ Book: Durable.once(({ to }) => Effect.as(book(100), to.Done())) })
       const pay = Transfer.task("Debit", debit)
-        .compensate({ Send: () => Effect.asVoid(refund.run()) })
+        .undo(() => Effect.asVoid(refund.run()))
         .catch(stop)
       const memory = new MemoryDatabase()
       const scenario = (database: Database) =>
@@ -323,7 +323,7 @@ describe.each(durableHosts)("`Durable.once` in a compensation (executed by: %s)"
         ({ item }) => item
       )
         .journal(Schema.Int)
-        .compensate(
+        .undo(
           Durable.once(function* ({ store }) {
             yield* store.update("credits", (count) => count + 1)
             yield* book(yield* store.get("credits"))
@@ -340,50 +340,3 @@ describe.each(durableHosts)("`Durable.once` in a compensation (executed by: %s)"
     })
   )
 })
-
-// The child executes in memory, and the parent's step is retried.
-it.effect(
-  "a compensated child workflow repeats its `Durable.once` transaction when the parent calls the child again",
-  () =>
-    Effect.gen(function* () {
-      class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-      const again = () => Effect.fail("again")
-      const parent = Parent.implement({
-        Call: Parent.task(
-          "Call",
-          Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Done(), Refused: again })
-        ).retry({ times: 1 })
-      })
-      const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
-        Effect.exit(Effect.provide(parent.run(), Layer.provide(Workflow.layer(transferOf(plain)), database)))
-      assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100, -100, 100])
-    })
-)
-
-it.effect("`undoAgain` refunds an in-memory child's debit from the parent's journal", () =>
-  Effect.gen(function* () {
-    class Payroll extends Workflow.define("Payroll")
-      .failure(Schema.Unknown)
-      .state("Pay", Schema.Void, ["Paid"])
-      .exit("Paid", Schema.Void, { final: true })
-      .start("Pay") {}
-    const payroll = Payroll.implement({
-      Pay: Workflow.call(Transfer, () => undefined, { Stopped: ({ to }) => to.Paid(), Refused: ({ to }) => to.Paid() })
-    })
-    let isDown = true
-    const Send = Durable.once(() => (isDown ? Effect.fail("down") : Effect.asVoid(book(100))))
-    const transfer = transferOf(Transfer.task("Debit", debit).compensate({ Send }).catch(stop))
-    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-    const scenario = (database: Layer.Layer<SqlClient.SqlClient>) =>
-      Effect.gen(function* () {
-        yield* Effect.exit(Payroll.run(undefined, { id }))
-        isDown = false
-        yield* Effect.andThen(Durable.undoAgain(Payroll, id), Effect.sleep("1 hour"))
-      }).pipe(
-        Effect.provide(
-          Layer.provide(Durable.layer(payroll), [Layer.provide(Workflow.layer(transfer), database), journal])
-        )
-      )
-    assert.deepStrictEqual(yield* ledgerAfter(scenario), [-100, 100])
-  })
-)

@@ -1,4 +1,4 @@
-/** `Durable.once` among signal handlers, branches and children, whose work it must neither repeat nor destroy. */
+/** `Durable.once` among signal handlers and branches, whose work it must neither repeat nor destroy. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import type { SqlClient } from "effect/sql"
@@ -9,8 +9,8 @@ import { untyped } from "../../../support/loose.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { book, Ledger } from "./ledger.ts"
 
-const define = (name: string, version = 1) =>
-  Workflow.define(untyped<"Till">(name), { version: untyped<1>(version) })
+const define = (version: number) =>
+  Workflow.durable("Till", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
     .signal("Tip")
     .store({ tips: Schema.Int, refunds: Schema.Int }, { tips: 0, refunds: 0 })
@@ -19,7 +19,7 @@ const define = (name: string, version = 1) =>
     .exit("Done")
     .start("Sell")
 
-const [Till, NextTill, Drawer] = [define("Till"), define("Till", 2), define("Drawer")]
+const [Till, NextTill] = [define(1), define(2)]
 const playTill = playWith(Durable.client(Till))
 
 type Selling = Pick<Workflow.Context<typeof Till, "Sell">, "to">
@@ -67,27 +67,6 @@ it.live.each([
   })
 )
 
-it.live(
-  "a signal handler of a durable run's in-memory child commits, although the parent's inbox lacks its signal",
-  () =>
-    playTill(function* () {
-      const ledger = new Ledger()
-      let childId = ""
-      const waiting = Drawer.task("Sell", (context) => {
-        childId = context.run.id
-        return hang(context)
-      })
-      const drawer = implement(waiting.on({ Tip: sell }), Drawer)
-      const Sell = Till.task(
-        "Sell",
-        Workflow.call(Drawer, () => undefined, { Done: close })
-      )
-      yield* boot(Layer.provide(workersOf(ledger, Sell), Layer.provide(Workflow.layer(drawer), ledger.layer)))
-      yield* Effect.all([start, Effect.sleep(2000), Effect.suspend(() => drawer.signal(childId, "Tip"))])
-      expect([(yield* later).status, ledger.booked]).toEqual(["done", ["sale"]])
-    })
-)
-
 it.live.each([
   ["commits while its process owns the run", false, ["sale"]],
   ["does not commit once its process has lost the run", true, []]
@@ -106,16 +85,22 @@ it.live.each([
   })
 )
 
-const credit = { Close: () => Effect.void }
+const credit = [() => Effect.void, { grace: 0 }] as const
 
 it.live.each<[string, unknown, string]>([
-  ["a task without `once`", endless.compensate(credit), "cancelled"],
-  ["a catch without `once`", endless.catch(close).compensate(credit), "cancelled"],
-  ["a signal handler without `once`", endless.on({ Tip: hang }).compensate(credit), "cancelled"],
-  ["a wait without `once`", Till.wait("Sell", { Tip: hang }).compensate(credit), "cancelled"],
+  ["a task without `once`", endless.undo(...credit), "cancelled"],
+
+  ["a signal handler without `once`", endless.on({ Tip: hang }).undo(...credit), "cancelled"],
+  ["a wait without `once`", Till.wait("Sell", { Tip: hang }).undo(...credit), "cancelled"],
   ["a catch with `once` but no compensation", endless.catch(sell), "cancelled"],
-  ["a catch with `once` after the compensation", endless.compensate(credit).catch(sell), "cancelled"],
-  ["a catch with `once` before the compensation", endless.catch(sell).compensate(credit), "running"]
+  ["a catch with `once` after the compensation", endless.undo(...credit).catch(sell), "cancelled"],
+  [
+    "a task with `once` and a compensation",
+    Till.task("Sell", sell)
+      .retry(everySecond(60))
+      .undo(...credit),
+    "running"
+  ]
 ])("a crashed run's rollback waits for a database only if a commit may need an undo: %s", ([, Sell, status]) =>
   playTill(function* ({ memory }) {
     const ledger = new Ledger()
@@ -127,7 +112,7 @@ it.live.each<[string, unknown, string]>([
   })
 )
 
-it.live.each([1, 3])("a migration after a crash undoes a join's commit, and each of its %i branches", (count) =>
+it.live.each([1, 3])("a migration after a crash that follows a join's commit undoes each of its %i branches", (count) =>
   playTill(function* ({ bank, memory }) {
     const ledger = new Ledger()
     const accounts = [..."abc".slice(0, count)]
@@ -140,7 +125,7 @@ it.live.each([1, 3])("a migration after a crash undoes a join's commit, and each
         .journal(Schema.String)
         .undo(bank.refund)
         .join(Join.all, sell)
-        .compensate({ Close: () => book("credit") })
+
     const hasSold = () => ledger.booked.length > 0
     const untilSale = Effect.suspend(() => (hasSold() ? Effect.never : Effect.succeed(workersOf(ledger, sellIn(Till)))))
     const serving = keepUp(memory, Layer.unwrap(untilSale), undefined, ({ call }) => call === "commit" && hasSold())
@@ -148,7 +133,7 @@ it.live.each([1, 3])("a migration after a crash undoes a join's commit, and each
     const cases = { states: { Sell: () => ({ _tag: "Close", payload: undefined }) } }
     const migrations = untyped<[]>([{ from: Till.graph, to: NextTill.graph, cases }])
     yield* boot(Layer.provide(Durable.layer(implement(sellIn(NextTill), NextTill), { migrations }), ledger.layer))
-    expect([(yield* later).status, ledger.booked]).toEqual(["done", ["sale", "credit"]])
+    expect([(yield* later).status, ledger.booked]).toEqual(["done", ["sale"]])
     expect(bank.statement.toSorted()).toEqual(["+", "-"].flatMap((sign) => accounts.map((account) => sign + account)))
   })
 )

@@ -7,13 +7,14 @@ import * as Durable from "sluice/durable"
 import type { Handler, TimeContext } from "sluice/types"
 import { runEntries } from "../../../../src/durable/journal/runEntries.ts"
 import { rowNameOf } from "../../../../src/durable/worker/once/onceRows.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
 import { type Change, counting, rewriting, Tally } from "../writing/wrappedJournals.ts"
 import { book, Ledger } from "./ledger.ts"
 
-class Tab extends Workflow.define("Tab")
+class Tab extends Workflow.durable("Tab", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Add")
   .state("Open", Schema.Void, ["Serve"])
@@ -41,7 +42,7 @@ const failingFirst = Tab.task("Serve", (context) =>
 /** Each form of the state, with what it books. */
 const forms = {
   task: [Tab.task("Serve", serve), "meal"],
-  "undone task": [Tab.task("Serve", serve).compensate({ Close: Durable.once(() => book("refund")) }), "meal"],
+  "undone task": [Tab.task("Serve", serve).undo(Durable.once(() => book("refund"))), "meal"],
   "retried task": [failingFirst.retry(everySecond(1)), "meal"],
   "task with signals": [slowly.on({ Add: drink }), "meal drink drink"],
   wait: [Tab.wait("Serve", { Add: drink }).after(7000, ({ to }) => to.Close()), "drink drink"],
@@ -56,7 +57,7 @@ const tabOf = (Serve: Serve, closing: () => Effect.Effect<void, string> = () => 
     Open: Tab.task(
       "Open",
       Durable.once(({ to }) => Effect.as(book("table"), to.Serve()))
-    ).compensate({ Serve: () => Effect.void }),
+    ).undo(() => Effect.void),
     Serve,
     Close: Tab.task("Close", (context) =>
       Effect.tap(Durable.once(({ to }: typeof context) => Effect.as(book("bill"), to.Closed()))(context), closing)
@@ -76,49 +77,67 @@ const countedLedger = (tally: Tally) => {
 const twoDrinks = Effect.forEach([1000, 1000], (delay) => Effect.delay(Effect.ignore(Tab.signal("t", "Add")), delay))
 
 it.live.each<[keyof typeof forms, string, string, string, number]>([
-  ["task", "nothing", "6 BEGIN, 2 delete, 3 insert, 8 select", "3 commit, 3 entry, 3 find, 1 inbox, 1 row", 1],
-  ["retried task", "nothing", "8 BEGIN, 2 delete, 3 insert, 9 select", "3 commit, 3 entry, 3 find, 1 inbox, 1 row", 1],
+  [
+    "task",
+    "nothing",
+    "6 BEGIN, 2 delete, 3 insert, 8 select",
+    "4 commit, 1 deletion, 3 entry, 3 find, 1 inbox, 2 row",
+    1
+  ],
+  [
+    "retried task",
+    "nothing",
+    "8 BEGIN, 2 delete, 3 insert, 9 select",
+    "4 commit, 1 deletion, 3 entry, 3 find, 1 inbox, 2 row",
+    1
+  ],
   [
     "task with signals",
     "nothing",
     "9 BEGIN, 3 delete, 5 insert, 12 select",
-    "5 commit, 4 entry, 5 find, 3 inbox, 1 row",
+    "6 commit, 1 deletion, 4 entry, 5 find, 3 inbox, 2 row",
     2
   ],
-  ["wait", "nothing", "7 BEGIN, 4 delete, 5 insert, 10 select", "7 commit, 4 entry, 4 find, 4 inbox, 1 row", 2],
+  [
+    "wait",
+    "nothing",
+    "7 BEGIN, 4 delete, 5 insert, 10 select",
+    "8 commit, 1 deletion, 4 entry, 4 find, 4 inbox, 2 row",
+    2
+  ],
   [
     "timer",
     "nothing",
     "8 BEGIN, 3 delete, 4 insert, 10 select",
-    "7 commit, 1 deletion, 5 entry, 4 find, 1 inbox, 1 row",
+    "8 commit, 2 deletion, 5 entry, 4 find, 1 inbox, 2 row",
     1
   ],
   [
     "task with signals",
     "a kill",
     "10 BEGIN, 3 delete, 5 insert, 13 select",
-    "5 commit, 4 entry, 5 find, 3 inbox, 1 row",
+    "6 commit, 1 deletion, 4 entry, 5 find, 3 inbox, 2 row",
     2
   ],
   [
     "task",
     "a retry",
-    "10 BEGIN, 3 delete, 4 insert, 12 select",
-    "9 commit, 1 deletion, 6 entry, 4 find, 2 inbox, 3 row, 1 toUndo",
-    2
+    "8 BEGIN, 3 delete, 3 insert, 9 select",
+    "5 commit, 1 deletion, 4 entry, 3 find, 1 inbox, 2 row",
+    1
   ],
   [
     "undone task",
-    "a retry",
-    "11 BEGIN, 3 delete, 6 insert, 14 select",
-    "10 commit, 2 deletion, 6 entry, 5 find, 2 inbox, 5 row, 1 toUndo",
-    4
+    "a cancellation",
+    "7 BEGIN, 2 delete, 4 insert, 9 select",
+    "10 commit, 4 deletion, 3 entry, 3 find, 1 inbox, 5 row, 1 toUndo, 2 visits",
+    2
   ]
 ])("a durable run's %s that meets %s books each entry once, at a fixed cost", ([form, event, ...expected]) =>
   playTab(function* (world) {
     const [statements, calls] = [new Tally(), new Tally()]
     const ledger = countedLedger(statements)
-    let isDown = event === "a retry"
+    let isDown = event === "a retry" || event === "a cancellation"
     const tab = tabOf(forms[form][0], () => (isDown ? Effect.fail("down") : Effect.void))
     const workers = Layer.provide(Durable.layer(tab, abruptly), [ledger.layer, counting(calls)])
     const kill = yield* bootUntil("a kill", world, workers)
@@ -127,14 +146,15 @@ it.live.each<[keyof typeof forms, string, string, string, number]>([
     yield* Effect.all([
       Effect.sleep(1200),
       event === "a kill" ? kill : Effect.void,
-      Effect.exit(Durable.wait(Tab, "t"))
+      Effect.exit(Durable.wait(Tab, "t", { unlessBlocked: true }))
     ])
     isDown = false
     if (event === "a retry") yield* Durable.retry(Tab, "t")
-    yield* Effect.andThen(Durable.wait(Tab, "t"), Effect.sleep(1000))
+    if (event === "a cancellation") yield* Durable.cancel(Tab, "t")
+    yield* Effect.andThen(Effect.exit(Durable.wait(Tab, "t")), Effect.sleep(1000))
     const rows = ledger.column("select run from sluice_once")
-    const again = form === "undone task" ? " refund table meal" : event === "a retry" ? " table" : ""
-    expect([ledger.booked.join(" "), world.warnings]).toEqual([`table ${forms[form][1]} bill${again}`, []])
+    const refund = event === "a cancellation" ? " refund" : ""
+    expect([ledger.booked.join(" "), world.warnings]).toEqual([`table ${forms[form][1]} bill${refund}`, []])
     expect([statements.take(), calls.take(), rows.length]).toEqual(expected)
   })
 )
@@ -147,7 +167,7 @@ it.live.each<[keyof typeof forms, string, number]>([
   playTab(function* () {
     const statements = new Tally()
     const ledger = countedLedger(statements)
-    yield* Effect.provide(Tab.run(undefined), Layer.provide(Workflow.layer(tabOf(forms[form][0])), ledger.layer))
+    yield* Effect.provide(Tab.run(undefined), Layer.provide(inMemoryLayer(tabOf(forms[form][0])), ledger.layer))
     const rows = ledger.column("select run from sluice_once")
     expect([ledger.booked.join(" "), statements.take(), rows.length]).toEqual([
       `table ${forms[form][1]} bill`,

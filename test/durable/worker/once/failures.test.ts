@@ -7,10 +7,11 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { Handler } from "sluice/types"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 import { newFile } from "../../files.ts"
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ total: Schema.Int }, { total: 0 })
   .state("Book", Schema.Void, ["Sum"])
@@ -35,15 +36,19 @@ const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void
 }
 
 describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (where) => {
+  const defect = where === "memory" ? /Die.*has not written the SQL/s : /blocked.*has not written the SQL/s
+
   const runWithLedger = Effect.fnUntraced(function* (
     Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>
   ) {
     const Sum = Bill.task("Sum", ({ store, to }) => Effect.map(store.get("total"), to.Summed))
-    const bill = Bill.implement({ Book, Sum })
-    const running =
+    const running: Effect.Effect<{ readonly payload: number }, unknown, SqlClient.SqlClient> =
       where === "memory"
-        ? bill.run()
-        : Effect.provide(Bill.run(), Layer.provide(Durable.layer(bill), MemoryJournal.layer))
+        ? Effect.provide(Bill.run(), inMemoryLayer(Bill.implement({ Book, Sum })))
+        : Effect.provide(
+            Effect.flatMap(Durable.start(Bill, undefined), (id) => Durable.wait(Bill, id, { unlessBlocked: true })),
+            Layer.provide(Durable.layer(Bill.implement({ Book, Sum })), MemoryJournal.layer)
+          )
     const log: Array<string> = []
     const logger = Logger.layer([Logger.make(({ message }) => log.push(String(message)))])
     return yield* Effect.gen(function* () {
@@ -74,10 +79,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
         yield* insert(yield* store.update("total", (total) => total - 100))
         if (calls++ === 0) yield* Effect.never
       })
-      const Book = Bill.task("Book", book(100)).compensate(
-        { Sum: credit },
-        { timeout: "1 minute", retry: { times: 1 } }
-      )
+      const Book = Bill.task("Book", book(100)).undo(credit, { timeout: "1 minute", retry: { times: 1 } })
       return Effect.map(runWithLedger(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
     }
   )
@@ -102,15 +104,14 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
   )
 
   // Both calls would share one idempotency key, so the second function's SQL would be skipped silently.
-  it.effect("a run dies if one handler calls two different functions that are each wrapped in `Durable.once`", () =>
+  it.effect("it is a defect if one handler calls two different functions that are each wrapped in `Durable.once`", () =>
     Effect.gen(function* () {
       const made = Bill.task("Book", (context) => Effect.andThen(book(1)(context), book(2)(context)))
       const inline = Bill.task("Book", function* (context) {
         yield* book(1)(context)
         return yield* Durable.once(({ to }: Context) => Effect.as(insert(2), to.Sum()))(context)
       })
-      for (const Book of [made, inline])
-        expect(String(yield* Effect.exit(runWithLedger(Book)))).toMatch(/Die.*has not written the SQL/s)
+      for (const Book of [made, inline]) expect(String(yield* Effect.exit(runWithLedger(Book)))).toMatch(defect)
     })
   )
 
@@ -131,9 +132,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     "a second call with the same idempotency key is a defect, even if both functions have the same source",
     () => {
       const Book = Bill.task("Book", (context) => Effect.andThen(book(1)(context), () => book(2)(context)))
-      return Effect.map(Effect.exit(runWithLedger(Book)), (exit) =>
-        expect(String(exit)).toMatch(/Die.*has not written the SQL/s)
-      )
+      return Effect.map(Effect.exit(runWithLedger(Book)), (exit) => expect(String(exit)).toMatch(defect))
     }
   )
 

@@ -2,13 +2,13 @@
 import { assert, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
-import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import type { Handler } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { newFile } from "../../files.ts"
 
 const column = (query: string) =>
@@ -31,7 +31,7 @@ const newHalt = () => {
 const layerOf = (journal: Journal) => Layer.succeed(Durable.Journal, journal)
 const immediateShutdown = { shutdownTimeout: 0 }
 
-class Till extends Workflow.define("Till")
+class Till extends Workflow.durable("Till", { timeout: Infinity })
   .signal("Add", Schema.Int, { reply: Schema.Int })
   .store({ sum: Schema.Int }, { sum: 0 })
   .state("Work", Schema.Void, ["Count"])
@@ -79,77 +79,7 @@ it.live(
     }).pipe(withLedger)
 )
 
-class Inner extends Workflow.define("Inner")
-  .state("A", Schema.Void, ["B"])
-  .state("B", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("A") {}
 class Outer extends Workflow.define("Outer").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
-
-const inner = Inner.implement({
-  A: (context) => Effect.orDie(Durable.once(() => Effect.as(book("a"), context.to.B()))(context)),
-  B: (context) => Effect.orDie(Durable.once(() => Effect.as(book("b"), context.to.Done()))(context))
-})
-
-// The child is durable. The workflow that the child calls runs in memory.
-it.effect(
-  "retrying a child workflow does not repeat the `Durable.once` transactions that the child's own child has committed",
-  () =>
-    Effect.gen(function* () {
-      const Root = Workflow.define("Root").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call")
-      const other = Till.implement({ Work: (context) => Effect.orDie(work(context)), Count })
-      // Running another `once` function deletes the rows that are no longer needed.
-      const lost = TestClock.adjust("2 seconds").pipe(Effect.andThen(other.run()), Effect.andThen(Effect.fail("lost")))
-      const outer = Outer.implement({ Call: Workflow.call(Inner, () => undefined, { Done: ({ to }) => to.Done() }) })
-      const root = Root.implement({
-        Call: Root.task(
-          "Call",
-          Workflow.call(Outer, () => undefined, {
-            Done: ({ attempt, to }) => Effect.as(attempt === 1 ? lost : Effect.void, to.Done())
-          })
-        ).retry({ times: 1 })
-      })
-      const children = Layer.provide(Durable.layer(outer), [Workflow.layer(inner), layerOf(make(new MemoryDatabase()))])
-      yield* Effect.provide(root.run(), children)
-      assert.deepStrictEqual(yield* booked, ["a", "b", "work"])
-    }).pipe(withLedger)
-)
-
-// The child executes in memory.
-it.effect.each(["a retry", "a restart"])(
-  "a child workflow does not repeat committed `Durable.once` transactions when its parent calls it again (called again after: %s)",
-  (how) =>
-    Effect.gen(function* () {
-      const outer = (after: Effect.Effect<unknown, string>) =>
-        Outer.implement({
-          Call: Outer.task(
-            "Call",
-            Workflow.call(Inner, () => undefined, { Done: ({ to }) => Effect.as(after, to.Done()) })
-          )
-            .retry({ times: 1 })
-            .catch(Effect.die)
-        })
-      if (how === "a retry") {
-        let calls = 0
-        yield* outer(Effect.suspend(() => (++calls === 1 ? Effect.fail("lost") : Effect.void))).run()
-      } else {
-        const memory = new MemoryDatabase()
-        const { halt, reached } = newHalt()
-        const run = (after: Effect.Effect<unknown>) =>
-          Effect.provide(
-            Outer.run(undefined, { id: "o" }),
-            Layer.provide(Durable.layer(outer(after), immediateShutdown), layerOf(make(memory)))
-          )
-        yield* Effect.raceFirst(run(halt), reached)
-        yield* run(Effect.void)
-      }
-      assert.deepStrictEqual(yield* booked, ["a", "b"])
-      // The old rows are deleted, so only the row of this new run remains.
-      yield* TestClock.adjust("1 second")
-      yield* inner.run()
-      assert.deepStrictEqual(yield* column("select count(*) from sluice_once"), [1])
-    }).pipe(Effect.provide(Workflow.layer(inner)), withLedger)
-)
 
 it.effect.each(["beside the work", "of a wait"])(
   "a stalled process that wakes after losing its lease does not repeat a timer handler's `Durable.once` SQL (timer: %s)",
@@ -219,7 +149,7 @@ it.live.each(["deleted", "replaced"])("a stalled process does not commit its SQL
   }).pipe(withLedger)
 )
 
-class Desk extends Workflow.define("Desk")
+class Desk extends Workflow.durable("Desk", { timeout: Infinity })
   .signal("Pay", Schema.Int)
   .state("Open", Schema.Void, ["Note", "Closed"])
   .state("Note", Schema.Void, ["Again"])
@@ -248,11 +178,13 @@ it.live.each(["in memory", "durable"])(
         Note: (context) => Effect.orDie(Durable.once(() => Effect.as(book("note"), context.to.Again()))(context)),
         Again: Desk.task("Again", () => Effect.never).on({ Pay: (context) => Effect.orDie(pay(context)) })
       })
-      if (how === "in memory") {
-        const run = yield* desk.fork(undefined, { id: "d" })
-        for (const sum of [0, 5]) yield* desk.signal("d", "Pay", sum)
-        yield* Fiber.join(run.fiber)
-      } else
+      if (how === "in memory")
+        yield* Effect.gen(function* () {
+          const run = yield* Desk.fork(undefined, { id: "d" })
+          for (const sum of [0, 5]) yield* Desk.signal("d", "Pay", sum)
+          yield* yield* run.await
+        }).pipe(Effect.provide(inMemoryLayer(desk)))
+      else
         yield* Effect.gen(function* () {
           const id = yield* Durable.start(Desk, undefined)
           for (const sum of [0, 5]) yield* Desk.signal(id, "Pay", sum)
@@ -318,9 +250,9 @@ it.live(
       )
         .retry({ times: 1 })
         .on({ Add: add })
-      const till = Till.implement({ Work, Count })
-      const run = yield* Effect.forkChild(till.run(undefined, { id: "t" }))
-      yield* reached.pipe(Effect.andThen(till.signal("t", "Add", 10)), Effect.andThen(resume))
+      const tills = yield* Layer.build(inMemoryLayer(Till.implement({ Work, Count })))
+      const run = yield* Effect.forkChild(Effect.provide(Till.run(undefined, { id: "t" }), tills))
+      yield* reached.pipe(Effect.andThen(Till.signal("t", "Add", 10)), Effect.provide(tills), Effect.andThen(resume))
       assert.deepStrictEqual([(yield* Fiber.join(run)).payload, yield* booked], [11, ["work"]])
     }).pipe(withLedger)
 )

@@ -9,7 +9,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 
-class Import extends Workflow.define("Import")
+class Import extends Workflow.durable("Import", { timeout: Infinity })
   .state("Copy", Schema.Int, ["Copy", "Copied"])
   .exit("Copied")
   .start("Copy") {}

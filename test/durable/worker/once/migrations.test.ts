@@ -13,14 +13,14 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { assertBlocked, Failure, minute, Office, options } from "../office.ts"
 
-class V1 extends Workflow.define("Order")
+class V1 extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Failure)
   .state("Open", Schema.Void, ["Debit"])
   .state("Debit", Schema.Void, ["Done"])
   .exit("Done")
   .start("Open") {}
 
-class V2 extends Workflow.define("Order", { version: 2 })
+class V2 extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .failure(Failure)
   .state("Open", Schema.Void, ["Done"])
   .exit("Done")
@@ -44,7 +44,7 @@ const crash = Effect.fnUntraced(function* (office: Office, hasCommitted: boolean
   const Debit = V1.task("Debit", (c) => {
     const debit = Durable.once(({ to }: typeof c) => Effect.as(book(-5), to.Done()))
     return Effect.tap(hasCommitted ? Effect.orDie(debit(c)) : Effect.never, () => Effect.never)
-  }).compensate({ Done: () => book(5) })
+  })
   const first = Durable.layer(V1.implement({ Open: ({ to }) => to.Debit(), Debit }), options)
   yield* office.process(
     Layer.provide(first, Layer.succeed(SqlClient.SqlClient, sql)),
@@ -53,7 +53,10 @@ const crash = Effect.fnUntraced(function* (office: Office, hasCommitted: boolean
   )
   assert.strictEqual(yield* balance, hasCommitted ? -5 : 0)
   const refund = () => Effect.provideService(book(5), SqlClient.SqlClient, sql)
-  const migration = Durable.migrate(V1, V2, { states: { Debit: ({ to }) => to[place]() }, undo: { Debit: refund } })
+  const migration = Durable.migrate(V1, V2, {
+    states: { Debit: ({ to }) => to[place]() },
+    undo: { Debit: refund }
+  })
   return Durable.layer(V2.implement({ Open: ({ to }) => to.Done() }), { ...options, migrations: [migration] })
 })
 
@@ -77,8 +80,9 @@ it.effect("a migration cannot move a run to an exit if a crashed step has commit
   }).pipe(database)
 )
 
-// A committed debit is refunded, since the new state uses no idempotency key.
+// A committed debit is refunded by the migration's `undo`, since the new state uses no idempotency key.
 // If the debit had not committed, the migration may move the run to an exit.
+
 it.effect.each([
   ["after the commit", true, "Open"],
   ["before the commit", false, "Done"]

@@ -11,7 +11,7 @@ import { type Change, rewriting } from "../writing/wrappedJournals.ts"
 import { book, Ledger } from "./ledger.ts"
 
 const define = (version: number, total: Schema.Top = Schema.Int) =>
-  Workflow.define("Sale", { version: untyped<1>(version) })
+  Workflow.durable("Sale", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
     .signal("Tip")
     .store({ total: untyped<typeof Schema.Int>(total) })
@@ -44,7 +44,7 @@ const asOldRelease = (change: Change): Change => {
 
 interface Release {
   readonly isOld?: boolean
-  readonly failsToPay?: boolean
+
   /** The next version's schema for the total, and its conversion. */
   readonly total?: readonly [Schema.Top, (euros: number) => unknown]
 }
@@ -54,14 +54,14 @@ const serve = <R>(
   [{ memory }, ledger]: readonly [World, Ledger],
   act: Effect.Effect<unknown, unknown, R>,
   Price: unknown,
-  { failsToPay, isOld, total }: Release = {}
+  { isOld, total }: Release = {}
 ) =>
   Effect.gen(function* () {
     const Sale = total ? define(2, total[0]) : V1
     const sale = Sale.implement({
-      Open: Sale.task("Open", ({ to }) => to.Price()).compensate({ Price: () => Effect.void }),
+      Open: Sale.task("Open", ({ to }) => to.Price()).undo(() => Effect.void),
       Price: untyped<typeof selling>(Price),
-      Pay: ({ to }) => Effect.as(failsToPay ? down : Effect.void, to.Done())
+      Pay: ({ to }) => to.Done()
     })
     const cases = { store: ({ store }: { store: { total: number } }) => ({ total: total?.[1](store.total) }) }
     const migrations = untyped<[]>(total ? [{ from: V1.graph, to: Sale.graph, cases }] : [])
@@ -79,16 +79,15 @@ const serve = <R>(
 
 const [start, retry] = [Durable.start(V1, undefined, { id: "s" }), Durable.retry(V1, "s")]
 
-it.live.each([
-  ["commits if the run ended in that step, because nothing can have deleted its row", down, "done", ["sale"]],
-  ["blocks the run if a later step may have deleted its row", Effect.void, "blocked", []]
-] as const)("a step without a row, which an old release has executed and retried, %s", ([, end, ...expected]) =>
-  playSale(function* (world) {
-    const [ledger, old] = [new Ledger(), { isOld: true, failsToPay: true }]
-    yield* serve([world, ledger], start, endingWith(end), old)
-    const [status] = yield* serve([world, ledger], retry, selling, { isOld: true })
-    expect([status, ledger.booked]).toEqual(expected)
-  })
+it.live(
+  "a step without a row commits if an old release had blocked in it, because nothing can have deleted its row",
+  () =>
+    playSale(function* (world) {
+      const ledger = new Ledger()
+      yield* serve([world, ledger], start, endingWith(down), { isOld: true })
+      const [status] = yield* serve([world, ledger], retry, selling, { isOld: true })
+      expect([status, ledger.booked]).toEqual(["done", ["sale"]])
+    })
 )
 
 const remind = Durable.once(({ stay }: { readonly stay: { after(millis: number): never } }) =>
@@ -96,36 +95,30 @@ const remind = Durable.once(({ stay }: { readonly stay: { after(millis: number):
 )
 const reminding = (task: unknown) => untyped<typeof selling>(task).after(1000, untyped<never>(remind))
 
-it.live.each([
-  ["is not repeated if every release has recorded its calls", false, "done"],
-  ["blocks the run if only its later calls were recorded", true, "blocked"]
-] as const)("after a retry, the SQL of a timer without rows %s", ([, isOld, status]) =>
-  playSale(function* (world) {
-    const ledger = new Ledger()
-    yield* serve([world, ledger], start, reminding(endingWith(Effect.never)), { isOld })
-    yield* serve([world, ledger], Effect.void, reminding(endingWith(Effect.delay(down, 5000))))
-    expect(ledger.booked).toEqual(["reminder", "reminder"])
-    ledger.column("delete from sluice_once")
-    const [ended] = yield* serve([world, ledger], retry, reminding(endingWith(Effect.sleep(2000))))
-    expect([ended, ledger.booked]).toEqual([status, ["reminder", "reminder"]])
-  })
+it.live.each([false, true])(
+  "after a retry, the SQL of a timer without rows is not repeated (begun by an old release: %s)",
+  (isOld) =>
+    playSale(function* (world) {
+      const ledger = new Ledger()
+      yield* serve([world, ledger], start, reminding(endingWith(Effect.never)), { isOld })
+      yield* serve([world, ledger], Effect.void, reminding(endingWith(Effect.delay(down, 5000))))
+      expect(ledger.booked).toEqual(["reminder", "reminder"])
+      ledger.column("delete from sluice_once")
+      const [ended] = yield* serve([world, ledger], retry, reminding(endingWith(Effect.sleep(2000))))
+      expect([ended, ledger.booked]).toEqual(["done", ["reminder", "reminder"]])
+    })
 )
 
 const declined = Durable.once((context: Pricing) => Effect.tap(sell(context), down))
 
-it.live.each([
-  ["commits if its transaction is known to have failed", V1.task("Price", declined), "done", ["sale"]],
-  ["blocks the run if nothing is known of its transaction", endingWith(down), "blocked", []]
-] as const)("a retried step, whose state has gaps in its record from an old release, %s", ([, Price, ...expected]) =>
+it.live("a retried step whose transaction has failed commits, although its record from an old release has gaps", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
     const waiting = (task: unknown) => untyped<typeof selling>(task).after(1000, ({ stay }) => stay())
     yield* serve([world, ledger], start, waiting(endingWith(Effect.never)), { isOld: true })
-    yield* serve([world, ledger], Effect.void, waiting(untyped<typeof selling>(Price).catch(({ to }) => to.Pay())), {
-      failsToPay: true
-    })
+    yield* serve([world, ledger], Effect.void, waiting(V1.task("Price", declined)))
     const [status] = yield* serve([world, ledger], retry, waiting(selling))
-    expect([status, ledger.booked]).toEqual(expected)
+    expect([status, ledger.booked]).toEqual(["done", ["sale"]])
   })
 )
 
@@ -180,10 +173,8 @@ it.live("a retry replays the store changes of the process that committed, and no
       ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
       return sell(context)
     })
-    expect(yield* serve([world, ledger], start, V1.task("Price", overtaken), { failsToPay: true })).toEqual([
-      "failed",
-      7
-    ])
+    const failing = V1.task("Price", (context) => Effect.tap(overtaken(context), down))
+    expect((yield* serve([world, ledger], start, failing))[0]).toBe("blocked")
     expect([yield* serve([world, ledger], retry, selling), ledger.booked]).toEqual([["done", 7], []])
   })
 )

@@ -13,7 +13,7 @@ import { type Change, rewriting } from "../writing/wrappedJournals.ts"
 import { book, Ledger } from "./ledger.ts"
 
 const define = (version: number) =>
-  Workflow.define("Sale", { version: untyped<1>(version) })
+  Workflow.durable("Sale", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
     .store({ total: Schema.Int }, { total: 0 })
     .state("Open", Schema.Void, ["Price"])
@@ -35,7 +35,7 @@ const price = Durable.once(({ store, to }: Pricing) =>
 interface Release {
   readonly Sale?: typeof V1
   readonly cases?: object
-  readonly stops?: "after the commit" | "in the next state" | undefined
+  readonly stops?: "after the commit"
   readonly Price?: Price
   readonly rewrite?: (change: Change) => Change
 }
@@ -45,13 +45,13 @@ const serve = <R>({ memory }: World, ledger: Ledger, release: Release, act: Effe
   Effect.gen(function* () {
     const { cases, Price, rewrite = (change) => change, Sale = V1, stops } = release
     const sale = Sale.implement({
-      Open: Sale.task("Open", ({ to }) => to.Price()).compensate({ Price: () => Effect.void }),
+      Open: Sale.task("Open", ({ to }) => to.Price()).undo(() => Effect.void),
       Price:
         Price ??
         Sale.task("Price", (context) =>
           Effect.tap(price(context), stops === "after the commit" ? Effect.never : Effect.void)
         ),
-      Pay: ({ payload, to }) => (stops === "in the next state" ? Effect.fail("down") : Effect.succeed(to.Done(payload)))
+      Pay: ({ payload, to }) => to.Done(payload)
     })
     const migrations = untyped<[]>(cases ? [{ from: V1.graph, to: V2.graph, cases }] : [])
     const workers = Layer.provide(Durable.layer(sale, { ...abruptly, migrations }), ledger.layer)
@@ -124,9 +124,8 @@ const failsAfterCommit = V1.task("Price", (context) => Effect.tap(price(context)
 const failsBeforeCommit = V1.task("Price", ({ to }) => Effect.as(Effect.fail("down"), to.Pay(0)))
 
 it.live.each<[string, Release, string]>([
-  ["reuses a result from the history", { stops: "in the next state" }, "done"],
   ["reuses the result of the state in which the run failed", { Price: failsAfterCommit }, "done"],
-  ["blocks if the history has no results", { stops: "in the next state", rewrite: withoutResults }, "blocked"],
+
   ["commits if the run failed before its commit", { Price: failsBeforeCommit, rewrite: withoutResults }, "done"]
 ])("after an earlier release's retry, a step without a row %s", ([, first, status]) =>
   playSale(function* (world) {
@@ -137,18 +136,17 @@ it.live.each<[string, Release, string]>([
   })
 )
 
-it.live.each<[string, Release, string | undefined, object]>([
-  ["the history shows where it led", { stops: "in the next state" }, undefined, { status: "done", payload: 1200 }],
-  ["the history has another payload", { stops: "in the next state" }, "13", { status: "blocked" }],
-  ["the run failed before its transition", { Price: failsAfterCommit }, undefined, { status: "blocked" }]
-])("a retry converts a row with no version only if it is sure of the version: %s", ([, first, payload, expected]) =>
+it.live("a retry does not convert a row with no version, because the run failed before its transition", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    yield* serve(world, ledger, { ...first, rewrite: withoutResults }, start)
+    yield* serve(world, ledger, { Price: failsAfterCommit, rewrite: withoutResults }, start)
     setVersion(ledger, undefined)
-    if (payload !== undefined) ledger.column(`update sluice_once set payload = '${payload}'`)
+
     const migrated = { Sale: V2, cases: priceIn(100) }
-    expect(yield* serve(world, ledger, migrated, retry)).toMatchObject(expected)
+    expect(yield* serve(world, ledger, migrated, retry)).toMatchObject({
+      status: "blocked",
+      reason: expect.stringContaining("of version 1 or of a later one")
+    })
     expect(ledger.booked).toEqual(["sale"])
   })
 )
@@ -160,16 +158,13 @@ const onTimer = (outcome: Effect.Effect<void, string>) =>
     Durable.once(({ stay }) => Effect.as(book("sale"), stay()))
   )
 
-it.live.each([
-  ["reuses its recorded result", (change: Change) => change, "done"],
-  ["blocks the run if its result may have been deleted", withoutResults, "blocked"]
-] as const)("after an earlier release's retry, a timer's handler without a row %s", ([, rewrite, status]) =>
+it.live("after an earlier release's retry, a timer's handler without a row is not repeated", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    yield* serve(world, ledger, { Price: onTimer(Effect.fail("down")), rewrite }, start)
+    yield* serve(world, ledger, { Price: onTimer(Effect.fail("down")) }, start)
     ledger.column("delete from sluice_once")
     const run = yield* serve(world, ledger, { Price: onTimer(Effect.void) }, retryWithoutCopies)
-    expect([run.status, ledger.booked]).toEqual([status, ["sale"]])
+    expect([run.status, ledger.booked]).toEqual(["done", ["sale"]])
   })
 )
 
@@ -178,34 +173,31 @@ it.live("a committed step that is blocked by the version of its row is undone wh
     const ledger = new Ledger()
     yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
     setVersion(ledger, 0)
-    const Price = V2.task("Price", price).compensate({ Pay: () => book("refund") })
+    const Price = V2.task("Price", price).undo(({ result }) => result && book("refund"), { grace: 0 })
     const cancel = Effect.delay(Durable.cancel(V1, "s"), 5000)
     const run = yield* serve(world, ledger, { Sale: V2, cases: priceIn(100), Price }, cancel)
     expect([run.status, ledger.booked]).toEqual(["cancelled", ["sale", "refund"]])
   })
 )
 
-it.live("a committed step whose result cannot be decoded any more fails the run, instead of committing again", () =>
+it.live("a committed step whose result cannot be decoded any more blocks the run, instead of committing again", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
     yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
     ledger.column(`update sluice_once set payload = '"twelve"'`)
     const run = yield* serve(world, ledger, {}, Effect.void)
-    expect([run.status, ledger.booked]).toEqual(["failed", ["sale"]])
+    expect([run.status, ledger.booked]).toEqual(["blocked", ["sale"]])
   })
 )
 
-it.live.each([
-  ["a recorded result", (change: Change) => change, "done"],
-  ["a result that may have been deleted", withoutResults, "blocked"]
-] as const)("a retried step does not forget %s because its database fails once", ([, rewrite, status]) =>
+it.live("a retried step does not forget a recorded result because its database fails once", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    yield* serve(world, ledger, { stops: "in the next state", rewrite }, start)
+    yield* serve(world, ledger, { Price: failsAfterCommit }, start)
     ledger.column("delete from sluice_once")
     ledger.break("before", /^COMMIT/)
     const run = yield* serve(world, ledger, { Price: V1.task("Price", price).retry(everySecond(1)) }, retry)
-    expect([run.status, ledger.booked]).toEqual([status, ["sale"]])
+    expect([run.status, ledger.booked]).toEqual(["done", ["sale"]])
   })
 )
 
@@ -229,7 +221,7 @@ const uniqueViolation = Object.assign(new Error("The row exists"), { code: "SQLI
 
 it.live.each([
   [3, "done", 4, ["sale"]],
-  [4, "failed", 4, []]
+  [4, "blocked", 4, []]
 ] as const)("a step whose row conflicts with another transaction's %i times ends as %s", ([times, ...expected]) =>
   playSale(function* (world) {
     const ledger = new Ledger()
@@ -266,11 +258,11 @@ it.live.each<[string, Price, string, number]>([
   [
     "equal functions that it creates in turn",
     V1.task("Price", (c) => Effect.flatMap(sell(c), () => sell(c))),
-    "failed",
+    "blocked",
     0
   ],
-  ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "failed", 0],
-  ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "failed", 0],
+  ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "blocked", 0],
+  ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "blocked", 0],
   [
     "a different function in its next attempt",
     V1.task("Price", (c) => (c.attempt === 1 ? thenFail(c) : tax(c))).retry(everySecond(1)),

@@ -2,15 +2,15 @@
 import { assert, it } from "@effect/vitest"
 import { Effect, Latch, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
-import { CompensationFailed, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { newFile } from "../../files.ts"
 
-class Order extends Workflow.define("Order")
-  .failure(CompensationFailed)
+class Order extends Workflow.durable("Order", { timeout: Infinity })
+
   .signal("Add", Schema.Int, { reply: Schema.Int })
   .store({ sum: Schema.Int }, { sum: 0 })
   .state("Reserve", Schema.Void, ["Pay"])
@@ -72,7 +72,7 @@ it.live("a restart does not repeat SQL that a task or its signal handlers commit
  * Runs an order that fails twice after the SQL of its last step, and retries it each time. Returns the warnings about
  * `Durable.once`.
  */
-const retried = (journal: Journal, isPaymentUndone = false) => {
+const retried = (journal: Journal) => {
   const warnings: Array<string> = []
   let tries = 0
   const ship = Durable.once(({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
@@ -83,16 +83,15 @@ const retried = (journal: Journal, isPaymentUndone = false) => {
     Reserve: Order.task(
       "Reserve",
       Durable.once(({ to }) => Effect.as(book("reserve"), to.Pay()))
-    )
-      .catchTag("SqlError", Effect.die)
-      .compensate({ Pay: () => Effect.void }),
-    Pay: isPaymentUndone ? Pay.compensate({ Ship: () => Effect.void }) : Pay,
+    ).undo(() => Effect.void),
+    Pay,
     Ship: (context) => Effect.tap(Effect.orDie(ship(context)), () => (++tries < 3 ? Effect.die("lost") : Effect.void))
   })
   const logger = Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message))))
   return Effect.gen(function* () {
     const id = yield* Durable.start(Order, undefined)
-    for (let n = 0; n < 2; n++) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
+    for (let n = 0; n < 2; n++)
+      yield* Effect.andThen(Effect.flip(Durable.wait(Order, id, { unlessBlocked: true })), Durable.retry(Order, id))
     assert.deepStrictEqual(yield* Durable.wait(Order, id), { _tag: "Done", payload: 1 })
     assert.deepStrictEqual((yield* Durable.get(Order, id)).store, { sum: 1 })
     return warnings.filter((warning) => warning.includes("Durable.once"))
@@ -102,15 +101,9 @@ const retried = (journal: Journal, isPaymentUndone = false) => {
   )
 }
 
-// The parameter applies to the second of the three steps.
-it.live.each([
-  [false, ["pay", "reserve", "reserve", "reserve", "ship"]],
-  [true, ["pay", "pay", "pay", "reserve", "reserve", "reserve", "ship"]]
-] as const)(
-  "`Durable.retry` repeats a committed `Durable.once` transaction only if its step was compensated (the step has a compensation: %s)",
-  ([isUndone, rows]) =>
-    Effect.gen(function* () {
-      assert.deepStrictEqual(yield* retried(make(new MemoryDatabase()), isUndone), [])
-      assert.deepStrictEqual(yield* booked, [...rows])
-    }).pipe(withLedger)
+it.live("`Durable.retry` does not repeat a committed `Durable.once` transaction", () =>
+  Effect.gen(function* () {
+    assert.deepStrictEqual(yield* retried(make(new MemoryDatabase())), [])
+    assert.deepStrictEqual(yield* booked, ["pay", "reserve", "ship"])
+  }).pipe(withLedger)
 )

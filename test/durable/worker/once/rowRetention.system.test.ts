@@ -11,10 +11,11 @@ import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { newFile } from "../../files.ts"
 import { connect, serverOfTests } from "../../postgres.ts"
 
-class Booking extends Workflow.define("Booking")
+class Booking extends Workflow.durable("Booking", { timeout: Infinity })
   .store({ calls: Schema.Int })
   .state("Book", Schema.Int, ["Booked"])
   .exit("Booked", Schema.Int)
@@ -202,7 +203,8 @@ it.effect("a lost database connection does not hide the error of a handler that 
       Durable.once(({ to }) => Effect.andThen(cut, Effect.as(Effect.fail("overdrawn"), to.Booked(0))))
     )
     yield* (yield* begin())(1)
-    assert.strictEqual(yield* Effect.flip(Booking.implement({ Book }).run(2)), "overdrawn")
+    const running = Effect.provide(Booking.run(2), inMemoryLayer(Booking.implement({ Book })))
+    assert.strictEqual<unknown>(yield* Effect.flip(running), "overdrawn")
   }).pipe(withAccount(inServer))
 )
 
@@ -211,7 +213,7 @@ it.effect("a lost database connection does not hide the error of a handler that 
 it.live.each(["stays", "leaves"])(
   "a restart does not repeat SQL that a signal handler committed with `Durable.once` (run's next move: %s)",
   (how) => {
-    class Till extends Workflow.define("Till")
+    class Till extends Workflow.durable("Till", { timeout: Infinity })
       .signal("Pay", Schema.Int, { reply: Schema.Int })
       .state("Open", Schema.Void, ["Closed"])
       .exit("Closed")

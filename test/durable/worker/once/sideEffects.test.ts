@@ -5,11 +5,12 @@ import type { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler } from "sluice/types"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { abruptly, boot, everySecond, playWith } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 import { book, Ledger } from "./ledger.ts"
 
-class Till extends Workflow.define("Till")
+class Till extends Workflow.durable("Till", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Tip")
   .signal("Ask", Schema.Void, { reply: Schema.DateFromString })
@@ -92,7 +93,7 @@ it.live.each<["A durable" | "An in-memory", string, Sell, boolean, string, numbe
     const [kind, , Sell, tips, result, warningCount] = row
     const ledger = new Ledger()
     const layer =
-      kind === "A durable" ? workersOf(Sell, ledger) : Layer.provide(Workflow.layer(tillOf(Sell)), ledger.layer)
+      kind === "A durable" ? workersOf(Sell, ledger) : Layer.provide(inMemoryLayer(tillOf(Sell)), ledger.layer)
     const tipping = tips ? Effect.delay(Till.signal("t", "Tip"), 1000) : Effect.void
     const [exit] = yield* Effect.provide(
       Effect.all([Till.run(undefined, { id: "t" }), tipping], { concurrency: 2 }),
@@ -111,7 +112,7 @@ it.live("an in-memory run, which has no stream, may emit a streamed event in a t
     const selling = Durable.once(({ emit, to }: Selling) =>
       Effect.as(Effect.andThen(book("sale"), emit.Receipt("receipt")), to.Count())
     )
-    const tills = Layer.provide(Workflow.layer(tillOf(Till.task("Sell", selling))), ledger.layer)
+    const tills = Layer.provide(inMemoryLayer(tillOf(Till.task("Sell", selling))), ledger.layer)
     expect([(yield* Effect.provide(Till.run(undefined), tills))._tag, ledger.booked]).toEqual(["Closed", ["sale"]])
   })
 )
@@ -137,7 +138,7 @@ it.live.each([
         { concurrent: true }
       )
     )
-    const tills = Layer.provide(Workflow.layer(tillOf(Sell)), new Ledger().layer)
+    const tills = Layer.provide(inMemoryLayer(tillOf(Sell)), new Ledger().layer)
     const { payload } = yield* Effect.provide(Till.run(undefined), tills)
     expect([payload, warnings.length]).toEqual([result, warningCount])
   })

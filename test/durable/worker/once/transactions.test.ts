@@ -10,7 +10,7 @@ import { untyped } from "../../../support/loose.ts"
 import { bootUntil, mishaps } from "../decisions/mishaps.ts"
 import { book, Ledger } from "./ledger.ts"
 
-class Invoice extends Workflow.define("Invoice")
+class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Tip", Schema.Int)
   .store({ total: Schema.Int, coupon: Schema.String, receipt: Schema.String }, { total: 0 })
@@ -41,9 +41,9 @@ const [untouched, changed] = [
 ]
 
 const workersOf = (ledger: Ledger, Book: Book, send: Effect.Effect<void, string> = Effect.void) => {
-  const Open = Invoice.task("Open", ({ store, to }) => Effect.as(store.set("coupon", "spring"), to.Book())).compensate({
-    Book: () => Effect.void
-  })
+  const Open = Invoice.task("Open", ({ store, to }) => Effect.as(store.set("coupon", "spring"), to.Book())).undo(
+    () => Effect.void
+  )
   const invoice = Invoice.implement({ Open, Book, Send: ({ to }) => Effect.as(send, to.Sent()) })
   return Layer.provide(Durable.layer(invoice, abruptly), ledger.layer)
 }
@@ -108,7 +108,7 @@ it.live("a step fails, instead of trying for ever, if the answer to every commit
   playInvoice(function* () {
     const ledger = new Ledger()
     yield* Effect.andThen(boot(workersOf(ledger, breakingCommits(ledger, "after", 100))), start)
-    expect([(yield* later).status, ledger.booked]).toEqual(["failed", ["sale"]])
+    expect([(yield* later).status, ledger.booked]).toEqual(["blocked", ["sale"]])
   })
 )
 
@@ -116,7 +116,7 @@ it.live("a step fails, and changes nothing, if its commit never reaches the data
   playInvoice(function* () {
     const ledger = new Ledger()
     yield* Effect.andThen(boot(workersOf(ledger, breakingCommits(ledger, "before", 1))), start)
-    expect(yield* outcomeOf(ledger)).toEqual(["failed", untouched, []])
+    expect(yield* outcomeOf(ledger)).toEqual(["blocked", untouched, []])
   })
 )
 
@@ -125,7 +125,7 @@ it.live("a step is not called again if the database fails to store its result", 
     const ledger = new Ledger()
     ledger.break("before", /^insert into sluice_once/)
     yield* Effect.andThen(boot(workersOf(ledger, Invoice.task("Book", sell))), start)
-    expect(yield* outcomeOf(ledger)).toEqual(["failed", untouched, []])
+    expect(yield* outcomeOf(ledger)).toEqual(["blocked", untouched, []])
   })
 )
 
@@ -155,11 +155,12 @@ it.live.each([
 ] as const)("a step that an operator's retry replays %s", ([, total, warningCount]) =>
   playInvoice(function* ({ warnings }) {
     const ledger = new Ledger()
+    const outage = firstTime(Effect.fail("down"))
     let visits = 0
     const Book = Invoice.task("Book", (context) =>
-      Effect.andThen(context.store.set("total", visits++ === 0 ? 0 : total), sell(context))
+      Effect.andThen(context.store.set("total", visits++ === 0 ? 0 : total), Effect.tap(sell(context), outage))
     )
-    yield* Effect.andThen(boot(workersOf(ledger, Book, firstTime(Effect.fail("down")))), start)
+    yield* Effect.andThen(boot(workersOf(ledger, Book)), start)
     yield* Durable.retry(Invoice, "i")
     expect([yield* outcomeOf(ledger), visits]).toEqual([["done", changed, ["sale"]], 2])
     expect(warnings.filter((text) => text.includes("sets store key 'total'"))).toHaveLength(warningCount)
@@ -183,7 +184,7 @@ it.live.each(mishaps)("a signal handler's update survives %s that makes the step
 )
 
 const undoneBy = (undo: (context: Pick<Booking, "store">) => Effect.Effect<unknown, unknown, SqlClient.SqlClient>) =>
-  Invoice.task("Book", ({ to }) => to.Send()).compensate({ Send: undo }, { retry: everySecond(1) })
+  Invoice.task("Book", ({ to }) => to.Send()).undo(undo, { retry: everySecond(1) })
 
 it.live.each(["before", "after"] as const)(
   "a compensation changes the database and the store once if its connection breaks %s the commit",
@@ -193,7 +194,8 @@ it.live.each(["before", "after"] as const)(
       const breaking = firstTime(Effect.sync(() => ledger.break(when, /^COMMIT/)))
       const Book = undoneBy(Durable.once((context) => Effect.andThen(breaking, change(context))))
       yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
-      expect(yield* outcomeOf(ledger)).toEqual(["failed", changed, ["sale"]])
+      yield* Durable.cancel(Invoice, "i")
+      expect(yield* outcomeOf(ledger)).toEqual(["cancelled", changed, ["sale"]])
     })
 )
 
@@ -204,6 +206,7 @@ it.live("a compensation that returns an Effect without running it commits nothin
       Durable.once((context) => untyped<Effect.Effect<void>>(Effect.as(change(context), book("x"))))
     )
     yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
+    yield* Durable.cancel(Invoice, "i")
     const { status } = yield* later
     expect([status, ledger.booked, (yield* Durable.toUndo(Invoice, "i")).length]).toEqual(["failed", [], 1])
   })

@@ -4,12 +4,11 @@
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Clock, Effect, Layer, Schedule, Schema } from "effect"
-import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { assertBlocked, ends, Failure, minute, Office, options } from "../office.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Failure)
   .signal("Go")
   .store({ count: Schema.Int }, { count: 0 })
@@ -242,15 +241,6 @@ describe("failing handlers in a waiting state", () => {
     })
   )
 
-  it.effect("`Durable.retry` restarts a state's timer from zero after the timer's handler fails", () =>
-    Effect.gen(function* () {
-      const layer = Durable.layer(Order.implement({ Open: expiring }), options)
-      const acts = Effect.all([start, minute, Durable.retry(Order, "o"), TestClock.adjust("30 seconds"), go])
-      const run = yield* new Office().process(layer, Effect.andThen(acts, result))
-      assert.strictEqual(run.status, "done")
-    })
-  )
-
   it.effect("a run retries a failed signal handler before firing a timer that became due in the meantime", () =>
     Effect.gen(function* () {
       const Open = Order.wait("Open", {
@@ -281,7 +271,7 @@ it.effect("a timer still fires if a deploy changes its delay while the run is wa
 )
 
 describe('a deploy that adds or removes `since: "first"` while the run is in another state', () => {
-  class Rounds extends Workflow.define("Rounds")
+  class Rounds extends Workflow.durable("Rounds", { timeout: Infinity })
     .signal("Go")
     .state("Open", Schema.Void, ["Away", "Done"])
     .state("Away", Schema.Void, ["Open"])

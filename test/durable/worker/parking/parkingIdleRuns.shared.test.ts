@@ -16,7 +16,7 @@ import { beside, upUntilStop } from "../beside.ts"
 
 const hour = 3_600_000
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed, JoinTimeout]))
   .signal("Note", Schema.String)
   .store({ count: Schema.Finite }, { count: 0 })
@@ -26,8 +26,8 @@ class Order extends Workflow.define("Order")
   .exit("SoldOut", Schema.Void, { rollback: true })
   .start("Pay") {}
 
-/** A child workflow that takes as many hours as its input says. A negative input makes it fail after that time. */
-class Parcel extends Workflow.define("Parcel")
+/** A child workflow that takes as many hours as its input says.  */
+class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .state("Send", Schema.Finite, ["Arrive"])
   .state("Arrive", Schema.Finite, ["Arrived"])
@@ -55,9 +55,9 @@ const diary = () => {
     flaky("refund", 1, run.idempotencyKey)
   const parcel = Parcel.implement({
     Send: Parcel.task("Send", ({ payload, to }) =>
-      Effect.as(note(`send ${payload}:`), to.Arrive.after(Math.abs(payload) * hour, payload))
-    ).compensate({ Arrive: refund }, { retry: hourly }),
-    Arrive: ({ payload, to }) => (payload < 0 ? Effect.fail("lost") : Effect.succeed(to.Arrived()))
+      Effect.as(note(`send ${payload}:`), to.Arrive.after(payload * hour, payload))
+    ).undo(refund, { retry: hourly }),
+    Arrive: ({ to }) => to.Arrived()
   })
   return { lines, note, flaky, refund, parcels: Durable.layer(parcel, { keep }) }
 }
@@ -113,11 +113,8 @@ describe.each(
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
-          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
-            { Ship: () => flaky("refund", 1) },
-            { retry: hourly }
-          ),
-          Ship: Ship.compensate({ SoldOut: () => flaky("unpack", 9) }, { retry: hourly })
+          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).undo(() => flaky("refund", 1), { retry: hourly }),
+          Ship: Ship.undo(() => flaky("unpack", 9), { retry: hourly })
         })
         const { calls, end, reason } = yield* workWhenDue(Durable.layer(order, { keep }))
         expect(lines).toEqual(["unpack 0", "unpack 1", "unpack 2", "refund 2", "refund 3"])
@@ -129,10 +126,7 @@ describe.each(
       Effect.gen(function* () {
         const { lines, refund } = diary()
         const order = Order.implement({
-          Pay: Order.task("Pay", ({ to }) => to.Ship.after("1 day", "lamp")).compensate(
-            { Ship: refund },
-            { retry: hourly }
-          ),
+          Pay: Order.task("Pay", ({ to }) => to.Ship.after("1 day", "lamp")).undo(refund, { retry: hourly }),
           Ship
         })
         const cancel = (id: string) => Durable.cancel(Order, id)
@@ -145,10 +139,7 @@ describe.each(
       Effect.gen(function* () {
         const { flaky, lines } = diary()
         const order = Order.implement({
-          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
-            { Ship: () => flaky("refund", 9) },
-            { retry: hourly }
-          ),
+          Pay: Order.task("Pay", ({ to }) => to.Ship("sold out")).undo(() => flaky("refund", 9), { retry: hourly }),
           Ship
         })
         const { calls, end } = yield* workWhenDue(
@@ -182,7 +173,7 @@ describe.each(
             attempt > 5 ? Effect.succeed(to.Ship("")) : new Declined({ code: attempt })
           )
         )
-          .compensate({}, { unfinished: refund, retry: hourly })
+          .undo(refund, { retry: hourly, grace: 0 })
           .retry({ times: 1 })
           .catchTag("Declined", ({ error, to }) => to.Ship(`code ${error.code}`))
         const { calls, end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
@@ -191,21 +182,20 @@ describe.each(
       }))
 
     // This relies on the branch's result being saved in the journal.
-    // The `split` times out twice, and the branch is compensated once for each timeout.
+    // The `split` times out, and the branch is compensated.
     test("reloading a run does not duplicate the compensation of a finished branch", () =>
       Effect.gen(function* () {
         const { lines, note, parcels, refund } = diary()
         const Pay = Order.split("Pay", { card: () => note("charge"), wait: Workflow.signal("Note") })
           .journal({ card: Schema.Void })
-          .compensate({ card: refund }, { retry: hourly })
+          .undo({ card: refund }, { retry: hourly })
           .join(Join.all, ({ to }) => to.Ship("lamp"))
           .timeout("2 hours")
-          .retry({ times: 1 })
           .catch(({ to }) => to.Ship("late"))
         const { end } = yield* workWhenDue(
           Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
         )
-        expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3", "charge 3", "refund 5", "refund 6"], "late"])
+        expect([lines, end]).toEqual([["charge 0", "refund 2", "refund 3"], "late"])
       }))
 
     // A second signal is still unread when the run is reloaded.
@@ -226,7 +216,7 @@ describe.each(
         const { flaky, refund } = diary()
         const Pay = Order.split("Pay", { card: () => Effect.as(flaky("card", 9), "card"), bank: () => "bank" })
           .journal({ card: Schema.String, bank: Schema.String })
-          .compensate({ card: refund }, { unfinished: refund, retry: hourly })
+          .undo({ card: refund }, { retry: hourly })
           .policy({ card: (branch) => branch.catch(() => "voucher") })
           .join(Join.any, ({ results, to }) => to.Ship(results.value))
           .catch(Effect.die)
@@ -295,41 +285,17 @@ describe.each(
         expect([lines.toSorted(), end]).toEqual([["card 0", "send 1: 0"], "down"])
       }))
 
-    // Each item calls a child workflow, and the first item's child fails.
-    test("unloading a run does not shorten the retry delay of a `forEach` item", () =>
-      Effect.gen(function* () {
-        const { lines, parcels } = diary()
-        const Pay = Order.forEach(
-          "Pay",
-          () => [-1, 8, 2],
-          Workflow.call(Parcel, ({ item }) => item),
-          { concurrency: 2 }
-        )
-          .policy((item) => item.retry({ times: 1, delay: "1 hour" }))
-          .join(Join.allSettled, ({ results, to }) => to.Ship(`${results.successes.length} arrived`))
-        const { calls, end } = yield* workWhenDue(
-          Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
-        )
-        expect(lines.filter((line) => line.startsWith("send"))).toEqual([
-          "send -1: 0",
-          "send 8: 0",
-          "send -1: 3",
-          "send 2: 5"
-        ])
-        expect([calls, end]).toEqual([[0, 1, 2, 3, 4, 5, 7, 8], "2 arrived"])
-      }))
-
     test("an unloaded run wakes up to handle a signal or a timeout while a branch is still waiting", () =>
       Effect.gen(function* () {
         const { lines, note, parcels } = diary()
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
           .join(Join.all, ({ to }) => to.Ship("lamp"))
           .timeout("3 hours")
+          .catchTag("JoinTimeout", ({ to }) => to.Ship("late"))
           .on({ Note: ({ signal, stay }) => Effect.as(note(signal), stay()) })
         const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), parcels)
-        const { calls, end, reason } = yield* workWhenDue(layer, { 1: (id) => Order.signal(id, "Note", "hello") })
-        expect([lines, calls, end]).toEqual([["send 24: 0", "hello 1", "refund 3", "refund 4"], [0, 1, 3, 4], "failed"])
-        expect(reason).toContain("JoinTimeout")
+        const { calls, end } = yield* workWhenDue(layer, { 1: (id) => Order.signal(id, "Note", "hello") })
+        expect([lines, calls, end]).toEqual([["send 24: 0", "hello 1", "refund 3", "refund 4"], [0, 1, 3, 4], "late"])
       }))
 
     test("the run wakes up when the join's `within` limit expires", () =>
@@ -403,7 +369,7 @@ local.it.effect.each([
       const Pay = Order.task("Pay", ({ to }) =>
         Effect.as(Effect.andThen<void, never, never, void, string, never>(note("charge"), answer), to.Ship("lamp"))
       )
-        .compensate({}, { unfinished: refund, retry: hourly })
+        .undo(refund, { retry: hourly, grace: 0 })
         .guard((work) => Effect.mapError<Effect.Success<typeof work>, unknown, never, string>(guard(work), String))
       const layer = Durable.layer(Order.implement({ Pay, Ship }), { keep })
       const status = yield* beside(clients(), layer, (_, memory) =>
@@ -414,7 +380,7 @@ local.it.effect.each([
           return (yield* Durable.get(Order, id)).status
         })
       )
-      expect([status, lines.filter((line) => line.startsWith("charge")).length]).toEqual(["failed", charges])
+      expect([status, lines.filter((line) => line.startsWith("charge")).length]).toEqual(["blocked", charges])
     })
 )
 
@@ -434,10 +400,7 @@ local.describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)
   it.effect("restarts do not change the times at which a failing compensation is retried", () =>
     Effect.gen(function* () {
       const { flaky, lines } = diary()
-      const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).compensate(
-        { Ship: () => flaky("refund", 2) },
-        { retry: hourly }
-      )
+      const Pay = Order.task("Pay", ({ to }) => to.Ship("sold out")).undo(() => flaky("refund", 2), { retry: hourly })
       expect(yield* through(Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }))).toBe("undone")
       expect(lines).toEqual(["refund 0", "refund 1", "refund 2"])
     })
@@ -452,12 +415,13 @@ local.describe.each(["deaths", "deploys"])("frequent worker restarts (cause: %s)
         const Pay = Order.split("Pay", { parcel: parcelOf(24) })
           .join(Join.all, ({ to }) => to.Ship("lamp"))
           .timeout("1 hour")
+          .catchTag("JoinTimeout", ({ to }) => to.Ship("late"))
         const layer = Layer.provide(
           Durable.layer(Order.implement({ Pay, Ship }), { shutdownTimeout: 0 }),
           where === "another" ? Layer.provide(Durable.client(Parcel), elsewhere) : parcels
         )
         const other = where === "another" ? Layer.provide(parcels, elsewhere) : undefined
-        expect(yield* through(layer, other)).toBe("failed")
+        expect(yield* through(layer, other)).toBe("late")
         expect(lines).toEqual(["send 24: 0", "refund 1", "refund 2"])
       })
   )
@@ -517,7 +481,7 @@ local.describe("failed branches and crashed children", () => {
 
 // Four of the five `forEach` items have such a compensation, and together they outlast the `timeout` of one call.
 local.it.effect.each(
-  (["a rollback", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
+  (["a cancellation", "an exit", "a failed join"] as const).flatMap((why) => [0, 3].map((times) => ({ why, times })))
 )(
   "`Durable.work` attempts all of a run's compensations when some of them are slow and fail (cause of the compensation: $why, retries: $times)",
   ({ times, why }) =>
@@ -532,11 +496,11 @@ local.it.effect.each(
           { concurrency: 1 }
         )
           .journal(Schema.Int)
-          .compensate(
-            function* ({ value }) {
-              if (value === 0 || !isDown) return void refunded.push(value)
+          .undo(
+            function* ({ item }) {
+              if (item === 0 || !isDown) return void refunded.push(item)
               yield* Effect.sleep("20 seconds")
-              failed.push(value)
+              failed.push(item)
               yield* Effect.fail("down")
             },
             { retry: { times } }
@@ -550,6 +514,7 @@ local.it.effect.each(
         yield* Fiber.join(working)
       })
       const id = yield* asClient(Durable.start(Order, undefined))
+      if (why !== "an exit") yield* Effect.andThen(call, asClient(Durable.cancel(Order, id)))
       yield* Effect.repeat(call, { times: 12 })
       expect([refunded, failed.length]).toEqual([[0], 4 * (times + 1)])
       expect((yield* asClient(Durable.get(Order, id))).status).toBe("failed")

@@ -8,8 +8,9 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 
-class Vote extends Workflow.define("Vote")
+class Vote extends Workflow.durable("Vote", { timeout: Infinity })
   .signal("Yes", Schema.String)
   .failure(Schema.Unknown)
   .state("Ask", Schema.Void, ["Next"])
@@ -30,27 +31,27 @@ const Next = Vote.wait("Next", { Yes: ({ payload, signal, to }) => to.Done([...p
 
 const rule = Join.allSettled({ within: "5 hours" })
 
-const votes: Record<string, Workflow.Workflow<typeof Vote, unknown, never>> = {
-  retry: Vote.implement({
+const votes = {
+  retry: {
     Ask: voters
       .policy((voter) =>
         voter.timeout(({ item }) => (item === "a" ? "1 hour" : "1 day")).retry({ times: 1, delay: "2 hours" })
       )
       .join(rule, ({ results, to }) => to.Next(results.successes.map(({ value }) => value))),
     Next
-  }),
-  guard: Vote.implement({
+  },
+  guard: {
     Ask: voters
       .policy((voter) => voter.guard((work, { item }) => Effect.delay(work, item === "a" ? "3 hours" : 0)))
       .join(rule, ({ results, to }) => to.Next(results.successes.map(({ value }) => value))),
     Next
-  })
+  }
 }
 
 describe.each([true, false])("signals for a delayed branch (durable: %s)", (isDurable) => {
   it.effect.each(Object.entries(votes))(
     "a branch receives a signal that arrived while a retry or guard was delaying the branch (delayed by: %s)",
-    ([, vote]) =>
+    ([, handlers]) =>
       Effect.gen(function* () {
         const run = yield* Effect.forkChild(Vote.run(undefined, { id: "v" }))
         yield* TestClock.adjust("2 hours")
@@ -58,7 +59,11 @@ describe.each([true, false])("signals for a delayed branch (durable: %s)", (isDu
         yield* TestClock.adjust("6 hours")
         expect((yield* Fiber.join(run)).payload).toEqual(["a", "b"])
       }).pipe(
-        Effect.provide(isDurable ? Layer.provide(Durable.layer(vote), MemoryJournal.layer) : Workflow.layer(vote))
+        Effect.provide(
+          isDurable
+            ? Layer.provide(Durable.layer(Vote.implement(handlers)), MemoryJournal.layer)
+            : inMemoryLayer(Vote.implement(handlers))
+        )
       )
   )
 })

@@ -2,7 +2,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { Join, Workflow } from "sluice"
-import { define, type LooseHandler, phase, untyped } from "../../../support/loose.ts"
+import { durable, type LooseHandler, phase, untyped } from "../../../support/loose.ts"
 
 const signalNames = ["A", "B", "C", "D"] as const
 const stateNames = ["S0", "S1", "S2", "S3", "S4"] as const
@@ -163,7 +163,7 @@ export const build = ({ shared, signals, states }: Machine, calls: Array<string>
     early: isKept ? "keep" : "dropInTurn",
     ...(isRequest && { reply: Schema.String })
   })
-  const signalled = define("Burst").signals({
+  const signalled = durable("Burst").signals({
     Stop: {},
     ...Object.fromEntries(Object.entries(signals).map(([name, one]) => [name, declare(one)]))
   })

@@ -17,7 +17,7 @@ const slowly = <A>(items: ReadonlyArray<A>) => Stream.fromIterableEffect(Effect.
 const immediateShutdown = { shutdownTimeout: 0 }
 
 describe("concurrent changes to one store key", () => {
-  class Bill extends Workflow.define("Bill")
+  class Bill extends Workflow.durable("Bill", { timeout: Infinity })
     .signal("Tip", Schema.Int)
     .store({ total: Schema.Int }, { total: 0 })
     .state("Serve", Schema.Void, ["Sum"])
@@ -63,61 +63,8 @@ describe("concurrent changes to one store key", () => {
   )
 })
 
-describe("`Durable.retry` from an earlier state", () => {
-  class Account extends Workflow.define("Account")
-    .failure(CompensationFailed)
-    .signal("Deposit", Schema.Int)
-    .signal("Close")
-    .store({ balance: Schema.Int }, { balance: 0 })
-    .state("Register", Schema.Int, ["Open"])
-    .state("Open", Schema.Void, ["Closed"])
-    .exit("Closed", Schema.Int)
-    .start("Register") {}
-
-  const retried = (bonus: number) => {
-    let isDown = true
-    const account = Account.implement({
-      Register: Account.task("Register", function* ({ payload, store, to }) {
-        if (payload > 0) yield* store.update("balance", (cents) => cents + payload)
-        return to.Open()
-      }).compensate({ Open: () => Effect.void }),
-      Open: Account.wait("Open", {
-        *Deposit({ signal, stay, store }) {
-          yield* store.update("balance", (cents) => cents + signal)
-          return signal === 5 && isDown ? yield* Effect.die("the fraud check is down") : stay()
-        },
-        Close: ({ store, to }) => Effect.map(store.get("balance"), to.Closed)
-      })
-    })
-    return beside(Durable.client(Account), Durable.layer(account), (up) =>
-      Effect.gen(function* () {
-        yield* up
-        const id = yield* Durable.start(Account, bonus)
-        for (const cents of [100, 5]) yield* Account.signal(id, "Deposit", cents)
-        yield* Effect.exit(Durable.wait(Account, id))
-        isDown = false
-        const refusal = yield* Effect.catchTag(Durable.retry(Account, id), "RunNotReady", ({ message }) =>
-          Effect.as(Durable.retry(Account, id, { from: { Open: undefined } }), message)
-        )
-        yield* Account.signal(id, "Close")
-        return { refusal, balance: (yield* Durable.wait(Account, id)).payload }
-      })
-    )
-  }
-
-  it.effect("the retry keeps the store changes that signal handlers have made since that state", () =>
-    Effect.map(retried(0), (result) => expect(result).toEqual({ refusal: undefined, balance: 105 }))
-  )
-
-  it.effect("a retry is rejected if it would repeat a step that changed the same store key as a signal handler", () =>
-    Effect.map(retried(1000), (result) =>
-      expect(result).toEqual({ refusal: expect.stringContaining("store key 'balance'"), balance: 1105 })
-    )
-  )
-})
-
 describe("timers while a run is paused", () => {
-  class Offer extends Workflow.define("Offer")
+  class Offer extends Workflow.durable("Offer", { timeout: Infinity })
     .signal("Accept")
     .state("Open", Schema.Void, ["Closed"])
     .exit("Closed", Schema.Finite)
@@ -154,7 +101,7 @@ describe("timers while a run is paused", () => {
 })
 
 describe("signal delivery and ordering", () => {
-  class Payment extends Workflow.define("Payment")
+  class Payment extends Workflow.durable("Payment", { timeout: Infinity })
     .failure(CompensationFailed)
     .signal("Approve", Schema.String)
     .signal("Change", Schema.Int)
@@ -179,7 +126,8 @@ describe("signal delivery and ordering", () => {
     Payment.forEach(
       "Decide",
       ({ payload }) => (isSlow ? slowly(payload) : payload),
-      Workflow.signal("Approve", ({ item, signal }) => signal === item)
+      Workflow.signal("Approve", ({ item, signal }) => signal === item),
+      { name: ({ item }) => item }
     )
 
   it.effect("later signals do not overtake a signal whose handler is waiting for a retry", () =>
@@ -216,6 +164,29 @@ describe("signal delivery and ordering", () => {
     })
   )
 
+  // Nobody sends the signals again, and the worker crashes between two attempts.
+  it.effect("retrying a `forEach` gives its items the signals that they received in the failed attempt", () =>
+    Effect.gen(function* () {
+      const payment = Payment.implement({
+        Decide: directors(false)
+          .join(Join.all, payOnAttempt(3))
+          .retry({ ...daily, times: 1 })
+      })
+      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
+        Effect.gen(function* () {
+          const kill = yield* up
+          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
+          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
+          yield* Effect.delay(Effect.sync(kill), "1 hour")
+          yield* Effect.flip(Durable.wait(Payment, id, { unlessBlocked: true }))
+          yield* Durable.retry(Payment, id)
+          return yield* Durable.wait(Payment, id)
+        })
+      )
+      expect(paid?.payload).toBe(100)
+    })
+  )
+
   // The later signal goes to an `.on` handler of the same state.
   it.effect.each([false, true])(
     "a later signal does not overtake the signals that `forEach` items are waiting for (slow source of items: %s)",
@@ -235,32 +206,6 @@ describe("signal delivery and ordering", () => {
         )
         expect(paid?.payload).toBe(100)
       })
-  )
-
-  // Nobody sends the signals again, and the worker crashes between two attempts.
-  it.effect("retrying a `forEach` gives its items the signals that they received in the failed attempt", () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      const payment = Payment.implement({
-        Decide: directors(false)
-          .compensate(({ item }) => Effect.sync(() => undone.push(item)))
-          .join(Join.all, payOnAttempt(3))
-          .retry({ ...daily, times: 1 })
-          .orDie()
-      })
-      const paid = yield* beside(Durable.client(Payment), Durable.layer(payment), (up) =>
-        Effect.gen(function* () {
-          const kill = yield* up
-          const id = yield* Durable.start(Payment, ["Ada", "Bob"])
-          for (const by of ["Ada", "Bob"]) yield* Payment.signal(id, "Approve", by)
-          yield* Effect.delay(Effect.sync(kill), "1 hour")
-          yield* Effect.exit(Durable.wait(Payment, id))
-          yield* Durable.retry(Payment, id)
-          return yield* Durable.wait(Payment, id)
-        })
-      )
-      expect([paid?.payload, undone]).toEqual([100, ["Bob", "Ada", "Bob", "Ada"]])
-    })
   )
 
   it.live("signals are handled in the order they were sent, even if the worker is not notified of the first one", () =>
@@ -288,7 +233,7 @@ describe("signal delivery and ordering", () => {
 })
 
 describe("signals and deadlines in `forEach`", () => {
-  class Poll extends Workflow.define("Poll")
+  class Poll extends Workflow.durable("Poll", { timeout: Infinity })
     .signal("Vote", Schema.Int)
     .state("Collect", Schema.Int, ["Counted"])
     .exit("Counted", Schema.Array(Schema.Int))
@@ -302,7 +247,8 @@ describe("signals and deadlines in `forEach`", () => {
         Workflow.signal("Vote", ({ item, signal }) => {
           asked()
           return signal === item
-        })
+        }),
+        { name: ({ item }) => String(item) }
       ).join(Join.allSettled({ within: "3 days" }), ({ results, to }) =>
         to.Counted(results.successes.map(({ value }) => value))
       )
@@ -336,7 +282,7 @@ describe("signals and deadlines in `forEach`", () => {
   it.effect("a `forEach` completes at its deadline if its `Stream` of items never produces anything", () =>
     Effect.gen(function* () {
       const poll = Poll.implement({
-        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote")).join(
+        Collect: Poll.forEach("Collect", () => Stream.never, Workflow.signal("Vote"), { name: String }).join(
           Join.allSettled({ within: "1 second" }),
           ({ to }) => Effect.map(DateTime.now, (now) => to.Counted([DateTime.toEpochMillis(now)]))
         )
@@ -383,47 +329,8 @@ describe("signals and deadlines in `forEach`", () => {
   )
 })
 
-it.effect(
-  "retrying a run gives a failed signal handler a new idempotency key if the handler's work was compensated",
-  () =>
-    Effect.gen(function* () {
-      class Order extends Workflow.define("Order")
-        .failure(CompensationFailed)
-        .signal("Card")
-        .state("Reserve", Schema.Void, ["Pay"])
-        .state("Pay", Schema.Void, ["Paid"])
-        .exit("Paid")
-        .start("Reserve") {}
-      const charged: Array<string> = []
-      const cancelled: Array<string> = []
-      const cancel = ({ run }: { readonly run: { readonly workKey: string } }) =>
-        Effect.sync(() => cancelled.push(run.workKey))
-      const order = Order.implement({
-        Reserve: Order.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
-        Pay: Order.task("Pay", () => Effect.never)
-          .on({
-            Card: ({ run, to }) =>
-              charged.push(run.idempotencyKey) < 3 ? Effect.die("no answer") : Effect.succeed(to.Paid())
-          })
-          .compensate({ Paid: cancel }, { unfinished: cancel })
-      })
-      const paid = yield* beside(Durable.client(Order), Durable.layer(order), (up) =>
-        Effect.gen(function* () {
-          yield* up
-          const id = yield* Durable.start(Order, undefined)
-          yield* Order.signal(id, "Card")
-          for (const _ of [1, 2]) yield* Effect.andThen(Effect.exit(Durable.wait(Order, id)), Durable.retry(Order, id))
-          return yield* Durable.wait(Order, id)
-        })
-      )
-      expect(paid?._tag).toBe("Paid")
-      expect(new Set(charged).size).toBe(3)
-      expect(charged.filter((key) => !cancelled.includes(key))).toEqual([charged[2]])
-    })
-)
-
 describe("signals and timers in interrupted runs", () => {
-  class Till extends Workflow.define("Till")
+  class Till extends Workflow.durable("Till", { timeout: Infinity })
     .failure(CompensationFailed)
     .signal("Deposit", Schema.Int, { reply: Schema.Int })
     .signal("Stop")
@@ -436,7 +343,7 @@ describe("signals and timers in interrupted runs", () => {
     .start("Register") {}
   /** No test sends this signal. Its handler only ensures that every implementation can reach all targets. */
   const anywhere = { Go: ({ signal, to }: Workflow.SignalContext<typeof Till, "Open", "Go">) => to[signal]() }
-  const Register = Till.task("Register", ({ to }) => to.Open()).compensate({ Open: () => Effect.void })
+  const Register = Till.task("Register", ({ to }) => to.Open())
   const makeBank = () => {
     const held = new Map<string, number>()
     let refunds = 0
@@ -459,7 +366,7 @@ describe("signals and timers in interrupted runs", () => {
       const bank = makeBank()
       const Open = Till.wait("Open", {
         Deposit: ({ run, signal, stay }) => Effect.as(bank.charge(run.idempotencyKey, signal), stay(signal))
-      }).compensate({}, { unfinished: bank.refund })
+      }).undo(bank.refund, { grace: 0 })
       yield* beside(Durable.client(Till), Durable.layer(Till.implement({ Register, Open: Open.on(anywhere) })), (up) =>
         Effect.gen(function* () {
           yield* up
@@ -482,7 +389,7 @@ describe("signals and timers in interrupted runs", () => {
         const Open = Till.task("Open", ({ run, to }) =>
           Effect.delay(Effect.as(bank.charge(run.idempotencyKey, 100), to.Done.after("1 day")), "1 hour")
         )
-          .compensate({ Done: bank.refund })
+          .undo(({ result, run }) => result && bank.refund({ run }), { grace: 0 })
           .on({ Stop: ({ stay, to }) => Effect.delay(Effect.succeed(stops ? to.Stopped() : stay()), "2 hours") })
         yield* beside(
           Durable.client(Till),
@@ -544,7 +451,7 @@ describe("signals and timers in interrupted runs", () => {
             yield* up
             const id = yield* Durable.start(Till, undefined)
             for (const cents of [5, 6]) yield* deposit(id, cents)
-            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.exit(Durable.wait(Till, id)))
+            yield* Effect.andThen(Till.signal(id, "Stop"), Effect.flip(Durable.wait(Till, id, { unlessBlocked: true })))
             isDown = false
             yield* Effect.andThen(Durable.retry(Till, id), Durable.wait(Till, id))
             return (yield* Durable.get(Till, id)).store
@@ -569,7 +476,7 @@ describe("signals and timers in interrupted runs", () => {
       const done = yield* beside(Durable.client(Till), Durable.layer(till), (up) =>
         Effect.gen(function* () {
           const id = yield* Durable.start(Till, undefined)
-          yield* Effect.scoped(Effect.andThen(up, Effect.exit(Durable.wait(Till, id))))
+          yield* Effect.scoped(Effect.andThen(up, Effect.flip(Durable.wait(Till, id, { unlessBlocked: true }))))
           yield* Effect.delay(Durable.retry(Till, id), "1 day")
           yield* Effect.delay(up, "1 day")
           return yield* Durable.wait(Till, id)
@@ -583,7 +490,7 @@ describe("signals and timers in interrupted runs", () => {
 // The transition leads to the state that handles the signal.
 it.effect("a run discards a signal during a delayed transition if the signal's sender expects a reply", () =>
   Effect.gen(function* () {
-    class Deal extends Workflow.define("Deal")
+    class Deal extends Workflow.durable("Deal", { timeout: Infinity })
       .signal("Approve", Schema.Void, { reply: Schema.Boolean })
       .state("Prepare", Schema.Void, ["Decide"])
       .state("Decide", Schema.Void, ["Done"])

@@ -60,7 +60,7 @@ describe.each(places)("%s", (place) => {
       return Job.wait("Work", {
         Go: ({ run, stay }) => Effect.as(Effect.andThen(log.add(`go ${nameOf(run.idempotencyKey)}`), failure), stay())
       })
-        .compensate({}, { unfinished: ({ workKey }) => log.add(`undo ${nameOf(workKey)}`) })
+        .undo(({ run: { workKey } }) => log.add(`undo ${nameOf(workKey)}`), { grace: 0 })
         .retry({ times: 1, delay: 0 })
     }
     const actions = { 1: "Go", 5: "cancel" } as const
@@ -79,7 +79,7 @@ describe("after a crash", () => {
         slowly(log, `pay ${nameOf(context.run.idempotencyKey)}`, 5)(context)
       return Job.wait("Work", { Go: pay })
         .after(5.5 * minute, pay)
-        .compensate({}, { unfinished: () => log.add("undo") })
+        .undo(() => log.add("undo"), { grace: 0 })
     }
     return expectLines("in a journal", { work, actions }, ["pay A 5", "pay A 7"])
   })
@@ -102,7 +102,10 @@ describe("after a crash", () => {
 })
 
 describe("a parent whose child ended after five minutes, and whose join function takes eight", () => {
-  class Child extends Workflow.define("Child").state("Work", Schema.Void, ["Done"]).exit("Done").start("Work") {}
+  class Child extends Workflow.durable("Child", { timeout: Infinity })
+    .state("Work", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Work") {}
   const children = Durable.layer(Child.implement({ Work: ({ to }) => to.Done.after(5 * minute) }))
   const calling = (log: Log) =>
     Job.split("Work", { child: Workflow.call(Child, () => undefined) }).join(Join.all, slowly(log, "join", 8))
@@ -116,8 +119,10 @@ describe("a parent whose child ended after five minutes, and whose join function
   it.live("finishes the undo that a timer had begun before a restart, and does not repeat the join function", () => {
     const work = (log: Log) => {
       const failure = failingOnce()
-      return calling(log)
-        .compensate({}, { unfinished: () => Effect.andThen(failure, log.add("refund")), retry: afterHalfAnHour })
+      return Job.split("Work", { child: Workflow.call(Child, () => undefined), pay: () => Effect.void })
+        .journal({ pay: Schema.Void })
+        .undo({ pay: () => Effect.andThen(failure, log.add("refund")) }, { retry: afterHalfAnHour })
+        .join(Join.all, slowly(log, "join", 8))
         .after(10 * minute, log.end("late"))
     }
     const lines = ["join 5", "late 10", "refund 40", "late 40"]
@@ -140,7 +145,7 @@ describe("a parent whose child ended after five minutes, and whose join function
 describe("a handler has ended a state, whose undo takes half an hour", () => {
   const work = (log: Log) =>
     busy
-      .compensate({}, { unfinished: () => Effect.andThen(Effect.sleep(30 * minute), log.add("refund")) })
+      .undo(() => Effect.andThen(Effect.sleep(30 * minute), log.add("refund")), { grace: 0 })
       .on({ Poke: (context) => Effect.as(log.add("poke"), toNext(context)) })
   const next = (log: Log) => Job.task("Next", ({ to }) => Effect.as(log.add("next"), to.Done()))
 

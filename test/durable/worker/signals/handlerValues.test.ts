@@ -23,9 +23,9 @@ describe.each(places)("%s", (place) => {
       }
       const work = () => (kind === "a wait" ? Job.wait("Work", cases) : busy.on(cases))
       // A compensation may read the store, so one anywhere in the workflow is a reason to revert the change.
-      const next = () => Job.task("Next", ({ to }) => to.Done()).compensate({ Done: () => Effect.void })
+      const next = () => Job.task("Next", ({ to }) => to.Done()).undo(() => Effect.void)
       return Effect.map(playJob(place, { work, next, actions: { 1: "Poke", 2: "Go" } }), ({ run }) =>
-        expect([run.status, run.store]).toEqual(["failed", { lines: ["poke"] }])
+        expect([run.status, run.store]).toEqual([place === "in memory" ? "failed" : "blocked", { lines: ["poke"] }])
       )
     }
   )
@@ -47,9 +47,7 @@ describe.each(places)("%s", (place) => {
     ([, n]) => {
       const split = Job.split("Work", { go: Workflow.signal("Go"), nudge: Workflow.signal("Nudge") })
       const work = () =>
-        (n === 0 ? split.journal({}).compensate({ go: () => Effect.void }) : split)
-          .join(Join.all, done)
-          .on({ Poke: done })
+        (n === 0 ? split.journal({}).undo({ go: () => Effect.void }) : split).join(Join.all, done).on({ Poke: done })
       return Effect.map(playJob(place, { work, actions: { 1: "Go", 2: "Poke" } }), ({ warnings }) =>
         expect(warnings.filter((warning) => warning.includes("before its join"))).toHaveLength(n)
       )

@@ -3,13 +3,14 @@ import { Clock, Effect, Exit, Layer, Logger, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { abruptly } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 
 export const minute = 60_000
 
-export class Job extends Workflow.define("Job")
+export class Job extends Workflow.durable("Job", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ lines: Schema.mutable(Schema.Array(Schema.String)) }, { lines: [] })
   .signals({ Go: {}, Poke: {}, Nudge: {} })
@@ -58,7 +59,7 @@ export interface Trial {
   /** The delay of the transition into `Work`, in minutes. */
   readonly delay?: number
   readonly actions?: Readonly<Record<number, Action>>
-  readonly onFailure?: "block"
+
   /** Workflows that `Work` calls. Their worker is never down, and `crash` does not apply. */
   readonly children?: Layer.Layer<never, unknown, Durable.Journal>
 }
@@ -67,25 +68,25 @@ export const places = ["in memory", "in a journal"] as const
 
 /** Runs a job for three hours. Returns its log, its last snapshot, the warnings and the number of writes. */
 export const playJob = (place: (typeof places)[number], trial: Trial) => {
-  const { actions = {}, children, delay, deployed, next, onFailure, work } = trial
+  const { actions = {}, children, delay, deployed, next, work } = trial
   const [log, memory, warnings] = [new Log(), new MemoryDatabase(), [] as Array<string>]
   const Start = ({ to }: Workflow.Context<typeof Job, "Start">) =>
     delay === undefined ? to.Work([]) : to.Work.after(delay * minute, [])
   const jobWith = (Work: unknown) =>
     untyped<Workflow.Workflow<typeof Job, unknown, never>>(
-      Job.implement(
-        untyped<never>({ Start, Work, Next: next?.(log) ?? done }),
-        untyped<never>(onFailure && { onFailure })
-      )
+      Job.implement(untyped<never>({ Start, Work, Next: next?.(log) ?? done }))
     )
   let job = jobWith(work(log))
   let writes = 0
   const witness = { written: () => void writes++, forget: () => {} }
 
-  const inMemory = Effect.map(job.fork([], { id: "j" }), (handle) => ({
-    act: (action: Action): Acting => (action === "cancel" ? handle.interrupt : handle.signal(untyped<"Go">(action))),
-    snapshot: handle.snapshot
-  }))
+  const inMemory = Effect.map(
+    Effect.flatMap(Layer.build(inMemoryLayer(job)), (jobs) => Effect.provide(Job.fork([], { id: "j" }), jobs)),
+    (handle) => ({
+      act: (action: Action): Acting => (action === "cancel" ? handle.interrupt : handle.signal(untyped<"Go">(action))),
+      snapshot: handle.snapshot
+    })
+  )
   const inJournal = Effect.gen(function* () {
     const called = yield* Layer.build(children ?? Layer.empty)
     const worker = Layer.provide(

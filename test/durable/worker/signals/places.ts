@@ -9,7 +9,7 @@ import { passing } from "../../../support/processes.ts"
 import { memoryJournal, type Open, storedJournal } from "../../kinds.ts"
 
 /** Stands in for the type of any definition whose first state has no payload. */
-class Some extends Workflow.define("Some")
+class Some extends Workflow.durable("Some", { timeout: Infinity })
   .signal("Some", Schema.Int, { reply: Schema.String })
   .state("First", Schema.Void, ["Done"])
   .exit("Done")
@@ -52,6 +52,7 @@ const makePlayer = (signal: Send, stored: Latch.Latch | undefined): Pick<Player,
 }
 
 const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, script: Script<A>) {
+  // @ts-expect-error Only the types keep a durable definition from running in memory.
   const { signal, state } = yield* untyped<typeof some>(workflow).fork()
   const duringShutdown: Player["duringShutdown"] = (effect) => Effect.asVoid(Effect.delay(effect, 500))
   const player = { ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid, duringShutdown }
@@ -62,7 +63,10 @@ const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, scri
 type Role = "branch" | "item"
 
 const parentOf = (Child: typeof Some, role: Role | undefined) => {
-  class Parent extends Workflow.define("Parent").state("Call", Schema.Void, ["Done"]).exit("Done").start("Call") {}
+  class Parent extends Workflow.durable("Parent", { timeout: Infinity })
+    .state("Call", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Call") {}
   const Call =
     role === "item"
       ? Parent.forEach(

@@ -27,7 +27,7 @@ describe.each(places)("%s", (place) => {
           Go: ({ run, to }) => Effect.as(Effect.andThen(add("go", run.idempotencyKey), failure), to.Done())
         })
           .after(2 * minute, ({ run, stay }) => Effect.as(add("timer", run.idempotencyKey), stay()))
-          .compensate({}, { unfinished: () => Effect.void })
+          .undo(() => Effect.void, { grace: 0 })
           .retry({ times: 1, delay: 0 })
       }
       return Effect.map(linesOf(place, { work, actions }), (actual) => expect(actual).toEqual(lines))
@@ -36,8 +36,7 @@ describe.each(places)("%s", (place) => {
 })
 
 it.live("a run in memory keeps the failure of an `.on` handler if it is cancelled while its work is undone", () => {
-  const work = () =>
-    busy.compensate({}, { unfinished: () => Effect.sleep(5 * minute) }).on({ Poke: () => Effect.fail("down") })
+  const work = () => busy.undo(() => Effect.sleep(5 * minute), { grace: 0 }).on({ Poke: () => Effect.fail("down") })
   return Effect.map(playJob("in memory", { work, actions: { 1: "Poke", 2: "cancel" } }), ({ run }) =>
     expect([run.status, run.reason]).toEqual(["failed", expect.stringContaining("down")])
   )
@@ -48,7 +47,7 @@ describe("a handler ends a split, whose undo is retried after half an hour", () 
     const failure = failingOnce()
     return Job.split("Work", { pay: () => log.add("pay"), go: Workflow.signal("Go"), nudge: Workflow.signal("Nudge") })
       .journal({ pay: Schema.Void })
-      .compensate(
+      .undo(
         { pay: () => Effect.andThen(failure, log.add("refund")) },
         { retry: { times: 1, delay: 30 * minute, maxDelay: 30 * minute } }
       )
@@ -83,7 +82,7 @@ it.live("an `.on` handler that stayed is not undone if the run is cancelled afte
   const work = (log: Log) =>
     busy
       .on({ Poke: ({ run, stay }) => Effect.sync(() => keys.add(run.idempotencyKey)).pipe(Effect.as(stay())) })
-      .compensate({}, { unfinished: ({ workKey }) => log.add(keys.has(workKey) ? "undo poke" : "undo work") })
+      .undo(({ run: { workKey } }) => log.add(keys.has(workKey) ? "undo poke" : "undo work"), { grace: 0 })
   return Effect.map(linesOf("in a journal", { work, actions: { 1: "Poke", 2: "crash", 3: "cancel" } }), (lines) =>
     expect(lines).toEqual(["undo work 3"])
   )
@@ -120,7 +119,7 @@ it.live.each([
   Effect.map(
     linesOf("in a journal", {
       work: () => state,
-      deployed: (log) => Job.wait("Work", { Go: toNext }).compensate({ Next: () => log.add("refund") }),
+      deployed: (log) => Job.wait("Work", { Go: toNext }).undo(({ result }) => result && log.add("refund")),
       next: () => Job.wait("Next", { Nudge: ({ to }) => to.Done() }),
       actions: { 1: "Go", 2: "down", 3: "up", 4: "cancel" }
     }),

@@ -4,7 +4,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Failure, minute, Office, options } from "../office.ts"
 
-class Plan extends Workflow.define("Plan")
+class Plan extends Workflow.durable("Plan", { timeout: Infinity })
   .failure(Failure)
   .signal("Instalment", Schema.String, { reply: Schema.String })
   .state("Open", Schema.Void, ["Book"])

@@ -4,7 +4,7 @@ import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { playIn } from "./places.ts"
 
-class Contract extends Workflow.define("Contract")
+class Contract extends Workflow.durable("Contract", { timeout: Infinity })
   .signals({ Approve: { payload: Schema.Int }, Sign: { payload: Schema.Int }, Withdraw: { payload: Schema.Int } })
   .signal("Note", Schema.Int, { reply: Schema.String })
   .state("Open", Schema.Void, ["Signed", "Withdrawn"])

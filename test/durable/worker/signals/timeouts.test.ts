@@ -6,7 +6,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { minute, Office, options } from "../office.ts"
 
-class Offer extends Workflow.define("Offer")
+class Offer extends Workflow.durable("Offer", { timeout: Infinity })
   .signal("Accept")
   .signal("Cancel")
   .state("Open", Schema.Void, ["Closed", "Charged"])

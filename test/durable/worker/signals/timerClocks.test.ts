@@ -71,7 +71,10 @@ describe("a crash does not restart", () => {
 })
 
 describe("a parent that is loaded after its timers were due", () => {
-  class Child extends Workflow.define("Child").state("Work", Schema.Int, ["Done"]).exit("Done").start("Work") {}
+  class Child extends Workflow.durable("Child", { timeout: Infinity })
+    .state("Work", Schema.Int, ["Done"])
+    .exit("Done")
+    .start("Work") {}
   const children = Durable.layer(Child.implement({ Work: ({ payload, to }) => to.Done.after(payload * minute) }))
 
   const calling = (log: Log, minutes: number, joinMinutes = 0) =>

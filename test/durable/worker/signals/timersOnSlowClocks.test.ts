@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { abruptly, boot, play } from "../../../support/business.ts"
 import { sleepyClock } from "../../../support/clock.ts"
 
-class Offer extends Workflow.define("Offer")
+class Offer extends Workflow.durable("Offer", { timeout: Infinity })
   .signal("Accept")
   .state("Open", Schema.Void, ["Accepted", "Expired"])
   .exit("Accepted")

@@ -5,7 +5,7 @@
 import { Clock, Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import { Dice } from "../../../simulator/life/Dice.ts"
-import { define, type LooseHandler, untyped } from "../../../support/loose.ts"
+import { durable, type LooseHandler, untyped } from "../../../support/loose.ts"
 import { type Place, playIn } from "./places.ts"
 
 /**
@@ -111,7 +111,7 @@ const build = ({ early, states }: Timetable, calls: Array<string>) => {
   const Definition = states
     .reduce(
       (builder, _, index) => builder.state(`S${index}`, Schema.Void, [`S${index + 1}`]),
-      define("Timetable").signals(Object.fromEntries(declared))
+      durable("Timetable").signals(Object.fromEntries(declared))
     )
     .exit(`S${states.length}`, Schema.Void)
     .start("S0")

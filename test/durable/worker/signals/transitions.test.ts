@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Approve", Schema.Void, { reply: Schema.String })
   .signal("Return", Schema.Void, { reply: Schema.String })
   .signal("Skip", Schema.Void, { early: "drop" })

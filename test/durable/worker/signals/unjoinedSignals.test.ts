@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, play } from "../../../support/business.ts"
 
-class Deal extends Workflow.define("Deal")
+class Deal extends Workflow.durable("Deal", { timeout: Infinity })
   .signals({ Paid: {}, Signed: {}, Approved: {} })
   .state("Await", Schema.Void, ["Done"])
   .exit("Done", Schema.Int)
@@ -31,11 +31,11 @@ const statusLater = asClient(Effect.map(Effect.delay(Durable.get(Deal, "d"), "1 
 const unjoined = (warnings: ReadonlyArray<string>) =>
   warnings.flatMap((warning) => /that its branches had taken: (.*?)\./.exec(warning)?.[1] ?? [])
 
-it.live("the signals are reported once if a timer ends the state, and its invalid payload then fails the run", () =>
+it.live("the signals are reported once if a timer ends the state, and its invalid payload then blocks the run", () =>
   play(function* ({ warnings }) {
     const Await = all.after("30 minutes", ({ to }) => to.Done(0.5))
     yield* Effect.all([boot(Durable.layer(Deal.implement({ Await }))), payAndSign])
-    expect([yield* statusLater, unjoined(warnings)]).toEqual(["failed", ["'Paid', 'Signed'"]])
+    expect([yield* statusLater, unjoined(warnings)]).toEqual(["blocked", ["'Paid', 'Signed'"]])
   })
 )
 

@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { abruptly, boot, playWith } from "../../../support/business.ts"
 import { type Change, rewriting } from "./wrappedJournals.ts"
 
-class Deal extends Workflow.define("Deal")
+class Deal extends Workflow.durable("Deal", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Paid")
   .signal("Approved")

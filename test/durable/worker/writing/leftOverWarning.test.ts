@@ -5,7 +5,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { boot, play } from "../../../support/business.ts"
 
-class Cart extends Workflow.define("Cart")
+class Cart extends Workflow.durable("Cart", { timeout: Infinity })
   .signals({ Add: {}, Paid: {} })
   .state("Open", Schema.Int, ["Shipping"])
   .state("Shipping", Schema.Void, ["Delivered"])

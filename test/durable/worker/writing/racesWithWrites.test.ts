@@ -9,7 +9,7 @@ import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Paid", Schema.Void)
   .state("Reserve", Schema.Void, ["Pay"])
@@ -24,13 +24,14 @@ const shopOf = (log: Array<string>) =>
     Reserve: Order.task("Reserve", ({ run, to }) => {
       log.push(`${run.id} is reserved`)
       return to.Pay()
-    }).compensate({
-      Pay: ({ run }) =>
+    }).undo(
+      ({ result, run }) =>
+        result &&
         Effect.delay(
           Effect.sync(() => void log.push(`${run.id} is given back`)),
           "1 minute"
         )
-    }),
+    ),
     Pay: Order.wait("Pay", { Paid: ({ to }) => to.Rest() }),
     Rest: Order.wait("Rest", {}).after("1 hour", ({ to }) => to.Ship()),
     Ship: ({ run, to }) => {
@@ -82,7 +83,7 @@ const order = (commits: number, interfere: (process: Scope.Closeable) => Effect.
   })
 
 // The cancellation or shutdown arrives after the write commits, but before the worker gets the journal's response.
-describe.each([1, 2, 3, 4, 5, 6])(
+describe.each([1, 2, 3, 4, 5, 6, 7])(
   "cancellation or shutdown during journal writes (position of the write in the run: %s)",
   (commits) => {
     it.effect("cancelling a run either compensates its work exactly once or comes too late to stop the run", () =>
@@ -94,7 +95,8 @@ describe.each([1, 2, 3, 4, 5, 6])(
         else {
           assert.strictEqual(status, "cancelled")
           assert.isTrue(Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause))
-          assert.deepStrictEqual(log, ["o is reserved", "o is given back"])
+          // The first write precedes the reservation.
+          assert.deepStrictEqual(log, commits === 1 ? [] : ["o is reserved", "o is given back"])
         }
       })
     )
@@ -168,7 +170,7 @@ it.effect("a shutdown during `Durable.start` leaves the new run for the next pro
   })
 )
 
-class Watch extends Workflow.define("Watch")
+class Watch extends Workflow.durable("Watch", { timeout: Infinity })
   .state("Look", Schema.Void, ["Seen"])
   .exit("Seen", Schema.Void)
   .start("Look") {}
@@ -206,16 +208,14 @@ it.effect.each([true, false])(
   "`Durable.cancel` wins over a timer that has just become due and would complete the run (`compensate`: %s)",
   (compensate) =>
     Effect.gen(function* () {
-      class Sale extends Workflow.define("Sale")
+      class Sale extends Workflow.durable("Sale", { timeout: Infinity })
         .failure(CompensationFailed)
         .state("Charge", Schema.Void, ["Sold"])
         .exit("Sold", Schema.Void)
         .start("Charge") {}
       const undone: Array<string> = []
       const sale = Sale.implement({
-        Charge: Sale.task("Charge", ({ to }) => to.Sold.after("1 hour")).compensate({
-          Sold: ({ run }) => void undone.push(run.id)
-        })
+        Charge: Sale.task("Charge", ({ to }) => to.Sold.after("1 hour")).undo(({ run }) => void undone.push(run.id))
       })
       const memory = new MemoryDatabase()
       const journal = make(memory)

@@ -3,18 +3,19 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, boot, Down, everySecond, playWith } from "../../../support/business.ts"
+import { abruptly, type Bank, boot, Down, playWith } from "../../../support/business.ts"
 import { bootUntil, untilRequest } from "../decisions/mishaps.ts"
 import { rowsOf } from "./wrappedJournals.ts"
 
-class Ticket extends Workflow.define("Ticket")
+/** A failure would only block the child, so it waits for its timeout, which fails the call. */
+class Ticket extends Workflow.durable("Ticket", { timeout: 100 })
   .failure(Down)
   .failure(CompensationFailed)
   .state("Charge", Schema.Void, ["Issued"])
   .exit("Issued")
   .start("Charge") {}
 
-class Party extends Workflow.define("Party")
+class Party extends Workflow.durable("Party", { timeout: Infinity })
   .failure(Down)
   .failure(CompensationFailed)
   .store({ vouchers: Schema.Int }, { vouchers: 0 })
@@ -26,21 +27,24 @@ const playParty = playWith(Durable.client(Party))
 
 /** The payload is the number of visits that remain. Each guest whose ticket fails gets a voucher. */
 const partiesOf = (bank: Bank) => {
-  const Charge = Ticket.task("Charge", ({ run, to }) => Effect.as(bank.pay("a", run), to.Issued())).undo(bank.refund)
+  const Charge = Ticket.task("Charge", ({ run, to }) =>
+    Effect.as(
+      Effect.catch(bank.pay("a", run), () => Effect.never),
+      to.Issued()
+    )
+  ).undo(bank.refund, { grace: 0 })
   const Book = Party.forEach(
     "Book",
     () => ["a", "b"],
     Workflow.call(Ticket, () => undefined)
   )
     .policy((ticket) =>
-      ticket
-        .catch(({ item, run, store }) =>
-          Effect.tap(
-            bank.pay(`voucher ${item}`, run),
-            store.update("vouchers", (count) => count + 1)
-          )
+      ticket.catch(({ item, run, store }) =>
+        Effect.tap(
+          bank.pay(`voucher ${item}`, run),
+          store.update("vouchers", (count) => count + 1)
         )
-        .retry(everySecond(1))
+      )
     )
     .join(Join.all, ({ payload, to }) => (payload > 1 ? to.Book(payload - 1) : to.Done()))
   const tickets = Durable.layer(Ticket.implement({ Charge }), abruptly)
@@ -48,16 +52,13 @@ const partiesOf = (bank: Bank) => {
 }
 
 for (const mishap of ["a kill", "the end of `work`"] as const)
-  it.live.each([
-    ["attempt", 1],
-    ["visit", 2]
-  ] as const)(`${mishap} in the catch of a second %s repeats no child, voucher or store change`, ([second, visits]) =>
+  it.live(`${mishap} in the catch of a second visit repeats no child, voucher or store change`, () =>
     playParty(function* (world) {
       const { bank } = world
       bank.losing.add("a")
-      if (second === "attempt") bank.down.add("voucher a").add("voucher b")
+
       bank.slow.set("voucher a", 200).set("voucher b", 500)
-      yield* Durable.start(Party, visits, { id: "p" })
+      yield* Durable.start(Party, 2, { id: "p" })
       const parties = partiesOf(bank)
       const strike =
         mishap === "a kill"
@@ -67,7 +68,7 @@ for (const mishap of ["a kill", "the end of `work`"] as const)
               boot(parties)
             )
       yield* untilRequest(world, "voucher b")
-      bank.down.clear()
+
       bank.slow.set("voucher b", 30_000)
       yield* Effect.andThen(untilRequest(world, "voucher b", 2), Effect.sleep(5000))
       expect(yield* rowsOf("Party", "p"), "each branch has one stored failure").toContain("2 aside")
@@ -75,6 +76,6 @@ for (const mishap of ["a kill", "the end of `work`"] as const)
       const { status, store } = yield* Effect.delay(Durable.get(Party, "p"), "2 minutes")
       expect(bank.timesOf("voucher b"), "the second catch was cut off and repeated").toHaveLength(3)
       const vouchers = bank.statement.filter((entry) => entry.startsWith("+voucher")).length
-      expect([status, bank.timesOf("a").length, vouchers, store.vouchers]).toEqual(["done", 4, 2 * visits, 2 * visits])
+      expect([status, bank.timesOf("a").length, vouchers, store.vouchers]).toEqual(["done", 4, 4, 4])
     })
   )

@@ -10,7 +10,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { beside } from "../beside.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
   .state("Pay", Schema.Void, ["Done"])
@@ -38,7 +38,7 @@ const split = (end: Effect.Effect<void, string>) =>
 
 const task = (end: Effect.Effect<void, string>) =>
   Payout.task("Pay", (context) => Effect.as(appendLine("card", end)(context), done(context)))
-    .compensate({}, { unfinished: () => downAtFirst, retry })
+    .undo(() => downAtFirst, { retry, grace: 0 })
     .timeout("1 second")
     .catch(done)
 

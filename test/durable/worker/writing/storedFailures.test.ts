@@ -12,7 +12,7 @@ import { bootUntil } from "../decisions/mishaps.ts"
 import { untilSecond } from "../stopping/family.ts"
 import { counting, keepingAsides, rowsOf, Tally } from "./wrappedJournals.ts"
 
-class Ticket extends Workflow.define("Ticket")
+class Ticket extends Workflow.durable("Ticket", { timeout: Infinity })
   .failure(Down)
   .failure(CompensationFailed)
   .state("Charge", Schema.String, ["Issue"])
@@ -20,23 +20,13 @@ class Ticket extends Workflow.define("Ticket")
   .exit("Issued")
   .start("Charge") {}
 
-class Party extends Workflow.define("Party")
+class Party extends Workflow.durable("Party", { timeout: Infinity })
   .failure(Down)
   .failure(CompensationFailed)
   .store({ vouchers: Schema.Int }, { vouchers: 0 })
   .state("Book", Schema.Void, ["Done"])
   .exit("Done")
   .start("Book") {}
-
-/** The client sees no difference. */
-const DurableParty = untyped<typeof Party>(
-  Workflow.durable("Party", { timeout: "1 day" })
-    .failure(Down)
-    .store({ vouchers: Schema.Int }, { vouchers: 0 })
-    .state("Book", Schema.Void, ["Done"])
-    .exit("Done")
-    .start("Book")
-)
 
 const playParty = playWith(Layer.merge(Durable.client(Party), Durable.client(Ticket)))
 
@@ -54,7 +44,7 @@ const tickets = Party.forEach(
 )
 
 const seats = (bank: Bank) =>
-  DurableParty.forEach("Book", guests, ({ item, run }) =>
+  Party.forEach("Book", guests, ({ item, run }) =>
     Effect.andThen(bank.pay(item, run), bank.pay(`ticket ${item}`, { idempotencyKey: `${run.idempotencyKey}/ticket` }))
   ).journal(Schema.String)
 
@@ -73,19 +63,6 @@ const forms = {
       .journal(Schema.Unknown)
       .policy((ticket) => ticket.catch(voucher(bank)))
       .join(Join.all, done),
-  "a catch after a child's retry": (bank) =>
-    tickets.policy((ticket) => ticket.retry(everySecond(1)).catch(voucher(bank))).join(Join.all, done),
-  "a child's catch before a retry": (bank) =>
-    tickets.policy((ticket) => ticket.catch(voucher(bank)).retry(everySecond(1))).join(Join.all, done),
-  "a split's child's catch before a retry": (bank) =>
-    Party.split("Book", { a: Workflow.call(Ticket, () => "a"), b: Workflow.call(Ticket, () => "b") })
-      .policy({
-        b: (ticket) =>
-          ticket
-            .catch((context) => voucher(bank)({ run: context.run, store: context.store, item: "b" }))
-            .retry(everySecond(1))
-      })
-      .join(Join.allSettled, done),
   "an item's catch": (bank) =>
     seats(bank)
       .policy((seat) => seat.catch(voucher(bank)))
@@ -100,6 +77,10 @@ const forms = {
 
 type Form = keyof typeof forms
 
+/** A failure would only block the child, whereas its cancellation fails the call. */
+const giveUp = (id: string) =>
+  Effect.andThen(Effect.provide(Durable.cancel(Ticket, id), Layer.fresh(Durable.client(Ticket))), Effect.never)
+
 const partiesOf = (bank: Bank, form: Form, delayMillis = 0) => {
   const ticket = Ticket.implement({
     Charge: Ticket.task("Charge", ({ payload, run, to }) =>
@@ -108,9 +89,13 @@ const partiesOf = (bank: Bank, form: Form, delayMillis = 0) => {
         bank.down.has(`ticket ${payload}`) ? to.Issue(payload) : to.Issue.after(delayMillis, payload)
       )
     ).undo(bank.refund),
-    Issue: ({ payload, run, to }) => Effect.as(bank.pay(`ticket ${payload}`, run), to.Issued())
+    Issue: ({ payload, run, to }) =>
+      Effect.as(
+        Effect.catch(bank.pay(`ticket ${payload}`, run), () => giveUp(run.id)),
+        to.Issued()
+      )
   })
-  const party = (form.includes("child") ? Party : DurableParty).implement({
+  const party = Party.implement({
     Book: untyped<typeof done>(forms[form](bank))
   })
   return Layer.provide(Durable.layer(party, abruptly), Durable.layer(ticket, abruptly))
@@ -139,7 +124,7 @@ const hosts = {
     )
 } satisfies Record<string, (world: World, workers: Layer.Layer<Party, unknown, Durable.Journal>) => unknown>
 
-const [once, twice] = ["done 2 +b -b +voucher b", "done 2 +b -b +b -b +voucher b"]
+const once = "done 2 +b -b +voucher b"
 
 it.live.each<[Form, keyof typeof hosts, string, string, string]>([
   [
@@ -147,36 +132,30 @@ it.live.each<[Form, keyof typeof hosts, string, string, string]>([
     "a kill",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "21 commit, 11 deletion, 2 entry, 6 find, 16 row, 4 toUndo, 2 visits"
+    "23 commit, 11 deletion, 2 entry, 8 find, 16 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "a shutdown",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "22 commit, 11 deletion, 3 entry, 6 find, 16 row, 4 toUndo, 2 visits"
+    "24 commit, 11 deletion, 3 entry, 8 find, 16 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "the end of `work`",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "22 commit, 11 deletion, 3 entry, 6 find, 16 row, 4 toUndo, 2 visits"
+    "24 commit, 11 deletion, 3 entry, 8 find, 16 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's stored catch",
     "a kill",
     once,
     "2 aside, 2 called, 1 item, 1 list, 1 over",
-    "23 commit, 11 deletion, 3 entry, 6 find, 18 row, 4 toUndo, 2 visits"
+    "25 commit, 11 deletion, 3 entry, 8 find, 18 row, 2 toUndo, 2 visits"
   ],
-  [
-    "a catch after a child's retry",
-    "a kill",
-    twice,
-    "2 aside, 4 called, 1 list, 1 over",
-    "2 cellsAt, 39 commit, 19 deletion, 2 entry, 16 find, 28 row, 8 toUndo, 6 visits"
-  ],
+
   ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 9 row"],
   ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "10 commit, 6 deletion, 4 entry, 9 row"]
 ])("%s that meets %s repeats no payment, and needs a fixed number of rows and calls", ([form, mishap, ...expected]) =>
@@ -196,19 +175,13 @@ it.live.each<[Form, string, string, string]>([
     "a child's catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 list, 1 over, 1 run",
-    "16 commit, 7 deletion, 3 entry, 5 find, 1 inbox, 13 row, 2 toUndo, 1 visits"
+    "17 commit, 7 deletion, 3 entry, 6 find, 1 inbox, 13 row, 1 toUndo, 1 visits"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 item, 1 list, 1 over, 1 run",
-    "18 commit, 7 deletion, 3 entry, 5 find, 1 inbox, 15 row, 2 toUndo, 1 visits"
-  ],
-  [
-    "a catch after a child's retry",
-    "done 1 +b -b +b -b +voucher b",
-    "1 aside, 3 called, 1 list, 1 over, 1 run",
-    "1 cellsAt, 25 commit, 12 deletion, 3 entry, 10 find, 1 inbox, 20 row, 4 toUndo, 3 visits"
+    "19 commit, 7 deletion, 3 entry, 6 find, 1 inbox, 15 row, 1 toUndo, 1 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
   playParty(function* (world) {
@@ -234,35 +207,14 @@ it.live.each<Form>(["a child's catch", "an item's catch"])("a run that is cancel
   })
 )
 
-it.live.each<[Form, Form]>([
-  ["a child's catch", "a catch after a child's retry"],
-  ["a catch after a child's retry", "a child's catch"]
-])("a deploy that replaces %s with %s calls no failed child again", ([before, after]) =>
-  playParty(function* (world) {
-    const { bank } = world
-    let form = before
-    yield* start(world)
-    const kill = yield* bootUntil("a kill", world, Layer.unwrap(Effect.sync(() => partiesOf(bank, form))))
-    yield* untilSecond(7)
-    const charges = bank.statement.filter((entry) => entry.endsWith("b"))
-    form = after
-    yield* kill
-    expect(yield* outcomeOf(bank)).toBe(`done 2 ${charges.join(" ")} +voucher b`)
-  })
-)
-
 for (const release of ["this release", "an older release"])
-  it.live.each<Form>([
-    "a child's catch before a retry",
-    "a split's child's catch before a retry",
-    "an item's catch before a retry"
-  ])(`a failure that ${release} has retried is not replayed after a kill in the second attempt (%s)`, (form) =>
+  it.live(`a failure that ${release} has retried is not replayed after a kill in the second attempt`, () =>
     playParty(function* (world) {
       const { bank } = world
       yield* start(world)
       bank.slow.clear()
       bank.down.add("voucher a").add("voucher b")
-      const parties = partiesOf(bank, form)
+      const parties = partiesOf(bank, "an item's catch before a retry")
       const workers = release === "this release" ? parties : Layer.provide(parties, keepingAsides())
       const kill = yield* bootUntil("a kill", world, workers)
       yield* Effect.repeat(Effect.sleep(100), { until: () => bank.statement.includes("-b") })

@@ -9,7 +9,7 @@ import { untyped } from "../../../support/loose.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
 import { disturbJournal } from "../limits/shop.ts"
 
-class Survey extends Workflow.define("Survey")
+class Survey extends Workflow.durable("Survey", { timeout: Infinity })
   .failure(Schema.Unknown)
   .event("Progress", Schema.Int, { keep: true })
   .store({ score: Schema.Int, answers: Schema.Int, draft: Schema.String }, { score: 0, answers: 0 })
@@ -100,14 +100,14 @@ it.live("a run does not keep an event from a state that it has left", () =>
   })
 )
 
-it.live("a poll fails instead of waiting without a store value, because its next call builds on that value", () =>
+it.live("a poll blocks instead of waiting without a store value, because its next call builds on that value", () =>
   playSurvey(function* () {
     const Ask = Survey.poll("Ask", ({ pending, store }) => Effect.as(store.set("score", 0.5), pending), {
       schedule: Schedule.spaced("1 hour")
     })
     yield* Effect.andThen(boot(workersOf(untyped(Ask))), start)
     expect(yield* surveyAfter(10)).toMatchObject({
-      status: "failed",
+      status: "blocked",
       reason: expect.stringContaining("Expected an integer")
     })
   })
