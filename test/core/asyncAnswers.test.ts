@@ -12,17 +12,26 @@ import * as Guard from "sluice/guard"
 import { open } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
-import { begin, done, Order, order, pay, waiting } from "./optionCases.ts"
+import {
+  begin,
+  beginDurable,
+  DurableOrder,
+  done,
+  durableOrder,
+  durableWaiting,
+  Order,
+  order,
+  pay
+} from "./optionCases.ts"
 
 // Each function is cast to `never`, which stands for JavaScript.
 type Use = (answer: never) => Effect.Effect<unknown, unknown>
 
 const declined = Order.task("Pay", ({ to }) => Effect.as(Effect.fail("declined"), to.Done()))
 // The cast is safe because the guards' services are provided, and no handler needs others.
-const running = (Pay: object, options: object = {}) =>
-  Effect.provide(Order.implement({ Pay: Pay as typeof done }, options).run(), Guard.layer())
+const running = (Pay: object) => Effect.provide(Order.implement({ Pay: Pay as typeof done }).run(), Guard.layer())
 const Undone = begin().state("Pay", Schema.Void, ["Done"]).exit("Done", Schema.Void, { rollback: true }).start("Pay")
-const Tagged = begin().tag("shop", Schema.String).state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
+const Tagged = beginDurable().tag("shop", Schema.String).state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
 const rate = { limit: 9, window: 5 }
 const one = () => 1
 
@@ -45,11 +54,7 @@ const uses: Readonly<Record<string, Use>> = {
     })
       .run()
       .pipe(Effect.orDie),
-  "`rollback`": (f) =>
-    running(
-      declined.undo(() => {}),
-      { rollback: f }
-    ),
+
   "`until` of a join": (f) =>
     running(Order.split("Pay", { one, slow: () => Effect.never }).join(Join.allSettled({ until: f }), done)),
   "the filter of a branch": (f) => {
@@ -116,7 +121,10 @@ describe.for([
   })
 
   it("cannot name the operator of a request", async () => {
-    await using runs = await open(waiting, { journal: MemoryJournal.layer, logger: { ...console, error: () => {} } })
+    await using runs = await open(durableWaiting, {
+      journal: MemoryJournal.layer,
+      logger: { ...console, error: () => {} }
+    })
     await runs.start(undefined, { id: "o" })
     const handler = runs.handler({ api: "/orders", endpoints: ["cancel"], operator: answer })
     const response = await handler(new Request("http://localhost/orders/o/cancel", { method: "POST" }))
@@ -125,7 +133,7 @@ describe.for([
   })
 
   it("cannot be the invariant of a search", async () => {
-    const exploring = Testing.explore(order, undefined, { world: Testing.world({}), invariant: answer })
+    const exploring = Testing.explore(durableOrder, undefined, { world: Testing.world({}), invariant: answer })
     await expect(Effect.runPromise(exploring)).rejects.toThrow(message)
   })
 
@@ -134,7 +142,7 @@ describe.for([
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const starting = async () => {
       const codec = { encode: answer, decode: String }
-      await using runs = await open.client(Order, {
+      await using runs = await open.client(DurableOrder, {
         journal: SqliteJournal.layer({ filename: join(directory, "runs.db"), codec })
       })
       await runs.start()
@@ -143,7 +151,8 @@ describe.for([
   })
 
   it("cannot migrate a run's input, which would become an empty object", async () => {
-    const declare = (version: number) => begin({ version }).state("Pay", Settings, ["Done"]).exit("Done").start("Pay")
+    const declare = (version: number) =>
+      beginDurable({ version }).state("Pay", Settings, ["Done"]).exit("Done").start("Pay")
     const [Old, New] = [declare(1), declare(2)]
     const migrate = () => [Durable.migrate(Old, New as never, { input: answer } as never)] as never
     const journal = Layer.succeedContext(await Effect.runPromise(Effect.scoped(Layer.build(MemoryJournal.layer))))

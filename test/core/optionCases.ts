@@ -26,12 +26,15 @@ import type { SharedRateOptions } from "sluice/types"
 
 export const begin = (options?: object) => Workflow.define("Order", { ...options }).signal("Go")
 export const Order = begin().state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
-const Order2 = Workflow.define("Order", { version: 2 })
+export const beginDurable = (options?: object) =>
+  Workflow.durable("Order", { timeout: "1 day", ...options }).signal("Go")
+export const DurableOrder = beginDurable().state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
+const Order2 = Workflow.durable("Order", { timeout: "1 day", version: 2 })
   .signal("Go")
   .state("Pay", Schema.Void, ["Done"])
   .exit("Done")
   .start("Pay")
-const Chat = begin()
+const Chat = beginDurable()
   .event("Token", Schema.String, { keep: "all" })
   .state("Pay", Schema.Void, ["Done"])
   .exit("Done")
@@ -40,13 +43,15 @@ const Chat = begin()
 export const done = ({ to }: Pick<Workflow.Context<typeof Order, "Pay">, "to">) => to.Done()
 export const order = Order.implement({ Pay: done })
 export const waiting = Order.implement({ Pay: Order.wait("Pay", { Go: done }) })
+export const durableOrder = DurableOrder.implement({ Pay: ({ to }) => to.Done() })
+export const durableWaiting = DurableOrder.implement({ Pay: DurableOrder.wait("Pay", { Go: ({ to }) => to.Done() }) })
 export const pay = Order.task("Pay", done)
 const split = Order.split("Pay", { card: () => 1 })
 const [list, one, undo] = [() => [1], () => 1, () => {}]
 const items = Order.forEach("Pay", list, one)
 const journal = MemoryJournal.layer
 const charge = Workflow.activity(one, Schema.Int)
-const api = HttpApi.make("Shop").add(Http.group(Order, { endpoints: ["get"] }))
+const api = HttpApi.make("Shop").add(Http.group(DurableOrder, { endpoints: ["get"] }))
 const rate = { limit: 9, window: 5 }
 const explored = { world: Testing.world({}), invariant: () => true as const, deaths: 0 }
 const Jobs = Scheduler.define("Jobs", { bill: Scheduler.job(Order) })
@@ -60,11 +65,11 @@ const guarded = (options: SharedRateOptions) =>
 
 /** Provides a worker whose run "o" is waiting. Expected failures are ignored, because only a defect is a rejection. */
 export const durably = <A, E, R>(use: Effect.Effect<A, E, R>) =>
-  Effect.andThen(Durable.start(Order, undefined, { id: "o" }), Effect.ignore(use)).pipe(
-    Effect.provide(Layer.provide(Durable.layer(waiting), journal))
+  Effect.andThen(Durable.start(DurableOrder, undefined, { id: "o" }), Effect.ignore(use)).pipe(
+    Effect.provide(Layer.provide(Durable.layer(durableWaiting), journal))
   )
 
-const openOrders = (options?: object) => open(order, { journal, ...options })
+const openOrders = (options?: object) => open(durableOrder, { journal, ...options })
 const closing = async (opening: Promise<{ close(): Promise<void> }>) => (await opening).close()
 const opened = async (use: (runs: Awaited<ReturnType<typeof openOrders>>) => unknown) => {
   await using runs = await openOrders()
@@ -77,7 +82,7 @@ type Cases<Result> = Readonly<Record<string, (options: object) => Result>>
 /** These throw immediately. */
 export const throwing: Cases<unknown> = {
   "Workflow.define": (o) => begin(o),
-  "Workflow.durable": (o) => Workflow.durable("Order", { timeout: "1 day", ...o }),
+  "Workflow.durable": (o) => beginDurable(o),
   "Builder.state": (o) => begin().state("Pay", Schema.Void, ["Done"], { ...o }),
   "Builder.exit": (o) => begin().exit("Done", Schema.Void, { ...o }),
   "Builder.places": (o) => begin().places({ Pay: { to: { Done: true }, ...o }, Done: {} }),
@@ -119,16 +124,16 @@ export const throwing: Cases<unknown> = {
   "Activity.undo": (o) => Workflow.perform(Order, "Pay", { charge: charge.undo(undo, { ...o }).with(undo) }),
   "Activity.undo retry": (o) =>
     Workflow.perform(Order, "Pay", { charge: charge.undo(undo, { retry: { ...o } }).with(undo) }),
-  "durable.layer": (o) => Durable.layer(order, { ...o }),
-  "durable.layer keep": (o) => Durable.layer(order, { keep: { ...o } }),
-  "durable.client": (o) => Durable.client(Order, { ...o }),
-  "durable.migrate": (o) => Durable.migrate(Order, Order2, { ...o }),
-  "durable.metrics": (o) => Durable.metrics(Order, { ...o }),
-  "DurableGroup.add": (o) => Durable.group().add(order, { ...o }),
-  "DurableGroup.add keep": (o) => Durable.group().add(order, { keep: { ...o } }),
+  "durable.layer": (o) => Durable.layer(durableOrder, { ...o }),
+  "durable.layer keep": (o) => Durable.layer(durableOrder, { keep: { ...o } }),
+  "durable.client": (o) => Durable.client(DurableOrder, { ...o }),
+  "durable.migrate": (o) => Durable.migrate(DurableOrder, Order2, { ...o }),
+  "durable.metrics": (o) => Durable.metrics(DurableOrder, { ...o }),
+  "DurableGroup.add": (o) => Durable.group().add(durableOrder, { ...o }),
+  "DurableGroup.add keep": (o) => Durable.group().add(durableOrder, { keep: { ...o } }),
   "DurableGroup.layer": (o) =>
     Durable.group()
-      .add(order)
+      .add(durableOrder)
       .layer({ ...o }),
   "durable/sqlite.layer": (o) => SqliteJournal.layer({ filename: "unopened.db", ...o }),
   "durable/sqlite.sqlClient": (o) => SqliteJournal.sqlClient({ filename: ":memory:", ...o }),
@@ -142,9 +147,9 @@ export const throwing: Cases<unknown> = {
   "Scheduler.layer": (o) => Jobs.layer({ ...o }),
   "observer.layer": (o) => Observer.layer(undo, { ...o }),
   "observer.of": (o) => Observer.of(Order, undo, { ...o }),
-  "http.group": (o) => Http.group(Order, { endpoints: ["get"], ...o }),
-  "http.layer": (o) => Http.layer(api, Order, { ...o }),
-  "page.layer": (o) => Page.layer({ authorize: () => true, workflows: [Order], ...o }),
+  "http.group": (o) => Http.group(DurableOrder, { endpoints: ["get"], ...o }),
+  "http.layer": (o) => Http.layer(api, DurableOrder, { ...o }),
+  "page.layer": (o) => Page.layer({ authorize: () => true, workflows: [DurableOrder], ...o }),
   "diagram.mermaid": (o) => Diagram.mermaid(Order, { ...o }),
   "diagram.dot": (o) => Diagram.dot(Order, { ...o }),
   "timeline.text": (o) => Timeline.text([], { ...o }),
@@ -165,35 +170,35 @@ export const dying: Cases<Effect.Effect<unknown, unknown, Scope.Scope>> = {
   "Workflow.step": (o) => order.step("Pay", undefined, { ...o }),
   "Workflow.signal": (o) => Effect.ignore(waiting.signal("o", "Go", undefined, { ...o })),
   "Definition.run": (o) => inMemory(Order.run(undefined, { ...o })),
-  "Definition.run, durably": (o) => durably(Order.run(undefined, { timeout: 1, ...o })),
+  "Definition.run, durably": (o) => durably(DurableOrder.run(undefined, { timeout: 1, ...o })),
   "Definition.run, of a stub": (o) =>
     Effect.provide(
       Order.run(undefined, { ...o }),
       Testing.layer(Order, ({ to }) => to.Done())
     ),
   "Definition.fork": (o) => inMemory(Order.fork(undefined, { ...o })),
-  "Definition.fork, durably": (o) => durably(Order.fork(undefined, { ...o })),
+  "Definition.fork, durably": (o) => durably(DurableOrder.fork(undefined, { ...o })),
   "Definition.signal": (o) => inMemory(Effect.ignore(Order.signal("o", "Go", undefined, { ...o }))),
-  "Definition.signal, durably": (o) => durably(Order.signal("o", "Go", undefined, { ...o })),
-  "durable.start": (o) => durably(Durable.start(Order, undefined, { ...o })),
-  "durable.signal": (o) => durably(Durable.signal(Order, "o", { signal: "Go", ...o })),
+  "Definition.signal, durably": (o) => durably(DurableOrder.signal("o", "Go", undefined, { ...o })),
+  "durable.start": (o) => durably(Durable.start(DurableOrder, undefined, { ...o })),
+  "durable.signal": (o) => durably(Durable.signal(DurableOrder, "o", { signal: "Go", ...o })),
   "durable.signal start": (o) =>
-    durably(Durable.signal(Order, "n", { signal: "Go", start: { input: undefined, ...o } })),
-  "durable.list": (o) => durably(Durable.list(Order, { ...o })),
-  "durable.history": (o) => durably(Durable.history(Order, "o", { ...o })),
-  "durable.follow": (o) => durably(Stream.runHead(Durable.follow(Order, "o", { ...o }))),
+    durably(Durable.signal(DurableOrder, "n", { signal: "Go", start: { input: undefined, ...o } })),
+  "durable.list": (o) => durably(Durable.list(DurableOrder, { ...o })),
+  "durable.history": (o) => durably(Durable.history(DurableOrder, "o", { ...o })),
+  "durable.follow": (o) => durably(Stream.runHead(Durable.follow(DurableOrder, "o", { ...o }))),
   "durable.stream": (o) =>
     durably(
       Stream.runHead(Durable.stream(Chat, "none", { ...o })).pipe(
         Effect.provide(Layer.provide(Durable.client(Chat), journal))
       )
     ),
-  "durable.wait": (o) => durably(Durable.wait(Order, "o", { until: "Pay", ...o })),
-  "durable.counts": (o) => durably(Durable.counts(Order, { ...o })),
-  "durable.cancel": (o) => durably(Durable.cancel(Order, "o", { ...o })),
-  "durable.retry": (o) => durably(Durable.retry(Order, "o", { ...o })),
-  "durable.fork": (o) => durably(Durable.fork(Order, "o", { from: 0, ...o })),
-  "durable.work": (o) => Durable.work(Layer.provide(Durable.layer(order), journal), { ...o }),
+  "durable.wait": (o) => durably(Durable.wait(DurableOrder, "o", { until: "Pay", ...o })),
+  "durable.counts": (o) => durably(Durable.counts(DurableOrder, { ...o })),
+  "durable.cancel": (o) => durably(Durable.cancel(DurableOrder, "o", { ...o })),
+  "durable.retry": (o) => durably(Durable.retry(DurableOrder, "o", { ...o })),
+  "durable.fork": (o) => durably(Durable.fork(DurableOrder, "o", { from: 0, ...o })),
+  "durable.work": (o) => Durable.work(Layer.provide(Durable.layer(durableOrder), journal), { ...o }),
   "guard.sharedRate": (o) => guarded({ limits: { all: rate }, ...o }),
   "guard.sharedRate limits": (o) => guarded({ limits: { all: { ...rate, ...o } } }),
   "Scheduler.trigger": (o) => scheduled(Jobs.trigger("bill", { ...o })),
@@ -201,14 +206,15 @@ export const dying: Cases<Effect.Effect<unknown, unknown, Scope.Scope>> = {
   "diagram.svg": (o) => Diagram.svg(Order, { ...o }),
   "testing.run": (o) => Testing.run(order, undefined, { ...o }),
   "testing.run signals": (o) => Testing.run(waiting, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
-  "testing.runDurable": (o) => Testing.runDurable(order, undefined, { ...o }),
+  "testing.runDurable": (o) => Testing.runDurable(durableOrder, undefined, { ...o }),
   "testing.runDurable signals": (o) =>
-    Testing.runDurable(waiting, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
-  "testing.crashes": (o) => Testing.crashes(order, undefined, { ...o }),
-  "testing.crashes signals": (o) => Testing.crashes(order, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
-  "testing.explore": (o) => Testing.explore(order, undefined, { ...explored, ...o }),
+    Testing.runDurable(durableWaiting, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
+  "testing.crashes": (o) => Testing.crashes(durableOrder, undefined, { ...o }),
+  "testing.crashes signals": (o) =>
+    Testing.crashes(durableOrder, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
+  "testing.explore": (o) => Testing.explore(durableOrder, undefined, { ...explored, ...o }),
   "testing.explore signals": (o) =>
-    Testing.explore(waiting, undefined, { ...explored, signals: [{ signal: "Go", ...o }] }),
+    Testing.explore(durableWaiting, undefined, { ...explored, signals: [{ signal: "Go", ...o }] }),
   "testing.assertReport": (o) =>
     Effect.map(Testing.run(order, undefined), (report) => Testing.assertReport(report, { ...o }))
 }
@@ -217,7 +223,7 @@ export const dying: Cases<Effect.Effect<unknown, unknown, Scope.Scope>> = {
 export const rejecting: Cases<Promise<unknown>> = {
   "promise.open": (o) => closing(openOrders(o)),
   "promise.open keep": (o) => closing(openOrders({ keep: o })),
-  "promise.open.client": (o) => closing(open.client(Order, { journal, ...o })),
+  "promise.open.client": (o) => closing(open.client(DurableOrder, { journal, ...o })),
   "promise.open.start": (o) => opened((runs) => runs.start(undefined, { ...o })),
   "promise.open.signal": (o) => opened((runs) => runs.signal("n", { signal: "Go", start: { input: undefined }, ...o })),
   "promise.open.signal start": (o) =>
@@ -226,7 +232,7 @@ export const rejecting: Cases<Promise<unknown>> = {
   "promise.open.list": (o) => opened((runs) => runs.list({ ...o })),
   "promise.open.with": (o) => opened((runs) => runs.with({ ...o })),
   "promise.open.with.handler": (o) => opened((runs) => runs.handler({ metrics: "/metrics", ...o })),
-  "promise.work": (o) => work(order, { journal, ...o }),
-  "promise.work keep": (o) => work(order, { journal, keep: { ...o } }),
+  "promise.work": (o) => work(durableOrder, { journal, ...o }),
+  "promise.work keep": (o) => work(durableOrder, { journal, keep: { ...o } }),
   "promise.toPromise": (o) => toPromise(Effect.void, { ...o })
 }

@@ -6,7 +6,8 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import type { RunInfo } from "sluice/types"
-import { begin, done, durably, dying, Order, throwing } from "./optionCases.ts"
+import { declare } from "../support/bothWays.ts"
+import { begin, DurableOrder, done, durably, dying, Order, throwing } from "./optionCases.ts"
 
 // Every cast in this file stands for JavaScript.
 const split = Order.split("Pay", { card: () => 1 })
@@ -30,7 +31,11 @@ it.for<readonly [string, () => unknown, string | RegExp]>([
 
 it.for<readonly [string, ReturnType<(typeof dying)[string]>, RegExp]>([
   ["`stop({ within })`", dying["Scheduler.stop"]!({ within: 5 }), /'within'.*`shutdownTimeout`/],
-  ["`retry({ state })`", durably(Durable.retry(Order, "o", { state: "Pay", payload: 1 } as never)), /'payload'.*`from`/]
+  [
+    "`retry({ state })`",
+    durably(Durable.retry(DurableOrder, "o", { state: "Pay", payload: 1 } as never)),
+    /'payload'.*`from`/
+  ]
 ])("%s dies", ([, use, message]) => expect(Effect.runPromise(Effect.scoped(use))).rejects.toThrow(message))
 
 it.effect("no `.catch` hides that an async handler has read `run.key`", () => {
@@ -93,7 +98,7 @@ describe("options in the wrong place", () => {
   })
 
   it.for(["Nope", async () => true])("`wait` rejects an `until` that no run can reach (%s)", async (until) => {
-    const waiting = durably(Durable.wait(Order, "o", { until } as never))
+    const waiting = durably(Durable.wait(DurableOrder, "o", { until } as never))
     await expect(Effect.runPromise(Effect.scoped(waiting))).rejects.toThrow("must be the name of a state")
   })
 })
@@ -102,7 +107,7 @@ describe.for([
   ["in memory", Testing.run],
   ["with a journal", Testing.runDurable]
 ] as const)("`run` %s", ([, test]) => {
-  class Trip extends Workflow.define("Trip")
+  class Trip extends declare("Trip", test === Testing.runDurable)
     .signal("Go")
     .state("Book", Schema.Void, ["Pack"])
     .state("Pack", Schema.Void, ["Wait"])
@@ -129,7 +134,7 @@ describe.for([
       ),
       Pack: Trip.split("Pack", { bag: see("a branch") })
         .journal({ bag: Schema.Void })
-        .compensate({ bag: see("a compensation") })
+        .undo({ bag: see("a branch's undo") })
         .join(Join.all, (context) => seeing("a join", context, context.to.Wait())),
       Wait: Trip.wait("Wait", { Go: (context) => seeing("a signal handler", context, context.to.Sleep()) }),
       Sleep: Trip.task("Sleep", (context) => seeing("a handler", context, context.to.Rest.after("1 hour"))),

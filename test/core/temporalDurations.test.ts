@@ -7,6 +7,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
 import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
+import { declare } from "../support/bothWays.ts"
 import { passing } from "../support/processes.ts"
 
 /** Stands in for `Temporal.Duration`, which Node 24 lacks: it has getters, writes itself as ISO 8601, and has no `valueOf`. */
@@ -35,47 +36,65 @@ class Span {
   }
 }
 
-class Ask extends Workflow.define("Ask").state("Wait", Schema.Void, ["Late"]).exit("Late").start("Wait") {}
+const declareAsk = (isDurable: boolean) =>
+  declare("Ask", isDurable).state("Wait", Schema.Void, ["Late"]).exit("Late").start("Wait")
 
-const late = ({ to }: Pick<Workflow.Context<typeof Ask, "Wait">, "to">) => to.Late()
-const hanging = Ask.task("Wait", ({ to }) => Effect.as(Effect.never, to.Late()))
+type Ask = ReturnType<typeof declareAsk>
+
+const late = ({ to }: Pick<Workflow.Context<Ask, "Wait">, "to">) => to.Late()
+const hanging = (Ask: Ask) => Ask.task("Wait", ({ to }) => Effect.as(Effect.never, to.Late()))
 const five = new Span(5)
 
-it.effect.each([
-  ["a timeout", hanging.timeout(five).catch(late)],
-  ["a computed timeout", hanging.timeout(() => five).catch(late)],
-  ["a timer", Ask.wait("Wait", {}).after(five, late)],
+const handlersOf = (Ask: Ask) =>
   [
-    "a retry's delay",
-    Ask.task("Wait", () => Effect.fail("no"))
-      .retry({ times: 1, delay: five, maxDelay: five })
-      .catch(late)
-  ],
-  [
-    "a join",
-    Ask.split("Wait", { slow: () => Effect.as(Effect.never, 1) })
-      .journal({ slow: Schema.Int })
-      .join(Join.allSettled({ within: five }), late)
-  ]
-] as const)("%s lasts as long as the duration, in memory and in a durable run", ([, Wait]) =>
+    ["a timeout", hanging(Ask).timeout(five).catch(late)],
+    [
+      "a computed timeout",
+      hanging(Ask)
+        .timeout(() => five)
+        .catch(late)
+    ],
+    ["a timer", Ask.wait("Wait", {}).after(five, late)],
+    [
+      "a retry's delay",
+      Ask.task("Wait", () => Effect.fail("no"))
+        .retry({ times: 1, delay: five, maxDelay: five })
+        .catch(late)
+    ],
+    [
+      "a join",
+      Ask.split("Wait", { slow: () => Effect.as(Effect.never, 1) })
+        .journal({ slow: Schema.Int })
+        .join(Join.allSettled({ within: five }), late)
+    ]
+  ] as const
+
+const [InMemory, InJournal] = [declareAsk(false), declareAsk(true)]
+const options = { timeout: new Span(60), compensationTimeout: five }
+
+it.effect.each(handlersOf(InMemory))("%s lasts as long as the duration in memory", ([, Wait]) =>
+  Effect.map(Testing.run(InMemory.implement({ Wait }), undefined, options), ({ duration }) =>
+    expect(Duration.toMinutes(duration)).toBe(5)
+  )
+)
+
+it.effect.each(handlersOf(InJournal))("%s lasts as long as the duration in a durable run", ([, Wait]) =>
   Effect.gen(function* () {
-    const ask = Ask.implement({ Wait })
-    const options = { timeout: new Span(60), compensationTimeout: five }
-    expect(Duration.toMinutes((yield* Testing.run(ask, undefined, options)).duration)).toBe(5)
+    const ask = InJournal.implement({ Wait })
     const live = Durable.layer(ask, { keep: { done: new Span(60) }, shutdownTimeout: new Span(0) })
     yield* Effect.gen(function* () {
-      const id = yield* Durable.start(Ask, undefined, options)
+      const id = yield* Durable.start(InJournal, undefined, options)
       yield* Effect.sleep("4 minutes")
-      expect((yield* Durable.get(Ask, id)).state).toBe("Wait")
+      expect((yield* Durable.get(InJournal, id)).state).toBe("Wait")
       yield* Effect.sleep("2 minutes")
-      expect((yield* Durable.get(Ask, id)).state).toBe("Late")
+      expect((yield* Durable.get(InJournal, id)).state).toBe("Late")
     }).pipe(Effect.provide(Layer.provide(live, MemoryJournal.layer)), passing)
   })
 )
 
 it("months and negative durations are rejected, because Effect would read months as zero", () => {
-  expect(() => Ask.implement({ Wait: hanging.timeout(new Span(5, 1)) })).toThrow(/is not a duration/)
-  expect(() => Ask.implement({ Wait: hanging.timeout(new Span(-5)) })).toThrow(/less than zero/)
+  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(new Span(5, 1)) })).toThrow(/is not a duration/)
+  expect(() => InMemory.implement({ Wait: hanging(InMemory).timeout(new Span(-5)) })).toThrow(/less than zero/)
   expect(() => Guard.layer({ openDuration: new Span(5, 1) })).toThrow(/must be a finite duration/)
 })
 
@@ -84,7 +103,10 @@ it.effect("a durable job's stored interval still yields its missed ticks after t
     Effect.gen(function* () {
       const times: Array<number> = []
       const began = DateTime.toEpochMillis(yield* DateTime.now)
-      const Bill = Workflow.define("Bill").state("Send", Schema.Finite, ["Sent"]).exit("Sent").start("Send")
+      const Bill = Workflow.durable("Bill", { timeout: Infinity })
+        .state("Send", Schema.Finite, ["Sent"])
+        .exit("Sent")
+        .start("Send")
       const bill = Bill.implement({
         Send: ({ payload, to }) =>
           Effect.as(

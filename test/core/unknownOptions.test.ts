@@ -6,7 +6,18 @@ import { InvalidOptions, WorkflowDefinitionError } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, work } from "sluice/promise"
-import { durably, dying, Order, order, pay, rejecting, throwing, waiting } from "./optionCases.ts"
+import {
+  DurableOrder,
+  durableOrder,
+  durableWaiting,
+  durably,
+  dying,
+  Order,
+  order,
+  pay,
+  rejecting,
+  throwing
+} from "./optionCases.ts"
 
 // Only workerd has this module, and the options are checked before its class is used.
 const hooks = registerHooks({
@@ -19,7 +30,7 @@ const harmless = { region: undefined, [Symbol("metadata")]: 1 }
 const unknown = { region: "eu" }
 const message = /unknown option 'region': the options are `\w+`/
 
-const makeObject = (options: object) => ObjectJournal.make(() => Durable.layer(order), { ...options })
+const makeObject = (options: object) => ObjectJournal.make(() => Durable.layer(durableOrder), { ...options })
 
 it.for(Object.entries({ ...throwing, "durable/cloudflare.make": makeObject }))(
   "%s throws for an unknown option",
@@ -66,7 +77,7 @@ describe("the error", () => {
   })
 
   it("comes before a run is started, signalled or cancelled", async () => {
-    await using runs = await open(waiting, { journal: MemoryJournal.layer })
+    await using runs = await open(durableWaiting, { journal: MemoryJournal.layer })
     await runs.start(undefined, { id: "o" })
     const more: object = unknown
     await expect(runs.start(undefined, { id: "n", ...more })).rejects.toThrow(InvalidOptions)
@@ -79,32 +90,35 @@ describe("the error", () => {
 
   it("comes before `open` or `work` builds the journal", async () => {
     const options = { journal: Layer.effect(Durable.Journal, Effect.die("built")), ...unknown }
-    await expect(open(order, options)).rejects.toThrow(message)
-    await expect(open.client(Order, options)).rejects.toThrow(message)
-    await expect(work(order, options)).rejects.toThrow(message)
+    await expect(open(durableOrder, options)).rejects.toThrow(message)
+    await expect(open.client(DurableOrder, options)).rejects.toThrow(message)
+    await expect(work(durableOrder, options)).rejects.toThrow(message)
   })
 })
 
 describe("correct programs", () => {
   it("a worker and a client can share one object of options", async () => {
     const settings = { keep: { done: "7 days" }, concurrency: 5, migrations: [] } as const
-    const layers = Layer.merge(Durable.group().add(order, settings).client, Durable.client(Order, settings))
-    await Effect.runPromise(Effect.provide(Durable.list(Order), Layer.provide(layers, MemoryJournal.layer)))
+    const layers = Layer.merge(
+      Durable.group().add(durableOrder, settings).client,
+      Durable.client(DurableOrder, settings)
+    )
+    await Effect.runPromise(Effect.provide(Durable.list(DurableOrder), Layer.provide(layers, MemoryJournal.layer)))
 
     const options = { ...settings, journal: MemoryJournal.layer }
-    await work(order, options)
-    await using _worker = await open(order, options)
-    await using client = await open.client(Order, options)
+    await work(durableOrder, options)
+    await using _worker = await open(durableOrder, options)
+    await using client = await open.client(DurableOrder, options)
     expect(await client.wait(await client.start())).toMatchObject({ _tag: "Done" })
   })
 
   it("`Durable.client` can be a callback, which also gets an index or a key", () => {
-    const clients = [...[Order].map(Durable.client), Record.map({ Order }, Durable.client).Order]
+    const clients = [...[DurableOrder].map(Durable.client), Record.map({ DurableOrder }, Durable.client).DurableOrder]
     expect(clients.map(Layer.isLayer)).toEqual([true, true])
   })
 
   it("JavaScript can pass `false` for no options, or use a function as a callback", async () => {
-    await using runs = await open(order, { journal: MemoryJournal.layer })
+    await using runs = await open(durableOrder, { journal: MemoryJournal.layer })
     const ids = [await runs.start(undefined, false as never), await runs.start()]
     expect(await Promise.all(ids.map<unknown>(runs.wait as never))).toMatchObject([{ _tag: "Done" }, { _tag: "Done" }])
   })
@@ -116,14 +130,14 @@ describe("correct programs", () => {
         return -1
       }
     }
-    await expect(open(order, new Settings())).rejects.toThrow("concurrency must be")
+    await expect(open(durableOrder, new Settings())).rejects.toThrow("concurrency must be")
   })
 
   it("an options object can be changed and reused before the first Effect has run", async () => {
     const options = { limit: 1 }
-    const limited = Durable.history(Order, "o", options)
+    const limited = Durable.history(DurableOrder, "o", options)
     options.limit = 2
-    const ended = Effect.andThen(Durable.signal(Order, "o", { signal: "Go" }), Durable.wait(Order, "o"))
+    const ended = Effect.andThen(Durable.signal(DurableOrder, "o", { signal: "Go" }), Durable.wait(DurableOrder, "o"))
     let count = 0
     await Effect.runPromise(durably(Effect.map(Effect.andThen(ended, limited), (visits) => (count = visits.length))))
     expect(count).toBe(1)

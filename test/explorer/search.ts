@@ -28,7 +28,7 @@ const describe = ({ hears, renames, rollsBack, states }: Shape): string =>
 
 const describeState = ({ branchPolicies, delays, join, policies, undoAfter, work }: StateShape): string => {
   const branches = work === "split" || work === "items" || work === "calls" ? [join, ...branchPolicies] : []
-  const chain = work === "task" ? policies.toSpliced(undoAfter, 0, "compensate" as never) : policies
+  const chain = work === "task" ? policies.toSpliced(undoAfter, 0, "undo" as never) : policies
   return [
     work,
     ...(branches.length === 0 ? [] : [`[${branches.join(" ")}]`]),

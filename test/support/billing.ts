@@ -3,15 +3,15 @@
  * payment as a child.
  */
 import { Effect, Schema } from "effect"
-import { CompensationFailed, Join, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
+import { declare } from "./bothWays.ts"
 
 /**
  * Defines the subscription. With `final` set to false, this is the older definition, from before `Active` was made
  * final.
  */
-export const defineBilling = (final: boolean) =>
-  Workflow.define("Billing")
-    .failure(CompensationFailed)
+export const defineBilling = (final: boolean, isDurable = true) =>
+  declare("Billing", isDurable)
     .signal("Settle")
     .signal("SettleLater")
     .signal("Renew")
@@ -30,11 +30,13 @@ export const billing = (record: (what: string) => void, definition: ReturnType<t
   const recording = (what: string) => Effect.sync(() => record(what))
   return definition.implement({
     Charge: definition
-      .split("Charge", { fee: ({ payload }) => payload })
-      .journal({ fee: Schema.Int })
-      .compensate({ fee: ({ value }) => recording(`refund fee ${value}`) })
-      .join(Join.all, ({ payload, to }) => to.Pending(payload))
-      .compensate({ Pending: ({ payload }) => recording(`refund ${payload}`) }),
+      .split("Charge", { fee: ({ payload }) => payload, price: ({ payload }) => payload }, { concurrency: 1 })
+      .journal({ fee: Schema.Int, price: Schema.Int })
+      .undo({
+        fee: ({ payload }) => recording(`refund fee ${payload}`),
+        price: ({ payload }) => recording(`refund ${payload}`)
+      })
+      .join(Join.all, ({ payload, to }) => to.Pending(payload)),
     Pending: definition
       .wait("Pending", {
         Settle: ({ payload, to }) => to.Active(payload),
@@ -42,10 +44,10 @@ export const billing = (record: (what: string) => void, definition: ReturnType<t
         Break: () => Effect.die("bug"),
         Refuse: ({ to }) => to.Refused()
       })
-      .compensate({ Active: ({ payload }) => recording(`unsettle ${payload}`) }),
+      .undo(({ payload, result }) => result?._tag === "Active" && recording(`unsettle ${payload}`)),
     Active: definition
       .wait("Active", { Renew: ({ payload, to }) => to.Charge(payload + 1) })
-      .compensate({ Charge: ({ payload }) => recording(`unrenew ${payload}`) })
+      .undo(({ result }) => result && recording(`unrenew ${result.payload}`))
   })
 }
 
@@ -56,44 +58,56 @@ export const refundsOf = (month: number): ReadonlyArray<string> => [
   ...(month === 1 ? [] : [`unrenew ${month}`])
 ]
 
-export class Payment extends Workflow.define("Payment")
-  .failure(CompensationFailed)
-  .state("Send", Schema.Literals(["paid", "paidLater", "held", "bug"]), ["Paid", "Sent"])
-  .state("Sent", Schema.String, ["Mail"], { final: true })
-  .state("Mail", Schema.String, ["Held"])
-  .exit("Paid", Schema.Void, { final: true })
-  .exit("Held", Schema.Void)
-  .start("Send") {}
+export const definePayment = (isDurable: boolean) =>
+  declare("Payment", isDurable)
+    .state("Send", Schema.Literals(["paid", "paidLater", "held", "lost"]), ["Paid", "Sent"])
+    .state("Sent", Schema.String, ["Mail"], { final: true })
+    .state("Mail", Schema.String, ["Held", "Lost"])
+    .exit("Paid", Schema.Void, { final: true })
+    .exit("Held", Schema.Void)
+    .exit("Lost", Schema.Void, { rollback: true })
+    .start("Send")
 
-export const payment = (record: (what: string) => void) =>
-  Payment.implement({
-    Send: Payment.task("Send", ({ payload, to }) => {
-      if (payload === "paidLater") return to.Paid.after("20 millis")
-      return payload === "paid" ? to.Paid() : to.Sent(payload)
-    }).compensate({ Paid: () => record("unsend"), Sent: () => record("unsend") }),
-    Sent: Payment.task("Sent", ({ payload, to }) => to.Mail(payload)).compensate({ Mail: () => record("unmail") }),
-    Mail: ({ payload, to }) => (payload === "bug" ? Effect.die("bug") : Effect.succeed(to.Held()))
+export class Payment extends definePayment(true) {}
+
+export const payment = (record: (what: string) => void, definition: ReturnType<typeof definePayment> = Payment) =>
+  definition.implement({
+    Send: definition
+      .task("Send", ({ payload, to }) => {
+        if (payload === "paidLater") return to.Paid.after("20 millis")
+        return payload === "paid" ? to.Paid() : to.Sent(payload)
+      })
+      .undo(() => record("unsend")),
+    Sent: definition.task("Sent", ({ payload, to }) => to.Mail(payload)).undo(() => record("unmail")),
+    Mail: ({ payload, to }) => (payload === "lost" ? to.Lost() : to.Held())
   })
 
 /** Calls `Payment` as a child twice, once from a state and once from a branch, and then rolls back. */
-export class Basket extends Workflow.define("Basket")
-  .failure(CompensationFailed)
-  .state("Reserve", Schema.Literals(["paid", "paidLater", "held", "bug"]), ["Pay"])
-  .state("Pay", Schema.Literals(["paid", "paidLater", "held", "bug"]), ["Tip"])
-  .state("Tip", Schema.Literals(["paid", "paidLater", "held", "bug"]), ["Off"])
-  .exit("Off", Schema.Void, { rollback: true })
-  .start("Reserve") {}
+export const defineBasket = (isDurable: boolean) =>
+  declare("Basket", isDurable)
+    .state("Reserve", Schema.Literals(["paid", "paidLater", "held", "lost"]), ["Pay"])
+    .state("Pay", Schema.Literals(["paid", "paidLater", "held", "lost"]), ["Tip", "Off"])
+    .state("Tip", Schema.Literals(["paid", "paidLater", "held", "lost"]), ["Off"])
+    .exit("Off", Schema.Void, { rollback: true })
+    .start("Reserve")
 
-export const basket = (record: (what: string) => void) =>
-  Basket.implement({
-    Reserve: Basket.task("Reserve", ({ payload, to }) => to.Pay(payload)).compensate({ Pay: () => record("release") }),
-    Pay: Workflow.call(Payment, ({ payload }) => payload, {
+export class Basket extends defineBasket(true) {}
+
+export const basket = (
+  record: (what: string) => void,
+  definition: ReturnType<typeof defineBasket> = Basket,
+  child: ReturnType<typeof definePayment> = Payment
+) =>
+  definition.implement({
+    Reserve: definition.task("Reserve", ({ payload, to }) => to.Pay(payload)).undo(() => record("release")),
+    Pay: Workflow.call(child, ({ payload }) => payload, {
       Paid: ({ payload, to }) => to.Tip(payload),
-      Held: ({ payload, to }) => to.Tip(payload)
+      Held: ({ payload, to }) => to.Tip(payload),
+      Lost: ({ to }) => to.Off()
     }),
-    Tip: Basket.split("Tip", { tip: Workflow.call(Payment, ({ payload }) => payload) }).join(Join.all, ({ to }) =>
-      to.Off()
-    )
+    Tip: definition
+      .split("Tip", { tip: Workflow.call(child, ({ payload }) => payload) })
+      .join(Join.all, ({ to }) => to.Off())
   })
 
 /** The compensations that a basket is expected to run, for each way in which its payments can end. */
@@ -101,5 +115,5 @@ export const basketCases = [
   ["paid", ["release"]],
   ["paidLater", ["release"]],
   ["held", ["unmail", "unmail", "release"]],
-  ["bug", ["unmail", "release"]]
+  ["lost", ["unmail", "release"]]
 ] as const

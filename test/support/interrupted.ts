@@ -13,9 +13,10 @@ class Booking extends Workflow.define("Booking")
   .start("Charge") {}
 
 const booking = Booking.implement({
-  Charge: Booking.task("Charge", ({ payload, to }) => Effect.succeed(to.Ship(payload))).compensate({
-    Ship: () => Effect.fail(new Error("no refund"))
-  }),
+  Charge: Booking.task("Charge", ({ payload, to }) => Effect.succeed(to.Ship(payload))).undo(
+    ({ result }) => result && Effect.fail(new Error("no refund")),
+    { grace: 0, retry: { times: 0 } }
+  ),
   Ship: ({ to }) => Console.log("ready").pipe(Effect.andThen(Effect.never), Effect.as(to.Shipped("never")))
 })
 

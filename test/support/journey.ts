@@ -43,12 +43,14 @@ export type Table = (
 export const stay = (table: Table) =>
   Workflow.layer(
     Stay.implement({
-      Room: Stay.task("Room", ({ payload, to }) =>
-        Effect.as(Effect.sleep(10), to.Table(`room in ${payload}`))
-      ).compensate({ Table: ({ payload }) => Desk.use((desk) => desk.cancel(payload)) }),
-      Table: Stay.task("Table", table).compensate({
-        Booked: ({ payload }) => Desk.use((desk) => desk.cancel(payload))
-      })
+      Room: Stay.task("Room", ({ payload, to }) => Effect.as(Effect.sleep(10), to.Table(`room in ${payload}`))).undo(
+        ({ result }) => result && Desk.use((desk) => desk.cancel(result.payload)),
+        { grace: 0, retry: { times: 0 } }
+      ),
+      Table: Stay.task("Table", table).undo(
+        ({ result }) => result?._tag === "Booked" && Desk.use((desk) => desk.cancel(result.payload)),
+        { grace: 0, retry: { times: 0 } }
+      )
     })
   )
 
@@ -97,11 +99,12 @@ export const journey = <E, R, E2>(
   home: Effect.Effect<void, E2> = Effect.void
 ) =>
   Journey.implement({
-    Flight: Journey.task("Flight", ({ payload, to }) => to.Sleep(payload)).compensate({
-      Sleep: () => ledger.undo("flight")
-    }),
+    Flight: Journey.task("Flight", ({ payload, to }) => to.Sleep(payload)).undo(
+      ({ result }) => result && ledger.undo("flight"),
+      { grace: 0 }
+    ),
     Sleep,
-    Car: Journey.task("Car", ({ payload, to }) => to.Pay(payload)).compensate({ Pay: () => ledger.undo("car") }),
+    Car: Journey.task("Car", ({ payload, to }) => to.Pay(payload)).undo(() => ledger.undo("car")),
     Pay,
     Home: ({ payload, to }) => Effect.as(home, to.Done(payload))
   })

@@ -4,7 +4,7 @@
  */
 import { Cause, Effect, Exit, Schema } from "effect"
 import { RunTimeout, Workflow } from "sluice"
-import type { CompensationContext, Handler, Transitions } from "sluice/types"
+import type { Handler, TaskUndoContext, Transitions } from "sluice/types"
 import { causeOf, errorOf, succeedAfter } from "./runs.ts"
 
 /** Records the completed steps and the undone steps, each in order. */
@@ -54,26 +54,25 @@ export type Car<E, R> = (
 
 /** The compensations for the two bookings of a trip. */
 export interface Undos<R1, R2> {
-  readonly flight: (context: CompensationContext<typeof Trip, "Hotel">) => Effect.Effect<unknown, unknown, R1>
-  readonly hotel: (context: CompensationContext<typeof Trip, "Car">) => Effect.Effect<unknown, unknown, R2>
+  readonly flight: (context: TaskUndoContext<typeof Trip, "Flight">) => Effect.Effect<unknown, unknown, R1>
+  readonly hotel: (context: TaskUndoContext<typeof Trip, "Hotel">) => Effect.Effect<unknown, unknown, R2>
 }
 
-/** Implements `Trip` with the given compensations. Booking the flight and the hotel takes 10 milliseconds each. */
-export const trip = <E, R, R1, R2>(
-  { flight, hotel }: Undos<R1, R2>,
-  car: Car<E, R>,
-  options?: { readonly rollback?: (cause: Cause.Cause<unknown>) => boolean }
-) =>
-  Trip.implement(
-    {
-      Flight: Trip.task("Flight", ({ payload, to }) => succeedAfter(10, to.Hotel(`seat ${payload}`))).compensate({
-        Hotel: flight
-      }),
-      Hotel: Trip.task("Hotel", ({ to }) => succeedAfter(10, to.Car("room 7"))).compensate({ Car: hotel }),
-      Car: car
-    },
-    options
-  )
+const noRetries = { retry: { times: 0 } }
+
+/**
+ * Implements `Trip` with the given compensations, which are not retried. Booking the flight and the hotel takes 10
+ * milliseconds each.
+ */
+export const trip = <E, R, R1, R2>({ flight, hotel }: Undos<R1, R2>, car: Car<E, R>) =>
+  Trip.implement({
+    Flight: Trip.task("Flight", ({ payload, to }) => succeedAfter(10, to.Hotel(`seat ${payload}`))).undo(
+      flight,
+      noRetries
+    ),
+    Hotel: Trip.task("Hotel", ({ to }) => succeedAfter(10, to.Car("room 7"))).undo(hotel, noRetries),
+    Car: car
+  })
 
 /** Trip compensations that record themselves in the ledger. */
 export const written = (ledger: Ledger): Undos<never, never> => ({
@@ -100,9 +99,7 @@ export const round = <E, R, E2 = never>(
   end: Effect.Effect<void, E2> = Effect.void
 ) =>
   Round.implement({
-    Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-      Work: () => ledger.undo("before")
-    }),
+    Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).undo(() => ledger.undo("before")),
     Work: work,
     After: ({ payload, to }) => Effect.as(end, to.Done(payload)),
     Recovered: ({ payload, to }) => Effect.as(end, to.Done(payload))
@@ -118,7 +115,7 @@ interface ChainTarget {
 }
 
 interface ChainTask {
-  compensate(cases: unknown): ChainTask
+  undo(undo: (context: { readonly result: unknown }) => unknown): ChainTask
 }
 
 interface ChainWorkflow {
@@ -217,7 +214,7 @@ export const chain = (length: number, form: Form, trouble: Trouble, ledger: Ledg
     const go = ({ to }: ChainContext) => (isAt("delay after step", step) ? to[target]!.after("1 day") : to[target]!())
     return Chain.task(name, (context) =>
       isAt("step", step) ? form.end(trouble.effect) : form.give(() => ledger.complete(name, go(context)))
-    ).compensate({ [target]: () => form.give(() => void ledger.undone.push(name)) })
+    ).undo(({ result }) => form.give(() => void ledger.undone.push(result ? name : `${name}, unfinished`)))
   }
   const stateAfter =
     (step: number) =>

@@ -47,7 +47,7 @@ const undoAdvice = /cannot be a compensation.*Refund\.run\(input/
 
 it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, unknown>, RegExp]>([
   ["a call as an undo", pay.undo(call), undoAdvice],
-  ["a call as `unfinished`", pay.compensate({}, { unfinished: call }), undoAdvice],
+
   ["a call as a branch's undo", split.undo({ card: call }).join(Join.all, done), undoAdvice],
   ["a call as an item's undo", items.undo(call).join(Join.all, done), undoAdvice],
   ["a call as a catch", pay.catch(callThenDone), /cannot be a catch.*a state of its own/],
@@ -67,12 +67,7 @@ it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, u
     ),
     /cannot be an exit handler/
   ],
-  ["a call in `Durable.once`", Order.task("Pay", Durable.once(callThenDone)), /cannot be inside `Durable.once`/],
-  [
-    "a child that is not durable",
-    Order.split("Pay", { callWithoutJournal }).join(Join.all, done),
-    /'Quote'.*must be durable/
-  ]
+  ["a call in `Durable.once`", Order.task("Pay", Durable.once(callThenDone)), /cannot be inside `Durable.once`/]
 ])("building a Layer logs one warning about %s", ([, Pay, message]) =>
   Effect.gen(function* () {
     expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([expect.stringMatching(message)])

@@ -30,7 +30,7 @@ it.live("a branch that succeeds while the join is stopping it is released", () =
       () => [10, 20],
       ({ item }) => Effect.andThen(begin(`item ${item}`), Effect.sleep(item))
     )
-      .compensate(() => Effect.void, { uninterruptible: true })
+      .undo(() => Effect.void, { grace: Infinity })
       .join(Join.any, ({ to }) => to.Use())
     expect(yield* storyWith(Open)).toBe("20 item 20 aborts, 120 item 10 commits, 120 Done")
   })
@@ -53,13 +53,13 @@ it.live("a branch that decides the join as another one starts leaves that one no
   })
 )
 
-it.live("an attempt that a guard starts after it has returned is released immediately", () =>
+it.live("an attempt that a guard starts after it has returned acquires nothing", () =>
   Effect.gen(function* () {
     let count = 0
     const Open = Line.task("Open", ({ to }) => Effect.as(begin(`attempt ${++count}`), to.Use())).guard((work) =>
       Effect.andThen(Effect.forkDetach(Effect.delay(work, 10)), work)
     )
-    expect(yield* storyWith(Open)).toBe("10 attempt 2 aborts, 100 attempt 1 commits, 100 Done")
+    expect(yield* storyWith(Open)).toBe("100 attempt 1 commits, 100 Done")
   })
 )
 

@@ -125,11 +125,16 @@ const check = ({ calls, exit, isForked, moment, plans, route }: Scenario): numbe
         to[path[payload.step + 1]!]({ step: payload.step + 1, used: [...payload.used, ...results, own] })
       )
     const work = (context: Context) => choose(context)
-    const items = Walk.forEach(
+    const { kind, policies: names } = plans[state]
+    const undo = ({ result }: { readonly result: unknown }) => (result ? Effect.sleep(1) : Effect.void)
+    const plainItems = Walk.forEach(
       name,
       () => [1, 2, 3],
       ({ payload }) => acquire(state, payload)
     )
+    const items = names.includes("undo") ? untyped<typeof plainItems>(plainItems.undo(undo, { grace: 1 })) : plainItems
+    // An undo can follow neither a join nor a catch.
+    const canUndo = kind !== "race" && kind !== "quorum" && !names.slice(0, names.indexOf("undo")).includes("catch")
     const kinds = {
       task: Walk.task(name, work),
       poll: Walk.poll(name, work, { schedule: Schedule.recurs(2), failures: 1 }),
@@ -150,12 +155,9 @@ const check = ({ calls, exit, isForked, moment, plans, route }: Scenario): numbe
       hedge: (handler: Handler) => handler.guard((work) => Effect.race(work, Effect.delay(work, 1))),
       catch: (handler: Handler) => handler.catch(work),
       timer: (handler: Handler) => handler.after(2, work),
-      undo: (handler: Handler) => handler.compensate({ A: () => Effect.sleep(1), B: () => Effect.void })
+      undo: (handler: Handler) => (canUndo ? handler.undo(undo, { grace: 1 }) : handler)
     }
-    return plans[state].policies.reduce(
-      (handler, policy) => untyped<Handler>(policies[policy](handler)),
-      untyped<Handler>(kinds[plans[state].kind])
-    )
+    return names.reduce((handler, policy) => untyped<Handler>(policies[policy](handler)), untyped<Handler>(kinds[kind]))
   }
 
   const holdOf = ({ until }: Scenario["plans"][State]) => until && { until }

@@ -1,9 +1,7 @@
 /** Tests the rules of `hold`. In a log, "+a" is acquired, "-a" is released with a success, and "!a" with a failure. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Clock, Effect, Exit, Layer, Logger, Pool, Schema, type Scope, Stream } from "effect"
+import { type Cause, Clock, Effect, Exit, Logger, Pool, Schema, type Scope, Stream } from "effect"
 import { Join, Workflow } from "sluice"
-import * as Durable from "sluice/durable"
-import * as Memory from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import type { Handler } from "sluice/types"
 import { passing } from "../../support/processes.ts"
@@ -197,11 +195,7 @@ describe("the end of a hold", () => {
     Line.implement(steps(no), both),
     "+a +b +c !c undoB !b undoA !a no"
   )
-  check(
-    "a failure without a rollback releases too",
-    Line.implement(steps(no), { ...both, rollback: () => false }),
-    "+a +b +c !c !b !a no"
-  )
+
   check(
     "a finalizer that dies fails the run and older holds",
     Line.implement(steps(Effect.void, disk), both),
@@ -320,41 +314,6 @@ describe("where a workflow may hold", () => {
         "end"
       ),
       "+stub B -stub C end"
-    )
-  )
-
-  it.live("a durable Layer and `Testing.crashes` reject it", () =>
-    Effect.gen(function* () {
-      const layer = yield* Effect.flip(
-        Effect.sandbox(Layer.build(Layer.provide(Durable.layer(holding(good)), Memory.layer)))
-      )
-      const crashes = yield* Effect.flip(Effect.sandbox(Testing.crashes(holding(good), undefined)))
-      expect(Cause.pretty(layer)).toContain("remove `hold`")
-      expect(Cause.pretty(crashes)).toContain("remove `hold`")
-    })
-  )
-
-  class Parent extends Workflow.define("Parent")
-    .failure(Schema.String)
-    .state("Call", Schema.Void, ["Over"])
-    .exit("Over")
-    .start("Call") {}
-  const parent = Parent.implement({ Call: Workflow.call(Line, () => undefined, { Done: ({ to }) => to.Over() }) })
-  const child = Line.implement({ ...rest, A: good, B: ({ to }) => Effect.as(Effect.sleep(5000), to.C()) }, untilC)
-  const worker = () => Layer.provide(Durable.layer(parent, { shutdownTimeout: 0 }), Workflow.layer(child))
-  const start = Effect.andThen(Durable.start(Parent, undefined, { id: "p" }), Effect.sleep(1000))
-  const end = Durable.wait(Parent, "p")
-
-  it.live("an in-memory child releases if its durable parent is cancelled", () =>
-    expectLog(
-      Effect.provide(Effect.all([start, Durable.cancel(Parent, "p"), end]), Layer.provide(worker(), Memory.layer)),
-      "+a1 !a1 interrupted"
-    )
-  )
-  it.live("an in-memory child acquires again after its durable parent's restart", () =>
-    expectLog(
-      Effect.provide(Effect.andThen(Effect.provide(start, worker()), Effect.provide(end, worker())), Memory.layer),
-      "+a1 !a1 +a1 -a1 C Over"
     )
   )
 

@@ -11,16 +11,16 @@ import { compare } from "../../operate/deploy/compare.ts"
 import { boot } from "../../support/business.ts"
 import { untyped } from "../../support/loose.ts"
 import { passing } from "../../support/processes.ts"
-import { anyChart, anySteps, build, type Chart, firstDeadlines } from "./charts.ts"
+import { anyChart, anySteps, buildDurable, type Chart, firstDeadlines } from "./charts.ts"
 
-type Form = Parameters<typeof build>[1]
+type Form = Parameters<typeof buildDurable>[1]
 
 /** Restarts the worker at every fifth step, each time with the next of `forms`. Returns the keys and the journal's writes. */
 const record = (chart: Chart, steps: ReadonlyArray<string | number>, forms: ReadonlyArray<Form>) => {
   const recording = new Recording()
   const ledger: Array<{ readonly kind: string; readonly piece: string; readonly key: string }> = []
   const builds = forms.map((form) =>
-    build(chart, form, (kind, { run }) => ledger.push({ kind, piece: "", key: run.idempotencyKey }))
+    buildDurable(chart, form, (kind, { run }) => ledger.push({ kind, piece: "", key: run.idempotencyKey }))
   )
   const { Chart } = builds[0]!
   const services = Layer.provideMerge(Durable.client(Chart), Layer.succeed(Durable.Journal, recording.journal()))
@@ -64,7 +64,7 @@ const onlyAddsDeadlines = (problem: string): boolean => {
 it("the deploy check allows swapping phases and their copy by hand, and reports the same for both, except for added deadlines", () =>
   fc.assert(
     fc.property(anyChart, anyChart, (before, after) => {
-      const workflowOf = (chart: Chart, form: Form) => build(chart, form, () => {}).workflow
+      const workflowOf = (chart: Chart, form: Form) => buildDurable(chart, form, () => {}).workflow
       const [byHand, phases] = [workflowOf(before, "by hand"), workflowOf(before, "phases")]
       expect([compare(byHand, phases), compare(phases, byHand)]).toEqual([
         compare(byHand, byHand),

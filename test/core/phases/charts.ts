@@ -7,7 +7,7 @@
 import { Array, Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { Workflow } from "sluice"
-import { define, type LooseHandler, phase, untyped } from "../../support/loose.ts"
+import { define, durable, type LooseHandler, phase, untyped } from "../../support/loose.ts"
 
 export const signals = ["Next", "A", "B", "C"] as const
 
@@ -140,11 +140,16 @@ export const firstDeadlines = (chart: Chart, now: number): Deadlines =>
   Object.fromEntries(phasesIn(chart).map(({ after, name }) => [name, now + (after?.millis ?? 0)]))
 
 /** The signal "Finish" ends a run in `S0`, and an uncaught failure ends it in "Failed". `log` is told which handlers run. */
-export const build = (chart: Chart, form: "phases" | "by hand", log: (handler: string, context: Context) => void) => {
+export const build = (
+  chart: Chart,
+  form: "phases" | "by hand",
+  log: (handler: string, context: Context) => void,
+  begin = define
+) => {
   const phases = phasesIn(chart)
   const around = (name: string) => phases.filter((phase) => contains(phase, name))
 
-  let builder = define("Chart")
+  let builder = begin("Chart")
     .signals(Object.fromEntries([...signals, "Finish"].map((name) => [name, { early: "drop" }])))
     .exit("Done", Schema.Void)
     .exit("Failed", Schema.Void, { rollback: true })
@@ -219,10 +224,22 @@ export const build = (chart: Chart, form: "phases" | "by hand", log: (handler: s
   }
 }
 
+export const buildDurable = (...[chart, form, log]: Parameters<typeof build>) =>
+  untyped<{
+    readonly Chart: typeof DurableShape
+    readonly workflow: Workflow.Workflow<typeof DurableShape, never, never>
+  }>(build(chart, form, log, (name) => durable(name)))
+
 /** Gives the generated definitions enough of a type to run them. */
 class Shape extends Workflow.define("Chart")
   .signals({ Next: {}, A: {}, B: {}, C: {}, Finish: {} })
   .state("S0", Schema.Record(Schema.String, Schema.Finite), ["Done"])
   .exit("Done")
   .phase("P0", ["S0"])
+  .start("S0") {}
+
+class DurableShape extends Workflow.durable("Chart", { timeout: Infinity })
+  .signal("Next")
+  .state("S0", Schema.Record(Schema.String, Schema.Finite), ["Done"])
+  .exit("Done")
   .start("S0") {}

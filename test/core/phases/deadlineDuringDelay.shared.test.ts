@@ -3,6 +3,7 @@ import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { describe, expect, it } from "vitest"
+import { declare } from "../../support/bothWays.ts"
 import { type LooseHandler, untyped } from "../../support/loose.ts"
 import { local, shareOf, shareOneIn, system } from "../../support/shares.ts"
 import {
@@ -20,7 +21,7 @@ import { kinds, policies, type SeatOptions, seatOf } from "./seat.ts"
 
 const driveSeat = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
   const log: Array<string> = []
-  return drive(where, seatOf(log, seat), log, options)
+  return drive(where, seatOf(where, log, seat), log, options)
 }
 
 const released = ["lapsed 15", "undone"]
@@ -209,7 +210,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
   it.each([2, 10])(
     "a phase that ends at 17:00 spares a job that sleeps until 9:00, and works for %i hours",
     async (hours) => {
-      class Sync extends Workflow.define("Sync")
+      class Sync extends declare("Sync", where === "a journal")
         .state("Night", Schema.Finite, ["Work"])
         .state("Work", Schema.Finite, ["Night"])
         .exit("Ended")
@@ -306,7 +307,7 @@ describe("a durable run", () => {
       const attempts = Array<string>(failures).fill("lapsed 15")
       const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
       const policy = (step: LooseHandler) => step.retry({ times: 1, delay: "10 seconds" })
-      const seat = { ...shape, lapse, isFinal: true, options: { onFailure: "block", policy } }
+      const seat = { ...shape, lapse, isFinal: true, options: { policy } }
       expect(
         await driveSeat(where, seat, {
           script: [
@@ -331,7 +332,7 @@ describe("a durable run", () => {
 
   system.it.each(shapes)("a crash at any write changes nothing: $kind with $policy", async (shape) => {
     const log: Array<string> = []
-    const { workflow } = seatOf(log, { ...shape, isFinal: true, date: () => new Date(15 * minute) })
+    const { workflow } = seatOf(where, log, { ...shape, isFinal: true, date: () => new Date(15 * minute) })
     const report = await Effect.runPromise(
       Testing.crashes(untyped<Shaped>(workflow), 15, {
         reset: () => void log.splice(0),

@@ -1,8 +1,9 @@
 /** A seat is held until the minute in the run's input. `Remind` goes to the member `Review` with a delay of an hour. */
 import { Schema } from "effect"
 import { Join, Workflow } from "sluice"
-import { define, type LooseHandler, phase, untyped } from "../../support/loose.ts"
-import { type Context, dateAt, minute, minutesOf, type Program } from "./driver.ts"
+import { declare } from "../../support/bothWays.ts"
+import { type LooseHandler, phase, untyped } from "../../support/loose.ts"
+import { type Context, dateAt, declareIn, minute, minutesOf, type Program, type Where } from "./driver.ts"
 
 type Handle = (context: Context) => unknown
 
@@ -30,9 +31,7 @@ export interface SeatOptions {
   readonly options?: object
 }
 
-class Check extends Workflow.define("Check").state("Read", Schema.Void, ["Passed"]).exit("Passed").start("Read") {}
-
-export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
+export const seatOf = (where: Where, log: Array<string>, seat: SeatOptions): Program => {
   const { isByHand, isFinal = false, isFromOutside, kind = "task", policy = "after", startsInReview } = seat
   const members = isFromOutside || startsInReview ? ["Review"] : ["Remind", "Review"]
   const targetsOf = (state: string, next: string) => (isByHand && members.includes(state) ? [next, "Released"] : [next])
@@ -40,7 +39,7 @@ export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
     Reserve: { payload: Schema.Finite, to: { Remind: true } },
     Remind: { payload: Schema.Finite, to: toAll(targetsOf("Remind", "Review")) }
   }
-  const states = define("Seat")
+  const states = declareIn(where, "Seat")
     .signals({ Next: {}, Quit: {}, Ping: {} })
     .places({
       ...(!startsInReview && before),
@@ -56,6 +55,10 @@ export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
     log.push(`${what} ${Math.floor(minutesOf(context))}`)
     return then(context)
   }
+  const Check = declare("Check", where === "a journal")
+    .state("Read", Schema.Void, ["Passed"])
+    .exit("Passed")
+    .start("Read")
   const work = logging("work", () => [1])
   const book = logging("booked", ({ to }) => to.Booked!())
   const handlers: Record<typeof kind, () => LooseHandler> = {
@@ -69,9 +72,9 @@ export const seatOf = (log: Array<string>, seat: SeatOptions): Program => {
       Seat.task("Review", Workflow.call(Check, untyped<() => undefined>(work), { Passed: untyped<() => never>(book) }))
   }
   const all: Record<string, LooseHandler> = {
-    Reserve: Seat.task("Reserve", ({ payload, to }: Context) => to.Remind!(payload)).compensate({
-      Remind: () => void log.push("undone")
-    }),
+    Reserve: Seat.task("Reserve", ({ payload, to }: Context) => to.Remind!(payload)).undo(
+      () => void log.push("undone")
+    ),
     Remind: Seat.task("Remind", ({ payload, to }: Context) => to.Review!.after(60 * minute, payload)),
     Review: seat.review?.(handlers[kind](), logging) ?? handlers[kind]()
   }

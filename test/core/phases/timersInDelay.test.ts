@@ -4,13 +4,13 @@
  */
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { define, type LooseHandler, phase } from "../../support/loose.ts"
-import { type Context, type DriveOptions, dateAt, drive, minute, minutesOf, type Where } from "./driver.ts"
+import { type LooseHandler, phase } from "../../support/loose.ts"
+import { type Context, type DriveOptions, dateAt, declareIn, drive, minute, minutesOf, type Where } from "./driver.ts"
 import { type SeatOptions, seatOf } from "./seat.ts"
 
 const driveSeat = (where: Where, seat: SeatOptions, options?: DriveOptions) => {
   const log: Array<string> = []
-  return drive(where, seatOf(log, { isFromOutside: true, ...seat }), log, options)
+  return drive(where, seatOf(where, log, { isFromOutside: true, ...seat }), log, options)
 }
 
 const stay = ({ stay }: Context) => stay()
@@ -70,10 +70,12 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
   )
 
   it.each(shapes)(
-    "a function that still throws when the delay ends fails the run: $kind with $policy",
+    "a function that still throws when the delay ends fails or blocks the run: $kind with $policy",
     async (shape) => {
       const date = () => expect.unreachable("never known")
-      expect(await driveSeat(where, { ...shape, date }, { script: [[70, "Next"]] })).toEqual(["undone"])
+      expect(await driveSeat(where, { ...shape, date }, { script: [[70, "Next"]] })).toEqual(
+        where === "memory" ? ["undone"] : []
+      )
     }
   )
 
@@ -91,7 +93,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
       return context.stay()
     }
     const options = { policy: (step: LooseHandler) => step.after(() => dateAt(12), remind) }
-    expect(await drive(where, seatOf(log, { kind: "wait", options }), log)).toEqual([
+    expect(await drive(where, seatOf(where, log, { kind: "wait", options }), log)).toEqual([
       "earlier 15",
       "lapsed 15",
       "undone"
@@ -112,7 +114,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
   })
 
   describe("after a signal has held the deadline back, and has moved it to minute 80 for the next visit", () => {
-    const Hold = define("Hold")
+    const Hold = declareIn(where, "Hold")
       .signals({ Next: {}, Ping: {} })
       .state("Reserve", Schema.Finite, ["Review"])
       .state("Review", Schema.Finite, ["Review", "Over"])

@@ -5,7 +5,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { compare } from "../../operate/deploy/compare.ts"
-import { define, type LooseHandler, phase, untyped } from "../../support/loose.ts"
+import { durable, type LooseHandler, phase, untyped } from "../../support/loose.ts"
 import { type Context, dateAt, drive, minute, minutesOf, type Program, type Script } from "./driver.ts"
 
 /** The payload and the input are 30. */
@@ -27,7 +27,7 @@ const isReminder = (letter: string): boolean => letter === letter.toLowerCase()
 
 const offerOf = (timers: string, log: Array<string> = [], limitOf = (letter: string) => limits[letter]): Program => {
   const [own = [], phases = []] = timers.split("|").map((letters) => [...letters])
-  const states = define("Offer")
+  const states = durable("Offer")
     .signals({ Accept: {}, Fail: {}, Ping: {} })
     .state("Open", Schema.Finite, ["Over"])
     .exit("Over", Schema.Void)

@@ -12,7 +12,7 @@ it.each(seeds)("runs in memory and in a journal with restarts do what the model 
       fc.pre(expected !== undefined)
       for (const where of ["memory", "a journal"] as const) {
         const log: Array<string> = []
-        const played = await drive(where, build(trip, log), log, { script: scriptOf(trip), until: horizon })
+        const played = await drive(where, build(where, trip, log), log, { script: scriptOf(trip), until: horizon })
         expect(played, where).toEqual(expected)
       }
     }),

@@ -5,8 +5,8 @@
  */
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { define, type LooseHandler, phase } from "../../support/loose.ts"
-import { type Context, dateAt, minute, minutesOf, type Program, type Script } from "./driver.ts"
+import { type LooseHandler, phase } from "../../support/loose.ts"
+import { type Context, dateAt, declareIn, minute, minutesOf, type Program, type Script, type Where } from "./driver.ts"
 
 /** How many transitions a run makes before it ends by itself. */
 const transitions = 5
@@ -56,7 +56,7 @@ export const scriptOf = ({ restarts, signals }: Trip): Script =>
 
 const entry = (what: string, state: string, minutes: number): string => `${what} ${state} ${minutes.toFixed(2)}`
 
-export const build = ({ inner, outer, policy, steps }: Trip, log: Array<string>): Program => {
+export const build = (where: Where, { inner, outer, policy, steps }: Trip, log: Array<string>): Program => {
   type Hold = { readonly until: number; readonly left: number }
   const nextOf = (index: number) => steps[(index + 1) % steps.length]!
   const members = steps.flatMap(({ isMember, name }) => (isMember ? name : []))
@@ -65,7 +65,7 @@ export const build = ({ inner, outer, policy, steps }: Trip, log: Array<string>)
     name,
     { payload, to: { [nextOf(index).name]: true, Done: true }, final: isFinal }
   ])
-  const withInner = define("Trip")
+  const withInner = declareIn(where, "Trip")
     .signals({ Next: {}, Ping: {}, Quit: {} })
     .state("Reserve", Schema.Finite, ["S0"])
     .places({ ...Object.fromEntries(states), Done: {}, Over: { rollback: true } })
@@ -102,7 +102,7 @@ export const build = ({ inner, outer, policy, steps }: Trip, log: Array<string>)
     : inInner
   const Reserve = Trip.task("Reserve", (context: Context<Hold>) =>
     enter(context, steps[0]!, { until: inner, left: transitions })
-  ).compensate({ S0: () => void log.push("undone") })
+  ).undo(() => void log.push("undone"))
   return { definition: Trip, workflow: Trip.implement({ Reserve, ...all, ...inOuter }) }
 }
 

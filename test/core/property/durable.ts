@@ -4,7 +4,7 @@ import { TestClock } from "effect/testing"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
 import { type DiesAt, keepUp } from "../../support/processes.ts"
-import { called, makeWorkflow, type WithStore } from "./machine.ts"
+import { makeWorkflow, type WithStore } from "./machine.ts"
 import { endOfTime, runId, type Scenario } from "./model.ts"
 import { type Observation, showEvent } from "./observation.ts"
 import { describeExit, Recorder } from "./recorder.ts"
@@ -25,11 +25,11 @@ const { cancel, client, get, layer, start, wait } = Durable as unknown as Untype
 const keep = { done: "Infinity", undone: "Infinity", cancelled: "Infinity" }
 
 /**
- * Up to three processes crash per write, and a state may need four writes that complete no step: its items, its
- * deadline, the start of its rollback, and its end. A run that repeats a write after every restart still exceeds this
+ * Up to three processes crash per write, and a state may need five writes that complete no step: its items, its
+ * undo, its deadline, the start of its rollback, and its end. A run that repeats a write after every restart still exceeds this
  * limit and is blocked.
  */
-const maxRecoveries = 3 * 4
+const maxRecoveries = 3 * 5
 
 /** Runs a scenario and returns what it did, with the stored states as its events. Needs its own test clock. */
 export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Observation> =>
@@ -42,7 +42,7 @@ export const survive = (scenario: Scenario, diesAt: DiesAt): Effect.Effect<Obser
       const memory = new MemoryDatabase()
       const { compensationTimeout, input, interruptAt, signals, timeout } = scenario
       const run = Effect.gen(function* () {
-        yield* keepUp(memory, Layer.provide(layer(workflow, { keep, maxRecoveries }), called), recorder, diesAt)
+        yield* keepUp(memory, layer(workflow, { keep, maxRecoveries }), recorder, diesAt)
         yield* start(definition, input, { id: runId, timeout, compensationTimeout })
         yield* Effect.forkScoped(Effect.delay(Effect.ignore(cancel(definition, runId)), interruptAt))
         for (const { at, name } of signals) {

@@ -29,8 +29,7 @@ const withNothingToRecord = (given: Scenario): Scenario => ({
       "branches" in state.work
         ? { ...state.work, branches: state.work.branches.map((branch) => ({ ...branch, undo: undefined })) }
         : state.work,
-    undos: [],
-    unfinished: undefined
+    undo: undefined
   })),
   forked: false,
   observed: false,

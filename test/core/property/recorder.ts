@@ -144,8 +144,8 @@ const describeError = (error: unknown): string => `failed with ${show(plain(erro
 const describeDefect = (defect: unknown): string =>
   defect instanceof CompensationFailed ? show(plain(defect)) : String(defect)
 
-/** Classifies a cause for the scenario's `rollback` predicate. */
-export const kindOf = (cause: Cause.Cause<unknown>): string => {
+/** Classifies the cause with which a signal was rejected. */
+const kindOf = (cause: Cause.Cause<unknown>): string => {
   if (Cause.hasDies(cause)) return "died"
   if (Cause.hasInterrupts(cause)) return "interrupted"
   const failure = cause.reasons.find(Cause.isFailReason)

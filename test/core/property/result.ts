@@ -69,12 +69,6 @@ export const pastHandler = ({ at, result }: Ended): Ended =>
 export const isCutOff = (result: Result): boolean =>
   result._tag === "interrupted" ? result.by === "limit" : "late" in result && result.late === true
 
-/** Classifies a result for the scenario's `rollback` predicate. */
-export const kindOf = (result: Result): string => {
-  if (result._tag !== "failed") return result._tag
-  return result.late ? "interrupted" : result.error._tag
-}
-
 export const describeResult = (result: Result): string => {
   switch (result._tag) {
     case "done":

@@ -1,6 +1,6 @@
 /** The reference interpreter's model of a run's completed steps and their rollback. */
 import { runId, type Undo, workAt, workflowName } from "./model.ts"
-import { describeCause, describeResult, type Ended, interrupted, isCutOff, kindOf, type Result } from "./result.ts"
+import { describeCause, describeResult, type Ended, interrupted, isCutOff, type Result } from "./result.ts"
 import type { Timeline } from "./timeline.ts"
 
 /** Describes the cause of a rollback. A failure that was also interrupted counts as an interruption. */
@@ -30,17 +30,18 @@ export class Rollback {
   private readonly untried: Array<object> = []
   private readonly timeline: Timeline
   private readonly limit: number | undefined
-  private readonly kinds: ReadonlyArray<string> | undefined
+  /** Whether failed work stays until a catch or retry follows, because an uncaught failure blocks the run instead. */
+  private readonly sparesFailedWork: boolean
   private spared: { readonly kept: number; readonly why: Result; readonly at: number } | undefined
   /** How many of the steps can no longer be undone. */
   private finalCount = 0
   /** The cause of the first rollback in which a compensation failed. */
   reason: Result | undefined
 
-  constructor(timeline: Timeline, limit: number | undefined, kinds: ReadonlyArray<string> | undefined) {
+  constructor(timeline: Timeline, limit: number | undefined, sparesFailedWork: boolean) {
     this.timeline = timeline
     this.limit = limit
-    this.kinds = kinds
+    this.sparesFailedWork = sparesFailedWork
   }
 
   get size(): number {
@@ -80,9 +81,9 @@ export class Rollback {
     this.steps.splice(this.steps.indexOf(step), 1)
   }
 
-  /** Undoes the steps after the first `kept`, unless the `rollback` predicate spares them for this failure. */
+  /** Undoes the steps after the first `kept`, unless a durable run spares them for now. */
   undo(kept: number, why: Result, start: number): number {
-    if (this.isUndoneFor(why)) return this.unwind(kept, why, start)
+    if (!this.sparesFailedWork) return this.unwind(kept, why, start)
     if (this.size > kept) this.spared = { kept, why, at: start }
     return start
   }
@@ -107,16 +108,11 @@ export class Rollback {
     this.spared = undefined
   }
 
-  /** Undoes a single step out of order. If the join failed, the `rollback` predicate may spare the step. */
-  undoAlone(step: Completed, why: Result, start: number, proceeds: boolean): number {
-    if (!proceeds && !this.isUndoneFor(why)) return start
+  /** Undoes a single step out of order. */
+  undoAlone(step: Completed, why: Result, start: number): number {
     this.forget(step)
     this.steps.push(step)
     return this.unwind(this.size - 1, why, start)
-  }
-
-  private isUndoneFor(why: Result): boolean {
-    return this.kinds === undefined || this.kinds.includes(kindOf(why))
   }
 
   /** Undoes the steps after the first `from` in reverse order, within `compensationTimeout`. Returns the end time. */

@@ -38,7 +38,8 @@ it("`sluice check` reports that a loop accumulates compensations if it keeps cal
   const { graph } = Monthly.implement({
     Renew: Workflow.call(Payment, () => "paid" as const, {
       Paid: ({ to }) => to.Renew(),
-      Held: ({ to }) => to.Renew()
+      Held: ({ to }) => to.Renew(),
+      Lost: ({ to }) => to.Renew()
     })
   })
   const childGraph = payment(Function.constVoid).graph

@@ -3,26 +3,29 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Stream } from "effect"
 import { AsyncResult, Atom, AtomRegistry } from "effect/reactivity"
 import { TestClock } from "effect/testing"
-import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { succeedAfter } from "../../../support/runs.ts"
 
-class Request extends Workflow.define("Request")
-  .signal("Approval", Schema.Int)
-  .state("Draft", Schema.String, ["Review"])
-  .state("Review", Schema.String, ["Send"])
-  .state("Send", Schema.Int, ["Sent"])
-  .exit("Sent", Schema.Int)
-  .start("Draft") {}
+const declareRequest = (isDurable: boolean) =>
+  declare("Request", isDurable)
+    .signal("Approval", Schema.Int)
+    .state("Draft", Schema.String, ["Review"])
+    .state("Review", Schema.String, ["Send"])
+    .state("Send", Schema.Int, ["Sent"])
+    .exit("Sent", Schema.Int)
+    .start("Draft")
 
-const handlers = Request.handlers({
-  Draft: ({ payload, to }) => succeedAfter(1000, to.Review(payload)),
-  Review: Request.wait("Review", { Approval: ({ signal, to }) => to.Send(signal) }),
-  Send: ({ payload, to }) => succeedAfter(1000, to.Sent(payload + 1))
-})
-const request = Request.implement(handlers)
+const [InMemory, InJournal] = [declareRequest(false), declareRequest(true)]
+
+const implement = (Request: typeof InMemory) =>
+  Request.implement({
+    Draft: ({ payload, to }) => succeedAfter(1000, to.Review(payload)),
+    Review: Request.wait("Review", { Approval: ({ signal, to }) => to.Send(signal) }),
+    Send: ({ payload, to }) => succeedAfter(1000, to.Sent(payload + 1))
+  })
 
 const brief = ({ payload, state, status }: { state?: string; status: string; payload?: unknown }) =>
   `${status} ${state} ${payload}`
@@ -37,9 +40,9 @@ const briefs = (changes: Stream.Stream<Parameters<typeof brief>[0]>) =>
   Stream.runCollect(Stream.filter(Stream.map(changes, brief), (text) => text !== "running Review a"))
 
 describe.each([
-  ["in memory", Workflow.layer(Request.implement(handlers))],
-  ["that is durable", Durable.layer(request).pipe(Layer.provide(MemoryJournal.layer))]
-])("the `changes` stream (run: %s)", (_, live) => {
+  ["in memory", InMemory, inMemoryLayer(implement(InMemory))],
+  ["that is durable", InJournal, Durable.layer(implement(InJournal)).pipe(Layer.provide(MemoryJournal.layer))]
+])("the `changes` stream (run: %s)", (_, Request, live) => {
   it.effect("the stream emits the current snapshot first and closes when the run ends", () =>
     Effect.gen(function* () {
       const run = yield* Request.fork("a")
@@ -98,15 +101,15 @@ it.effect("a client receives every snapshot in the `changes` stream of a run tha
   Effect.gen(function* () {
     const memory = new MemoryDatabase()
     const journal = () => Layer.succeed(Durable.Journal, make(memory))
-    yield* Layer.build(Layer.provide(Durable.layer(request), journal()))
+    yield* Layer.build(Layer.provide(Durable.layer(implement(InJournal)), journal()))
     const seen = yield* Effect.gen(function* () {
-      const run = yield* Request.fork("a")
+      const run = yield* InJournal.fork("a")
       const seen = yield* Effect.forkChild(briefs(run.changes))
       yield* TestClock.adjust("2 seconds")
       yield* run.signal("Approval", 1)
       yield* TestClock.adjust("3 seconds")
       return yield* Fiber.join(seen)
-    }).pipe(Effect.provide(Layer.provide(Durable.client(Request), journal())))
+    }).pipe(Effect.provide(Layer.provide(Durable.client(InJournal), journal())))
     expect(seen).toEqual(all)
   })
 )

@@ -102,7 +102,7 @@ it.effect("`since` and `attempt` follow a run through a retry, a compensation, a
         if (payload === 3) return Effect.never
         return Effect.delay(attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Work.after(100, 2)), 100)
       })
-        .compensate({}, { unfinished: () => Effect.sleep(100) })
+        .undo(({ result }) => result === undefined && Effect.sleep(100), { grace: 0 })
         .retry({ times: 1, delay: 0 })
         .on(withTargets)
     )

@@ -8,6 +8,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import type { AnyDefinition, RunHandle } from "sluice/types"
 import { findRun } from "../../../../src/core/engine/userCode/findRun.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 
 /** Collects what `changes` emits. `isCurrent` says whether the last item is the handle's snapshot. */
 const follow = <D extends AnyDefinition, E>(run: RunHandle<D, E>) =>
@@ -18,17 +19,22 @@ const follow = <D extends AnyDefinition, E>(run: RunHandle<D, E>) =>
     return { shown, isCurrent: Effect.map(run.snapshot, (snapshot) => snapshot === shown.at(-1)) }
   })
 
-class Cart extends Workflow.define("Cart")
-  .store({ count: Schema.Int, lines: Schema.Array(Schema.String), link: Schema.URLFromString }, { count: 0, lines: [] })
-  .signal("Add")
-  .signal("Pay")
-  .state("Open", Schema.Void, ["Paid"])
-  .exit("Paid")
-  .start("Open") {}
+const declareCart = (isDurable: boolean) =>
+  declare("Cart", isDurable)
+    .store(
+      { count: Schema.Int, lines: Schema.Array(Schema.String), link: Schema.URLFromString },
+      { count: 0, lines: [] }
+    )
+    .signal("Add")
+    .signal("Pay")
+    .state("Open", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .start("Open")
 
-type Store = Workflow.Context<typeof Cart, "Open">["store"]
+type Cart = ReturnType<typeof declareCart>
+type Store = Workflow.Context<Cart, "Open">["store"]
 
-const cartThat = (write: (store: Store, click: number) => Effect.Effect<unknown>) => {
+const cartThat = (Cart: Cart, write: (store: Store, click: number) => Effect.Effect<unknown>) => {
   let clicks = 0
   return Cart.implement({
     Open: Cart.wait("Open", { Pay: ({ to }) => to.Paid() }).on({
@@ -37,26 +43,33 @@ const cartThat = (write: (store: Store, click: number) => Effect.Effect<unknown>
   })
 }
 
-const threeClicks = Effect.gen(function* () {
-  const run = yield* Cart.fork()
-  yield* TestClock.adjust("1 second")
-  const { isCurrent, shown } = yield* follow(run)
-  for (let click = 0; click < 3; click++) {
+const threeClicks = (Cart: Cart) =>
+  Effect.gen(function* () {
+    const run = yield* Cart.fork()
     yield* TestClock.adjust("1 second")
-    yield* run.signal("Add")
-    yield* TestClock.adjust("1 second")
-    expect(yield* isCurrent).toBe(true)
-  }
-  // A durable run is also shown as running while it handles each signal.
-  return shown.filter(({ status }) => status === "waiting")
-})
+    const { isCurrent, shown } = yield* follow(run)
+    for (let click = 0; click < 3; click++) {
+      yield* TestClock.adjust("1 second")
+      yield* run.signal("Add")
+      yield* TestClock.adjust("1 second")
+      expect(yield* isCurrent).toBe(true)
+    }
+    // A durable run is also shown as running while it handles each signal.
+    return shown.filter(({ status }) => status === "waiting")
+  })
 
 describe.each([
-  ["in memory", (cart: ReturnType<typeof cartThat>) => Workflow.layer(cart)],
-  ["durable", (cart: ReturnType<typeof cartThat>) => Layer.provide(Durable.layer(cart), MemoryJournal.layer)]
-])("what an `.on` handler stores (run: %s)", (_, layerOf) => {
-  const storesAfter = (write: Parameters<typeof cartThat>[0]) =>
-    Effect.map(Effect.provide(threeClicks, layerOf(cartThat(write))), (shown) => shown.map(({ store }) => store))
+  ["in memory", declareCart(false), (cart: ReturnType<typeof cartThat>) => inMemoryLayer(cart)],
+  [
+    "durable",
+    declareCart(true),
+    (cart: ReturnType<typeof cartThat>) => Layer.provide(Durable.layer(cart), MemoryJournal.layer)
+  ]
+])("what an `.on` handler stores (run: %s)", (_, Cart, layerOf) => {
+  const storesAfter = (write: Parameters<typeof cartThat>[1]) =>
+    Effect.map(Effect.provide(threeClicks(Cart), layerOf(cartThat(Cart, write))), (shown) =>
+      shown.map(({ store }) => store)
+    )
 
   it.effect("each new number is emitted", () =>
     Effect.gen(function* () {
@@ -297,13 +310,14 @@ describe("in memory", () => {
 
   it.effect("the writes of a signal handler that fails disappear from the screen again", () =>
     Effect.gen(function* () {
+      const Cart = declareCart(false)
       const Open = Cart.task("Open", () => Effect.never)
         .on({
           Add: ({ store }) => Effect.andThen(store.set("count", 1), Effect.delay(Effect.fail("sold out"), 1000)),
           Pay: ({ to }) => to.Paid()
         })
         .catch(() => Effect.never)
-      const run = yield* Cart.implement({ Open }).fork()
+      const run = yield* Effect.provide(Cart.fork(), inMemoryLayer(Cart.implement({ Open })))
       const { shown } = yield* follow(run)
       yield* run.signal("Add")
       yield* TestClock.adjust(2000)

@@ -5,10 +5,10 @@
 import { isDeepStrictEqual } from "node:util"
 import { Clock, DateTime, Effect, Layer, Logger, Record, Stream, Struct } from "effect"
 import * as fc from "fast-check"
-import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { expect, it } from "vitest"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { untyped } from "../../../support/loose.ts"
 import { passing } from "../../../support/processes.ts"
 import { numberOf } from "../../../support/seeds.ts"
@@ -62,7 +62,8 @@ const allowedDifferences: ReadonlyArray<Difference> = [
   {
     fields: ["attempt", "retrying"],
     reason: "During a retry's delay, the journal already has the next attempt, and the last error for operators.",
-    applies: ({ journal, memory }) => "retrying" in journal && journal.attempt === memory.attempt + 1
+    applies: ({ journal, memory }) =>
+      ("retrying" in journal || /undoing|cancelled/.test(journal.status)) && journal.attempt === memory.attempt + 1
   },
   {
     fields: ["reason"],
@@ -105,10 +106,10 @@ const kindOf = ({ states }: Plan, state: string) => states.find(({ name }) => na
  * a wait, where it holds back a deadline. `screen` has the snapshots to go by, if not the run's own.
  */
 const followScreen = (plan: Plan, script: Script, where: "memory" | "journal", screen?: ReadonlyArray<Shown>) => {
-  const { Watched, child, workflow } = build(plan)
+  const { Watched, child, workflow } = build(plan, where === "journal")
   const layer =
     where === "memory"
-      ? Layer.merge(Workflow.layer(workflow), Workflow.layer(child))
+      ? Layer.merge(inMemoryLayer(workflow), inMemoryLayer(child))
       : Durable.layer(workflow, { shutdownTimeout: 0 }).pipe(
           Layer.provide(Durable.layer(child, { shutdownTimeout: 0 })),
           Layer.provide(MemoryJournal.layer)
@@ -121,12 +122,13 @@ const followScreen = (plan: Plan, script: Script, where: "memory" | "journal", s
     let emitted: unknown
     if (where === "memory")
       yield* Effect.forkChild(Stream.runForEach(run.changes, (snapshot) => Effect.sync(() => (emitted = snapshot))))
-    return yield* Effect.forEach([1, ...script], (step, index) =>
+    return yield* Effect.forEach([1, ...script, "cancel" as const], (step, index) =>
       Effect.gen(function* () {
         const { state, waitsFor } = screen?.[index - 1] ?? (yield* run.snapshot)
         const isFirstGo = step === "Go" && kindOf(plan, state) === "wait" && !sentGoIn.has(state)
         if (isFirstGo) sentGoIn.add(state)
         if (typeof step === "number") yield* Effect.sleep(step)
+        else if (step === "cancel") yield* Effect.forkScoped(run.interrupt)
         else if (step === "Ping" || step === "Note" || isFirstGo || waitsFor.includes(step))
           yield* Effect.ignore(run.signal(step))
         yield* Effect.sleep(1)
@@ -148,6 +150,11 @@ it("a run's snapshots in memory and in a journal differ only where the reference
     const inJournal = await followScreen(plan, script, "journal", inMemory)
     for (const [index, memory] of inMemory.entries()) {
       const journal = inJournal[index]!
+      // A failure blocks a durable run, and rolls back a run in memory, so the two have nothing in common afterwards.
+      if (journal.status === "blocked") {
+        expect([kindOf(plan, journal.state), memory.state, memory.status]).toEqual(["fail", journal.state, "undoing"])
+        break
+      }
       const moment = { memory, journal, plan, kind: kindOf(plan, memory.state) }
       const allowed = allowedDifferences.filter(({ applies }) => applies(moment))
       for (const difference of allowed)

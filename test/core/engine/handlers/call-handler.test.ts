@@ -22,7 +22,7 @@ const payment = Workflow.layer(
       attempts++
       if (payload < 0) return Effect.fail(new Refused({ sum: payload }))
       return succeedAfter(10, payload > 100 ? to.Declined() : to.Paid(`${payload} paid`))
-    }).compensate({ Paid: ({ payload }) => void undone.push(payload) })
+    }).undo(({ result }) => result?._tag === "Paid" && void undone.push(result.payload), { grace: 0 })
   })
 )
 

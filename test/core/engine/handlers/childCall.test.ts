@@ -381,9 +381,9 @@ describe("a child workflow that fails", () => {
         .start("Hold") {}
       const booking = Workflow.layer(
         Booking.implement({
-          Hold: Booking.task("Hold", ({ payload, to }) => to.Confirm(payload)).compensate({
-            Confirm: ({ payload }) => time.mark(`undo ${payload}`)
-          }),
+          Hold: Booking.task("Hold", ({ payload, to }) => to.Confirm(payload)).undo(
+            ({ result }) => result && time.mark(`undo ${result.payload}`)
+          ),
           Confirm: ({ payload, to }) =>
             payload > 0 ? Effect.fail(new Refused({ amount: payload })) : Effect.succeed(to.Done(payload))
         })

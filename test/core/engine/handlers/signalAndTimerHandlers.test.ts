@@ -28,9 +28,9 @@ const make = () => {
     Effect.onInterrupt(Effect.andThen(record(`${name} begins`), Effect.sleep("1 hour")), () =>
       record(`${name} is interrupted`)
     )
-  const Charge = Order.task("Charge", ({ payload, to }) => Effect.as(work("charge"), to.Pack(payload))).compensate(
-    { Pack: () => record("refund") },
-    { unfinished: ({ workKey }) => record(`void ${workKey}`) }
+  const Charge = Order.task("Charge", ({ payload, to }) => Effect.as(work("charge"), to.Pack(payload))).undo(
+    ({ result, run }) => record(result ? "refund" : `void ${run.workKey}`),
+    { grace: 0 }
   )
   const Pack = ({ payload, store, to }: Workflow.Context<typeof Order, "Pack">) =>
     Effect.gen(function* () {

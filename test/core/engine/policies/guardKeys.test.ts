@@ -8,17 +8,16 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { type LooseHandler, untyped } from "../../../support/loose.ts"
 import { say, storyOf } from "../../../support/story.ts"
 
-class Order extends Workflow.define("Order")
-  .failure(Schema.Unknown)
-  .state("Pay", Schema.Void, ["Paid"])
-  .exit("Paid")
-  .start("Pay") {}
+const declareOrder = (isDurable: boolean) =>
+  declare("Order", isDurable).state("Pay", Schema.Void, ["Paid"]).exit("Paid").start("Pay")
 
-class Card extends Workflow.define("Card")
-  .failure(Schema.Unknown)
+type Order = ReturnType<typeof declareOrder>
+
+class Card extends declare("Card", false)
   .state("Check", Schema.Void, ["Charge"])
   .state("Charge", Schema.Void, ["Charged"])
   .exit("Charged")
@@ -30,13 +29,13 @@ type Undoing = { readonly run: { readonly workKey: string } }
 
 const immediately = { grace: 0 }
 
-const paid = ({ to }: Pick<Workflow.Context<typeof Order, "Pay">, "to">) => to.Paid()
+const paid = ({ to }: Pick<Workflow.Context<Order, "Pay">, "to">) => to.Paid()
 
 /**
  * Each answer, such as "ok 10" or "down 10", is that of one charge, and says how long it takes. The child workflow first
  * makes a check without a key, which takes the next of the `checks`.
  */
-const makeShop = (answers: string, checks: ReadonlyArray<string>) => {
+const makeShop = (Order: Order, answers: string, checks: ReadonlyArray<string>) => {
   const [keys, pendingAnswers, pendingChecks] = [[] as Array<string>, answers.split(", "), [...checks]]
   const send = (request: string, key: string) => {
     if (!keys.includes(key)) keys.push(key)
@@ -58,6 +57,7 @@ const makeShop = (answers: string, checks: ReadonlyArray<string>) => {
   const Check = Card.task("Check", ({ to }) => Effect.as(check(), to.Charge()))
   const Charge = Card.task("Charge", (context) => Effect.as(charge(context), context.to.Charged()))
   return {
+    Order,
     charge,
     check,
     refund,
@@ -99,7 +99,7 @@ const once = { times: 1, delay: 100 }
 const undo = () => say("undo")
 
 /** Guards the branch `a`, which charges. Only its sibling has a compensation. */
-const besideCompensation = ({ charge }: Shop, guard: keyof typeof guards) =>
+const besideCompensation = ({ charge, Order }: Shop, guard: keyof typeof guards) =>
   Order.split("Pay", { a: charge, b: () => Effect.void })
     .policy({ a: (a) => untyped<typeof a>(guarded(a, guard)) })
     .undo({ b: undo })
@@ -114,23 +114,23 @@ type Row = readonly [
   checks?: ReadonlyArray<string>
 ]
 
-const inMemory = (order: Workflow.Workflow<typeof Order, unknown, Card>) => order.run()
-const inJournal: typeof inMemory = (order) =>
-  untyped(Effect.provide(Order.run(), Layer.provide(Durable.layer(order), MemoryJournal.layer)))
+type Where = "in memory" | "in a journal"
+
+const runShop = (where: Where, shop: Shop, Pay: unknown, card: "card" | "refundableCard" = "card") => {
+  const order = shop.Order.implement({ Pay: untyped<Shop["call"]>(Pay) })
+  const layer = where === "in memory" ? inMemoryLayer(order) : Layer.provide(Durable.layer(order), MemoryJournal.layer)
+  return Effect.provide(shop.Order.run(), Layer.provide(layer, inMemoryLayer(shop[card])))
+}
 
 const expectStory =
-  (run: typeof inMemory, card: "card" | "refundableCard" = "card") =>
+  (where: Where, card?: "refundableCard" | "card") =>
   ([, handler, answers, story, checks = []]: Row) => {
-    const shop = makeShop(answers, checks)
-    const order = Order.implement({ Pay: untyped<Shop["call"]>(handler(shop)) })
-    const program = Effect.provide(Effect.tap(run(order), Effect.sleep(1000)), Workflow.layer(shop[card]))
+    const shop = makeShop(declareOrder(where === "in a journal"), answers, checks)
+    const program = Effect.tap(runShop(where, shop, handler(shop), card), Effect.sleep(1000))
     return Effect.map(storyOf(program), (told) => expect(told.replace(/(, )?\d+ Paid$/, "")).toBe(story))
   }
 
-describe.each([
-  ["in memory", inMemory],
-  ["in a journal", inJournal]
-])("work that has no compensation %s", (_, run) => {
+describe.each<Where>(["in memory", "in a journal"])("work that has no compensation %s", (where) => {
   it.live.each<Row>([
     ["shares its key with its hedge", ({ task }) => guarded(task, "hedge"), "ok 90, ok 10", "0 charge 1, 20 charge 1"],
     [
@@ -145,23 +145,20 @@ describe.each([
       "ok 10, ok 10",
       "0 charge 1, 10 charge 1"
     ]
-  ])("%s", expectStory(run))
+  ])("%s", expectStory(where))
 })
 
-describe.each([
-  ["in memory", inMemory],
-  ["in a journal", inJournal]
-])("%s", (_, run) => {
+describe.each<Where>(["in memory", "in a journal"])("%s", (where) => {
   describe.each<[string, (shop: Shop, guard: keyof typeof guards) => unknown]>([
     ["inside the guard", ({ undone }, guard) => guarded(undone, guard)],
     ["outside the guard", ({ refund, task }, guard) => guarded(task, guard).undo(refund, immediately)],
     [
       "of a branch",
-      ({ charge, refund }, guard) =>
+      ({ charge, Order, refund }, guard) =>
         guarded(
-          Order.split("Pay", { a: charge })
+          Order.split("Pay", { a: (context) => Effect.as(charge(context), 1) })
             .undo({ a: refund }, immediately)
-            .journal({ a: Schema.Unknown })
+            .journal({ a: Schema.Int })
             .join(Join.all, paid),
           guard
         )
@@ -169,14 +166,14 @@ describe.each([
   ])("work with an undo %s", (_, guardedWith) => {
     it.live.each(["hedge", "threeWayHedge", "twice", "firstOfBoth", "lastOfBoth", "forking", "forkingLater"] as const)(
       "charges once under the guard `%s`",
-      (guard) => expectStory(run)(["", (shop) => guardedWith(shop, guard), "ok 90, ok 10", "0 charge 1"])
+      (guard) => expectStory(where)(["", (shop) => guardedWith(shop, guard), "ok 90, ok 10", "0 charge 1"])
     )
   })
 
   it.live.each<Row>([
     [
       "a guard that ends interrupts an attempt that it has forked, and waits for it",
-      ({ charge }) =>
+      ({ charge, Order }) =>
         guarded(
           Order.task("Pay", (context) =>
             Effect.as(
@@ -215,11 +212,11 @@ describe.each([
       "ok 50",
       "0 charge 1, 20 refund 1"
     ]
-  ])("%s", expectStory(run))
+  ])("%s", expectStory(where))
 })
 
 describe("attempts of work that has an undo", () => {
-  const twoBranches = ({ charge, refund }: Shop) =>
+  const twoBranches = ({ charge, Order, refund }: Shop) =>
     Order.split("Pay", { a: charge, b: charge }).undo({ a: refund }, immediately).join(Join.all, paid)
 
   it.live.each<Row>([
@@ -243,7 +240,8 @@ describe("attempts of work that has an undo", () => {
     ],
     [
       "share a result even if it has used no key",
-      ({ check }) => guarded(Order.task("Pay", ({ to }) => Effect.as(check(), to.Paid())).undo(undo), "lastOfBoth"),
+      ({ check, Order }) =>
+        guarded(Order.task("Pay", ({ to }) => Effect.as(check(), to.Paid())).undo(undo), "lastOfBoth"),
       "",
       "0 check",
       ["ok 90", "ok 10"]
@@ -266,14 +264,17 @@ describe("attempts of work that has an undo", () => {
       "ok 10, ok 90, ok 10, ok 10",
       "0 charge 1, 0 charge 2, 30 refund 1, 30 charge 3, 30 charge 2"
     ]
-  ])("%s", expectStory(inMemory))
+  ])("%s", expectStory("in memory"))
 })
 
 describe.each(["card", "refundableCard"] as const)("a call of the %s", (card) => {
   it.live.each(["hedge", "threeWayHedge", "twice", "firstOfBoth", "lastOfBoth", "forking"] as const)(
     "has one child under the guard `%s`",
     (guard) =>
-      expectStory(inMemory, card)(["", ({ call }) => guarded(call, guard), "ok 10", "0 check, 90 charge 1", ["ok 90"]])
+      expectStory(
+        "in memory",
+        card
+      )(["", ({ call }) => guarded(call, guard), "ok 10", "0 check, 90 charge 1", ["ok 90"]])
   )
 
   it.live.each<Row>([
@@ -291,7 +292,7 @@ describe.each(["card", "refundableCard"] as const)("a call of the %s", (card) =>
       "0 check",
       ["down 10"]
     ]
-  ])("%s", expectStory(inMemory, card))
+  ])("%s", expectStory("in memory", card))
 })
 
 describe("a guard around a call", () => {
@@ -307,13 +308,12 @@ describe("a guard around a call", () => {
       "ok 10",
       "0 check, 0 charge 1"
     ]
-  ])("%s", expectStory(inMemory))
+  ])("%s", expectStory("in memory"))
 
   it.live("dies rather than replace a child that it has interrupted", () =>
     Effect.gen(function* () {
-      const shop = makeShop("ok 90, ok 10", [])
-      const order = Order.implement({ Pay: untyped<Shop["call"]>(guarded(shop.call, "impatient")) })
-      const story = yield* storyOf(Effect.provide(order.run(), Workflow.layer(shop.card)))
+      const shop = makeShop(declareOrder(false), "ok 90, ok 10", [])
+      const story = yield* storyOf(runShop("in memory", shop, guarded(shop.call, "impatient")))
       expect(story).toMatch(/^0 check, 0 charge 1, 30 dies .*a call has only one child/)
     })
   )
@@ -328,8 +328,5 @@ describe("work that times out inside a guard, before it has begun", () => {
   it.live.each<Row>([
     ["is not undone if the guard is built in", (shop) => limited(shop, Guard.bulkhead(Desk)), "", ""],
     ["is undone if the user's own guard may have acted", (shop) => limited(shop, () => Effect.never), "", "10 refund 1"]
-  ])(
-    "%s",
-    expectStory((order) => closed(order.run()))
-  )
+  ])("%s", (row) => closed(expectStory("in memory")(row)))
 })

@@ -13,11 +13,15 @@ import { untyped } from "../../../support/loose.ts"
 import { heapInUse } from "../../../support/memory.ts"
 
 class Link extends Workflow.define("Link").signal("Go").state("Dial", Schema.Void, ["Up"]).exit("Up").start("Dial") {}
-class Child extends Workflow.define("Child")
-  .failure(Schema.Unknown)
+
+class DurableLink extends Workflow.durable("Link", { timeout: Infinity })
+  .signal("Go")
   .state("Dial", Schema.Void, ["Up"])
   .exit("Up")
   .start("Dial") {}
+
+/** The handlers are the same for both definitions, so they get the types of one. */
+const linkFor = (how: string) => (how === "with a journal" ? untyped<typeof Link>(DurableLink) : Link)
 
 const fail = () => Effect.fail(new Error("refused"))
 const failLater = () => Effect.flatMap(Effect.yieldNow, fail)
@@ -29,11 +33,8 @@ const rejectImmediately = async ({ abortSignal }: { readonly abortSignal: AbortS
   throw new Error(`refused: ${abortSignal.aborted}`)
 }
 const up = ({ to }: Pick<Workflow.Context<typeof Link, "Dial">, "to">) => to.Up()
-const child = Workflow.layer(
-  Child.implement({ Dial: Child.split("Dial", { a: fail, b: reject }).join(Join.any, ({ to }) => to.Up()) })
-)
 
-const handlers = {
+const handlersOf = (Link: ReturnType<typeof linkFor>) => ({
   "a task": Link.task("Dial", fail),
   "a generator": Link.task("Dial", function* ({ abortSignal }) {
     yield* Effect.scoped(Effect.addFinalizer(() => Effect.succeed(abortSignal)))
@@ -73,20 +74,21 @@ const handlers = {
   "a stream of items": Link.forEach("Dial", () => Stream.make(1, 2), failLater).join(
     Join.allSettled({ failures: 1 }),
     up
-  ),
-  "a child workflow": Link.task(
-    "Dial",
-    Workflow.call(Child, () => undefined, { Up: ({ to }) => to.Up() })
   )
-}
+})
 
 type Dial = Task<typeof Link, "Dial", "Up", object, never>
 type Retry = { readonly while: (error: unknown) => Effect.Effect<boolean> }
 
 const infallible = (Dial: Dial) => untyped<Workflow.Workflow<typeof Link, never, never>>(Link.implement({ Dial }))
 
-const runDurably = (Dial: Dial) =>
-  Effect.provide(Link.run(undefined), Layer.provide(Durable.layer(infallible(Dial)), Memory.layer))
+/** The catch ends the run, which would otherwise be blocked. */
+const runDurably = (Dial: Dial) => {
+  const link = untyped<Workflow.Workflow<typeof DurableLink, never, never>>(
+    linkFor("with a journal").implement({ Dial: Dial.catch(up) })
+  )
+  return Effect.provide(DurableLink.run(undefined), Layer.provide(Durable.layer(link), Memory.layer))
+}
 
 const retries: Record<string, (Dial: Dial, retry: Retry) => Effect.Effect<unknown, unknown>> = {
   "in memory": (Dial, retry) => Link.implement({ Dial: Dial.retry(retry) }).run(),
@@ -117,7 +119,7 @@ const startRetrying = async (name: string, run: (retry: Retry) => Effect.Effect<
       ? Effect.succeed(true)
       : Effect.as(Effect.andThen(paused.open, resumed.await), false)
   }
-  const ended = Effect.runPromiseExit(Effect.provide(run({ while: record }), [child, Logger.layer([])]))
+  const ended = Effect.runPromiseExit(Effect.provide(run({ while: record }), Logger.layer([])))
   await Promise.race([Effect.runPromise(paused.await), ended])
   expect(seen.errors, name).toHaveLength(attempts)
   return {
@@ -143,9 +145,9 @@ const findLeaks = async (
 
 it.each(Object.entries(retries))(
   "no kind of handler keeps earlier errors alive when it is retried %s",
-  async (_, run) => {
+  async (how, run) => {
     const all = await Promise.all(
-      Object.entries(handlers).map(([name, handler]) =>
+      Object.entries(handlersOf(linkFor(how))).map(([name, handler]) =>
         startRetrying(name, (retry) => run(untyped<Dial>(handler), retry))
       )
     )
@@ -157,10 +159,12 @@ it.each(Object.entries(retries))(
 
 it.each(Object.entries(retries))(
   "a branch and a join function that are retried %s see the previous error",
-  async (_, run) => {
+  async (how, run) => {
     const seen: Array<unknown> = []
     const look = () => Schedule.CurrentMetadata.useSync(({ input }) => seen.push(input))
-    const Dial = Link.split("Dial", { a: look }).join(Join.all, () => Effect.flatMap(look(), Effect.fail))
+    const Dial = linkFor(how)
+      .split("Dial", { a: look })
+      .join(Join.all, () => Effect.flatMap(look(), Effect.fail))
     await Effect.runPromiseExit(
       Effect.provide(run(untyped<Dial>(Dial), { while: () => Effect.succeed(seen.length < 6) }), Logger.layer([]))
     )

@@ -139,9 +139,9 @@ describe("the fiber that executes a run", () => {
       const log: Array<string> = []
       const run = Effect.withFiber((caller) =>
         Stages.implement({
-          First: Stages.task("First", ({ to }) => Effect.sync(() => to.Second())).compensate({
-            Second: () => Effect.sync(() => void log.push("undone"))
-          }),
+          First: Stages.task("First", ({ to }) => Effect.sync(() => to.Second())).undo(() =>
+            Effect.sync(() => void log.push("undone"))
+          ),
           Second: ({ to }) =>
             Effect.as(
               Effect.sync(() => caller.interruptUnsafe()),

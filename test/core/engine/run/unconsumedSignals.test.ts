@@ -16,9 +16,10 @@ class Order extends Workflow.define("Order")
   .start("Reserve") {}
 
 const handlers = {
-  Reserve: Order.task("Reserve", ({ to }) => Effect.delay(Effect.succeed(to.Await()), "1 minute")).compensate({
-    Await: () => Effect.sleep("1 hour")
-  }),
+  Reserve: Order.task("Reserve", ({ to }) => Effect.delay(Effect.succeed(to.Await()), "1 minute")).undo(
+    ({ result }) => result && Effect.sleep("1 hour"),
+    { grace: 0 }
+  ),
   Await: Order.wait("Await", {
     Paid: ({ signal, to }) => (signal < 0 ? Effect.die("negative") : Effect.succeed(to.Shipped()))
   }).after("1 day", ({ to }) => to.Expired())

@@ -19,7 +19,7 @@ const Charge = Booking.task("Charge", ({ payload, to }) => Effect.succeed(to.Shi
  */
 const booking = <E>(ship: Effect.Effect<string, E>, undo: Effect.Effect<unknown, unknown> = Effect.void) =>
   Booking.implement({
-    Charge: Charge.compensate({ Ship: () => undo }),
+    Charge: Charge.undo(({ result }) => result?._tag === "Ship" && undo, { grace: 0, retry: { times: 0 } }),
     Ship: ({ payload, to }) =>
       Effect.map(payload === 0 ? ship : Effect.andThen(Effect.sleep(payload), ship), to.Shipped)
   })
@@ -357,7 +357,9 @@ describe("logging for interrupted runs", () => {
       )
       const services = Workflow.layer(
         Called.implement({
-          Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).compensate({ Ship: () => noRefund }),
+          Charge: Called.task("Charge", ({ payload, to }) => to.Ship(payload)).undo(() => noRefund, {
+            retry: { times: 0 }
+          }),
           Ship: ({ to }) => Effect.as(Effect.never, to.Shipped("never"))
         })
       )

@@ -70,7 +70,7 @@ describe.for(strangeErrors)("an unusual error value: %s", ([, error]) => {
     Effect.gen(function* () {
       for (const undo of [Effect.fail(error), Effect.die(error)]) {
         const workflow = Two.implement({
-          First: First.compensate({ Second: () => undo }),
+          First: First.undo(() => undo, { retry: { times: 0 } }),
           Second: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Done("never")) : Effect.fail("why"))
         })
         const [failure] = endedWith(yield* settle(workflow.run("a")))

@@ -25,13 +25,24 @@ const lamp = Lamp.implement({
   On: Lamp.wait("On", { Toggle: ({ to }) => to.Off() }).after("1 hour", ({ to }) => to.Off())
 })
 
+class Bulb extends Workflow.durable("Bulb", { timeout: Infinity })
+  .signal("Toggle")
+  .state("Off", Schema.Void, ["On"])
+  .state("On", Schema.Void, ["Off"])
+  .start("Off") {}
+
+const bulb = Bulb.implement({
+  Off: Bulb.wait("Off", { Toggle: ({ to }) => to.On() }),
+  On: Bulb.wait("On", { Toggle: ({ to }) => to.Off() })
+})
+
 class Fan extends Workflow.define("Fan").signal("Faster").state("Turning", Schema.Int, ["Turning"]).start("Turning") {}
 
 const fan = Fan.implement({
   Turning: Fan.wait("Turning", { Faster: ({ payload, to }) => to.Turning(payload + 1) })
 })
 
-class Lights extends Workflow.define("Lights")
+class Lights extends Workflow.durable("Lights", { timeout: Infinity })
   .state("Red", Schema.Void, ["Green"])
   .state("Green", Schema.Void, ["Red"])
   .start("Red") {}
@@ -70,15 +81,15 @@ describe("running workflows without terminal states", () => {
 
   it.effect("`Durable.cancel` ends a durable run that would otherwise continue forever", () =>
     Effect.gen(function* () {
-      const id = yield* Durable.start(Lamp, undefined, { id: "hall" })
-      yield* Lamp.signal(id, "Toggle")
+      const id = yield* Durable.start(Bulb, undefined, { id: "hall" })
+      yield* Bulb.signal(id, "Toggle")
       yield* TestClock.adjust(1)
-      expect(yield* Durable.get(Lamp, id)).toMatchObject({ state: "On", status: "waiting" })
-      yield* Durable.cancel(Lamp, id)
-      const exit = yield* Effect.exit(Durable.wait(Lamp, id))
+      expect(yield* Durable.get(Bulb, id)).toMatchObject({ state: "On", status: "waiting" })
+      yield* Durable.cancel(Bulb, id)
+      const exit = yield* Effect.exit(Durable.wait(Bulb, id))
       expect(Exit.hasInterrupts(exit)).toBe(true)
-      expect((yield* Durable.get(Lamp, id)).status).toBe("cancelled")
-    }).pipe(Effect.provide(Durable.layer(lamp).pipe(Layer.provide(MemoryJournal.layer))))
+      expect((yield* Durable.get(Bulb, id)).status).toBe("cancelled")
+    }).pipe(Effect.provide(Durable.layer(bulb).pipe(Layer.provide(MemoryJournal.layer))))
   )
 })
 
@@ -103,14 +114,14 @@ describe("tooling for workflows without terminal states", () => {
 
   it("a workflow that never ends can have HTTP endpoints and a dashboard page", async ({ onTestFinished }) => {
     const api = HttpApi.make("Home").add(
-      Http.group(Lamp, { path: "/lamps", endpoints: ["start", "get"], showData: true })
+      Http.group(Bulb, { path: "/lamps", endpoints: ["start", "get"], showData: true })
     )
     const routes = Layer.merge(
       HttpApiBuilder.layer(api),
-      Page.layer({ workflows: [Lamp], authorize: () => true })
+      Page.layer({ workflows: [Bulb], authorize: () => true })
     ).pipe(
-      Layer.provide(Http.layer(api, Lamp)),
-      Layer.provide(Durable.layer(lamp)),
+      Layer.provide(Http.layer(api, Bulb)),
+      Layer.provide(Durable.layer(bulb)),
       Layer.provide([MemoryJournal.layer, HttpServer.layerServices])
     )
     const { dispose, handler } = HttpRouter.toWebHandler(routes, { disableLogger: true })
@@ -152,7 +163,7 @@ describe("tooling for workflows without terminal states", () => {
   it("`Testing.explore` evaluates the user's invariant each time a run is stuck waiting for a signal", async () => {
     const world = Testing.world({ turns: 0 })
     class Motor extends Context.Service<Motor, { readonly turn: Effect.Effect<void> }>()("Motor") {}
-    class Gate extends Workflow.define("Gate")
+    class Gate extends Workflow.durable("Gate", { timeout: Infinity })
       .signal("Call")
       .state("Waiting", Schema.Void, ["Moving"])
       .state("Moving", Schema.Void, ["Waiting"])

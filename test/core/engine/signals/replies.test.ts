@@ -149,9 +149,7 @@ describe("signals that expect a reply", () => {
   it.effect("a pending request fails with `NotWaiting` as soon as the run times out", () =>
     Effect.gen(function* () {
       const undone = Onboarding.implement({
-        Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).compensate({
-          Confirm: () => Effect.sleep("1 hour")
-        }),
+        Send: Onboarding.task("Send", ({ payload, to }) => to.Confirm(payload)).undo(() => Effect.sleep("1 hour")),
         Confirm: Onboarding.wait("Confirm", {
           Confirm: () => Effect.never,
           Resend: ({ payload, to }) => to.Send(payload).reply(),

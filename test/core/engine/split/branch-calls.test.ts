@@ -29,10 +29,14 @@ const research = (log: Array<string>) =>
         log.push(`${run.id} reads`)
         if (payload === "lost") return Effect.fail(new Lost({ question: payload }))
         return succeedAfter(payload.length, payload === "?" ? to.Unknown() : to.Write(payload))
-      }).compensate({
-        Write: ({ payload }) =>
-          payload === "stuck" ? Effect.fail("stuck") : Effect.sync(() => void log.push(`puts back ${payload}`))
-      }),
+      }).undo(
+        ({ result }) =>
+          result?._tag === "Write" &&
+          (result.payload === "stuck"
+            ? Effect.fail("stuck")
+            : Effect.sync(() => void log.push(`puts back ${result.payload}`))),
+        { grace: 0, retry: { times: 0 } }
+      ),
       Write: ({ payload, to }) => succeedAfter(payload.length, to.Answered(payload.toUpperCase()))
     })
   )

@@ -184,9 +184,8 @@ it.each<[string, Work]>([
 describe("a branch that succeeds after the join has decided", () => {
   const late = Effect.uninterruptible(Effect.sleep(20))
   const undoing = (first: Work) =>
-    each(() => [Effect.sleep(5), first, late]).compensate(
-      ({ cause, index }) => say(`undo ${index} as it ${describeExit(Exit.failCause(cause))}`),
-      { uninterruptible: true }
+    each(() => [Effect.sleep(5), first, late]).undo(({ cause, index }) =>
+      say(`undo ${index} as it ${describeExit(Exit.failCause(cause))}`)
     )
 
   it.live("is undone as a loser if the join continues", () =>
@@ -197,7 +196,9 @@ describe("a branch that succeeds after the join has decided", () => {
 
   it.live("is undone with the others, for the same cause, if the join fails", () =>
     Effect.map(storyOf(run(undoing(fails).join(Join.all, done))), (story) =>
-      expect(story).toBe("20 undo 2 as it fails first, 20 undo 0 as it fails first, 20 fails first")
+      expect(story).toBe(
+        "20 undo 1 as it fails first, 20 undo 2 as it fails first, 20 undo 0 as it fails first, 20 fails first"
+      )
     )
   )
 })

@@ -5,65 +5,75 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { defectsOf, ended } from "../../../support/runs.ts"
 
-class Payment extends Workflow.define("Payment")
-  .signal("Approval", Schema.Struct({ by: Schema.String }))
-  .signal("Cancel", Schema.Void)
-  .state("Approve", Schema.Struct({ directors: Schema.Array(Schema.String) }), ["Paid", "Refused"])
-  .exit("Paid", Schema.Array(Schema.String))
-  .exit("Refused", Schema.String)
-  .start("Approve") {}
+const declarePayment = (isDurable: boolean) =>
+  declare("Payment", isDurable)
+    .signal("Approval", Schema.Struct({ by: Schema.String }))
+    .signal("Cancel", Schema.Void)
+    .state("Approve", Schema.Struct({ directors: Schema.Array(Schema.String) }), ["Paid", "Refused"])
+    .exit("Paid", Schema.Array(Schema.String))
+    .exit("Refused", Schema.String)
+    .start("Approve")
 
-const payment = Payment.implement({
-  Approve: Payment.forEach(
-    "Approve",
-    ({ payload }) => payload.directors,
-    Workflow.signal("Approval", ({ item, signal }) => signal.by === item)
-  )
-    .join(Join.atLeast(2), ({ results, to }) => to.Paid(results.successes.map(({ value }) => value.by)))
-    .on({ Cancel: ({ to }) => to.Refused("cancelled") })
-    .after("3 days", ({ to }) => to.Refused("late"))
-    .catch(({ to }) => to.Refused("too few directors"))
-})
+type Payment = ReturnType<typeof declarePayment>
+
+const payment = (Payment: Payment) =>
+  Payment.implement({
+    Approve: Payment.forEach(
+      "Approve",
+      ({ payload }) => payload.directors,
+      Workflow.signal("Approval", ({ item, signal }) => signal.by === item)
+    )
+      .join(Join.atLeast(2), ({ results, to }) => to.Paid(results.successes.map(({ value }) => value.by)))
+      .on({ Cancel: ({ to }) => to.Refused("cancelled") })
+      .after("3 days", ({ to }) => to.Refused("late"))
+      .catch(({ to }) => to.Refused("too few directors"))
+  })
 
 const directors = { directors: ["Ada", "Bob", "Eve"] }
 
 /** Asks one director after the other. */
-const oneByOne = Payment.implement({
-  Approve: Payment.forEach(
-    "Approve",
-    ({ payload }) => payload.directors,
-    Workflow.signal("Approval", ({ item, signal }) => signal.by === item),
-    { concurrency: 1 }
-  ).join(Join.all, ({ results, to }) =>
-    results.length === 0 ? to.Refused("no directors") : to.Paid(results.map(({ by }) => by))
-  )
-})
+const oneByOne = (Payment: Payment) =>
+  Payment.implement({
+    Approve: Payment.forEach(
+      "Approve",
+      ({ payload }) => payload.directors,
+      Workflow.signal("Approval", ({ item, signal }) => signal.by === item),
+      { concurrency: 1 }
+    ).join(Join.all, ({ results, to }) =>
+      results.length === 0 ? to.Refused("no directors") : to.Paid(results.map(({ by }) => by))
+    )
+  })
 
 /** Finds a director each minute, and asks them all. */
-const streamed = Payment.implement({
-  Approve: Payment.forEach(
-    "Approve",
-    ({ payload }) =>
-      Stream.mapEffect(Stream.fromIterable(payload.directors), (name) =>
-        Effect.delay(Effect.succeed(name), "1 minute")
-      ),
-    Workflow.signal("Approval", ({ item, signal }) => signal.by === item)
-  ).join(Join.all, ({ results, to }) =>
-    results.length === 0 ? to.Refused("no directors") : to.Paid(results.map(({ by }) => by))
-  )
-})
+const streamed = (Payment: Payment) =>
+  Payment.implement({
+    Approve: Payment.forEach(
+      "Approve",
+      ({ payload }) =>
+        Stream.mapEffect(Stream.fromIterable(payload.directors), (name) =>
+          Effect.delay(Effect.succeed(name), "1 minute")
+        ),
+      Workflow.signal("Approval", ({ item, signal }) => signal.by === item)
+    ).join(Join.all, ({ results, to }) =>
+      results.length === 0 ? to.Refused("no directors") : to.Paid(results.map(({ by }) => by))
+    )
+  })
 
-class Build extends Workflow.define("Build")
-  .signal("Tested", Schema.Int)
-  .signal("Signed", Schema.String)
-  .state("Release", Schema.Void, ["Published"])
-  .exit("Published", Schema.Struct({ tested: Schema.Int, signed: Schema.String, notes: Schema.String }))
-  .start("Release") {}
+const declareBuild = (isDurable: boolean) =>
+  declare("Build", isDurable)
+    .signal("Tested", Schema.Int)
+    .signal("Signed", Schema.String)
+    .state("Release", Schema.Void, ["Published"])
+    .exit("Published", Schema.Struct({ tested: Schema.Int, signed: Schema.String, notes: Schema.String }))
+    .start("Release")
 
-const build = (accepts?: () => boolean) =>
+type Build = ReturnType<typeof declareBuild>
+
+const build = (Build: Build, accepts?: () => boolean) =>
   Build.implement({
     Release: Build.split("Release", {
       tested: Workflow.signal("Tested", accepts),
@@ -73,9 +83,14 @@ const build = (accepts?: () => boolean) =>
   })
 
 describe("branches that await signals", () => {
+  const [Payment, Build] = [declarePayment(false), declareBuild(false)]
+  const forkPayment = (implement = payment) =>
+    Effect.provide(Payment.fork(directors), inMemoryLayer(implement(Payment)))
+  const forkBuild = (accepts?: () => boolean) => Effect.provide(Build.fork(), inMemoryLayer(build(Build, accepts)))
+
   it.effect("each branch receives the first signal that its filter accepts, and non-matching signals are ignored", () =>
     Effect.gen(function* () {
-      const run = yield* payment.fork(directors)
+      const run = yield* forkPayment()
       for (const by of ["Mallory", "Ada", "Ada", "Eve"]) yield* run.signal("Approval", { by })
       assert.deepStrictEqual(yield* Fiber.join(run.fiber), { _tag: "Paid", payload: ["Ada", "Eve"] })
     })
@@ -83,8 +98,8 @@ describe("branches that await signals", () => {
 
   it.effect("a state can handle a deadline or another signal while its branches are waiting for their signals", () =>
     Effect.gen(function* () {
-      const late = yield* payment.fork(directors)
-      const cancelled = yield* payment.fork(directors)
+      const late = yield* forkPayment()
+      const cancelled = yield* forkPayment()
       yield* late.signal("Approval", { by: "Ada" })
       yield* cancelled.signal("Cancel")
       const { status, waitsFor } = yield* late.snapshot
@@ -97,7 +112,7 @@ describe("branches that await signals", () => {
 
   it.effect("a branch receives a signal that arrived before the branch started", () =>
     Effect.gen(function* () {
-      const run = yield* oneByOne.fork(directors)
+      const run = yield* forkPayment(oneByOne)
       for (const by of ["Eve", "Bob", "Ada"]) yield* run.signal("Approval", { by })
       assert.deepStrictEqual<unknown>(ended(run.fiber), Exit.succeed({ _tag: "Paid", payload: ["Ada", "Bob", "Eve"] }))
     })
@@ -105,7 +120,7 @@ describe("branches that await signals", () => {
 
   it.effect("a split can combine ordinary branches with branches that wait for signals", () =>
     Effect.gen(function* () {
-      const run = yield* build().fork()
+      const run = yield* forkBuild()
       yield* run.signal("Signed", "Ada")
       yield* TestClock.adjust("2 hours")
       yield* run.signal("Tested", 7)
@@ -117,9 +132,9 @@ describe("branches that await signals", () => {
   // The sender is not affected: sending the signal still succeeds.
   it.effect("a run dies if a branch's signal filter throws", () =>
     Effect.gen(function* () {
-      const run = yield* build(() => {
+      const run = yield* forkBuild(() => {
         throw new Error("bug")
-      }).fork()
+      })
       yield* run.signal("Tested", 7)
       assert.deepStrictEqual(defectsOf(yield* Fiber.await(run.fiber)), [new Error("bug")])
     })
@@ -127,6 +142,8 @@ describe("branches that await signals", () => {
 })
 
 describe("awaiting signals in durable branches", () => {
+  const [Payment, Build] = [declarePayment(true), declareBuild(true)]
+
   // The run is reloaded after it is removed from memory while waiting, or after its process crashes.
   it.effect.each([undefined, [true], [false, true, true]])(
     "a branch remembers the signal it received when the run is reloaded from the journal (crash points: %j)",
@@ -137,7 +154,7 @@ describe("awaiting signals in durable branches", () => {
           Effect.gen(function* () {
             yield* keepUp(
               memory,
-              Durable.layer(payment, { shutdownTimeout: 0 }),
+              Durable.layer(payment(Payment), { shutdownTimeout: 0 }),
               undefined,
               pattern && everywhere(pattern)
             )
@@ -164,8 +181,8 @@ describe("awaiting signals in durable branches", () => {
   )
 
   it.effect.each([
-    ["the items come from a slow stream", streamed],
-    ["the first signal is for a branch that starts later", oneByOne]
+    ["the items come from a slow stream", streamed(Payment)],
+    ["the first signal is for a branch that starts later", oneByOne(Payment)]
   ] as const)(
     "delivering three signals to branches takes at most 10 journal commits (reason that branches start late: %s)",
     ([, workflow]) =>
@@ -196,7 +213,7 @@ describe("awaiting signals in durable branches", () => {
       const memory = new MemoryDatabase()
       const done = yield* passing(
         Effect.gen(function* () {
-          yield* keepUp(memory, Durable.layer(build(), { shutdownTimeout: 0 }))
+          yield* keepUp(memory, Durable.layer(build(Build), { shutdownTimeout: 0 }))
           yield* Durable.start(Build, undefined, { id: "b" })
           yield* Durable.signal(Build, "b", { signal: "Signed", payload: "Ada" })
           yield* Effect.sleep("2 hours")

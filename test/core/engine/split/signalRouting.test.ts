@@ -9,28 +9,32 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Observer from "sluice/observer"
 import type { Task } from "sluice/types"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { say, storyOf } from "../../../support/story.ts"
+import { untyped } from "../../../support/loose.ts"
 
-class Ballot extends Workflow.define("Ballot")
-  .failure(Schema.Unknown)
-  .signal("Vote", Schema.String)
-  .signal("Veto", Schema.String)
-  .signal("Hint", Schema.String, { early: "drop" })
-  .signal("Turn", Schema.String, { early: "dropInTurn" })
-  .signal("Ping", Schema.String)
-  .state("Ask", Schema.Void, ["Tidy"])
-  .state("Tidy", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("Ask") {}
+const declareBallot = (isDurable: boolean) =>
+  declare("Ballot", isDurable)
+    .signal("Vote", Schema.String)
+    .signal("Veto", Schema.String)
+    .signal("Hint", Schema.String, { early: "drop" })
+    .signal("Turn", Schema.String, { early: "dropInTurn" })
+    .signal("Ping", Schema.String)
+    .state("Ask", Schema.Void, ["Tidy"])
+    .state("Tidy", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Ask")
 
-type Ask = Task<typeof Ballot, "Ask", "Tidy", unknown, never, unknown>
-type Context = Pick<Workflow.Context<typeof Ballot, "Ask">, "to">
+type Ballot = ReturnType<typeof declareBallot>
+type Ask = Task<Ballot, "Ask", "Tidy", unknown, never, unknown>
+type Context = Pick<Workflow.Context<Ballot, "Ask">, "to">
 type Name = "Vote" | "Veto" | "Hint" | "Turn" | "Ping"
 
-const Tidy = Ballot.wait("Tidy", {
-  Vote: ({ signal, stay }) => Effect.as(say(`left ${signal}`), stay()),
-  Veto: ({ signal, stay }) => Effect.as(say(`left ${signal}`), stay())
-}).after(1, ({ to }) => to.Done())
+const tidying = (Ballot: Ballot) =>
+  Ballot.wait("Tidy", {
+    Vote: ({ signal, stay }) => Effect.as(say(`left ${signal}`), stay()),
+    Veto: ({ signal, stay }) => Effect.as(say(`left ${signal}`), stay())
+  }).after(1, ({ to }) => to.Done())
 
 const sending = (schedule: string, send: (name: Name, payload: string) => Effect.Effect<unknown, unknown>) =>
   Effect.forEach(schedule.split(", "), (entry) => {
@@ -38,32 +42,17 @@ const sending = (schedule: string, send: (name: Name, payload: string) => Effect
     return Effect.forkScoped(Effect.delay(send(name as Name, vote!), Number(millis)))
   })
 
-const ways = {
-  "in memory": (Ask: Ask, schedule: string) => {
-    const ballot = Ballot.implement({ Ask, Tidy })
-    const send = (name: Name, vote: string) => ballot.signal("b", name, vote)
-    return Effect.andThen(sending(schedule, send), ballot.run(undefined, { id: "b" }))
-  },
-  "in a journal": (Ask: Ask, schedule: string) =>
-    Effect.gen(function* () {
-      const context = yield* Layer.build(
-        Layer.provide(Durable.layer(Ballot.implement({ Ask, Tidy })), MemoryJournal.layer)
-      )
-      yield* sending(schedule, (name, vote) => Effect.provide(Ballot.signal("b", name, vote), context))
-      return yield* Effect.provide(Ballot.run(undefined, { id: "b" }), context)
-    })
-}
+const [InMemory, InJournal] = [declareBallot(false), declareBallot(true)]
 
-const voters = (
-  items: () => Iterable<string> | Stream.Stream<string>,
-  concurrency: number | "unbounded" = "unbounded"
-) =>
-  Ballot.forEach(
-    "Ask",
-    items,
-    Workflow.signal("Vote", ({ item, signal }) => signal.includes(item)),
-    { concurrency }
+const play = Effect.fnUntraced(function* (Ballot: Ballot, Ask: Ask, schedule: string) {
+  const ballot = Ballot.implement({ Ask, Tidy: tidying(Ballot) })
+  const context = yield* Layer.build(
+    Ballot === InMemory ? inMemoryLayer(ballot) : Layer.provide(Durable.layer(ballot), MemoryJournal.layer)
   )
+  yield* sending(schedule, (name, vote) => Effect.provide(Ballot.signal("b", name, vote), context))
+  return yield* Effect.provide(Ballot.run(undefined, { id: "b" }), context)
+})
+
 const ab = () => ["a", "b"]
 /** Finds each voter after the given delay. */
 const found = (delays: Readonly<Record<string, number>>) => () =>
@@ -86,24 +75,41 @@ const delayed =
   (work: Effect.Effect<string, never>, { item }: { item: string }) =>
     item === voter ? Effect.delay(work, millis) : work
 
-const together = voters(ab).join(Join.all, all)
-const oneByOne = voters(ab, 1).join(Join.all, all)
-const lateB = voters(ab).policy((voter) => voter.guard(delayed("b", 50) as never))
-/** Each voter listens from 0 to 20, from 50 to 70, and so on. */
-const impatient = voters(ab).policy((voter) => voter.timeout(20).retry({ times: 5, delay: 30, maxDelay: 30 }))
-const twoNames = (name: "Veto" | "Hint") =>
-  Ballot.split("Ask", {
-    vote: Workflow.signal("Vote"),
-    other: Workflow.signal(name, ({ signal }) => signal !== "x")
-  }).join(Join.all, both)
+/** The handlers of `Ask` that several tests share. */
+const asking = (Ballot: Ballot) => {
+  const voters = (
+    items: () => Iterable<string> | Stream.Stream<string>,
+    concurrency: number | "unbounded" = "unbounded"
+  ) =>
+    Ballot.forEach(
+      "Ask",
+      items,
+      Workflow.signal("Vote", ({ item, signal }) => signal.includes(item)),
+      { concurrency }
+    )
+  const together = voters(ab).join(Join.all, all)
+  const oneByOne = voters(ab, 1).join(Join.all, all)
+  const lateB = voters(ab).policy((voter) => voter.guard(delayed("b", 50) as never))
+  /** Each voter listens from 0 to 20, from 50 to 70, and so on. */
+  const impatient = voters(ab).policy((voter) => voter.timeout(20).retry({ times: 5, delay: 30, maxDelay: 30 }))
+  const twoNames = (name: "Veto" | "Hint") =>
+    Ballot.split("Ask", {
+      vote: Workflow.signal("Vote"),
+      other: Workflow.signal(name, ({ signal }) => signal !== "x")
+    }).join(Join.all, both)
 
-const inTurn = Ballot.split("Ask", { vote: Workflow.signal("Vote"), turn: Workflow.signal("Turn") })
+  const inTurn = Ballot.split("Ask", { vote: Workflow.signal("Vote"), turn: Workflow.signal("Turn") })
+  return { impatient, inTurn, lateB, oneByOne, together, twoNames, voters }
+}
 
 const unaccepted = "warning signal-unaccepted"
 
 type Row = readonly [rule: string, Ask: Ask, schedule: string, story: string]
 
-const rows: ReadonlyArray<Row> = [
+const rowsOf = (
+  Ballot: Ballot,
+  { impatient, inTurn, lateB, oneByOne, together, twoNames, voters } = asking(Ballot)
+): ReadonlyArray<Row> => [
   [
     "a signal goes to the first branch that accepts it, and to no other",
     together,
@@ -328,15 +334,18 @@ const rows: ReadonlyArray<Row> = [
   ]
 ]
 
-describe.each(Object.entries(ways))("signals for branches %s", (_, run) => {
-  it.live.each(rows)("%s", ([, Ask, schedule, story]) =>
-    Effect.map(storyOf(run(Ask, schedule)), (told) => expect(told.replace(/, \d+ Done$/, "")).toBe(story))
+describe.each([
+  ["in memory", InMemory],
+  ["in a journal", InJournal]
+])("signals for branches %s", (_, Ballot) => {
+  it.live.each(rowsOf(Ballot))("%s", ([, Ask, schedule, story]) =>
+    Effect.map(storyOf(play(Ballot, Ask, schedule)), (told) => expect(told.replace(/, \d+ Done$/, "")).toBe(story))
   )
 })
 
 describe("a guard's second attempt, while the first is in its join function", () => {
   const hedged = (within?: number) =>
-    Ballot.forEach(
+    InMemory.forEach(
       "Ask",
       ({ attempt }) => (attempt === 1 ? ["a"] : ["b"]),
       Workflow.signal("Vote", ({ item, signal }) => signal.includes(item))
@@ -348,11 +357,12 @@ describe("a guard's second attempt, while the first is in its join function", ()
     ["a signal", hedged(), "10 a1, 60 b1"],
     ["its deadline", hedged(30), "60 b1"]
   ] as const)("receives signals if %s has decided the first", ([, Ask, schedule]) =>
-    Effect.map(storyOf(ways["in memory"](Ask, schedule)), (story) => expect(story).toContain("60 joined b1"))
+    Effect.map(storyOf(play(InMemory, Ask, schedule)), (story) => expect(story).toContain("60 joined b1"))
   )
 })
 
 describe("an observer is told that the run waits", () => {
+  const { lateB, together, twoNames, voters } = asking(InMemory)
   const waitsOf = (Ask: Ask, schedule: string) =>
     Effect.gen(function* () {
       const waits: Array<string> = []
@@ -360,7 +370,7 @@ describe("an observer is told that the run waits", () => {
         if (event._tag === "Waiting" && event.for === "signal" && event.state === "Ask")
           waits.push(`${event.time - 1} ${event.signals?.join(" ")}`)
       })
-      yield* storyOf(Effect.provide(ways["in memory"](Ask, schedule), observer))
+      yield* storyOf(Effect.provide(play(InMemory, Ask, schedule), observer))
       return [...new Set(waits)].join(", ")
     })
 
@@ -391,37 +401,33 @@ describe("the cost of signals for branches", () => {
         if (signal === "x") offers.push(item)
         return signal === item
       }
-      const Ask = Ballot.forEach(
+      const Ask = InMemory.forEach(
         "Ask",
         () => [..."abcde"],
         Workflow.signal("Vote", ({ item, signal }) => accepts(item, signal)),
         { concurrency: 2 }
       ).join(Join.all, all)
-      yield* storyOf(ways["in memory"](Ask, "5 x, 10 b, 20 c, 30 d, 40 e, 50 a"))
+      yield* storyOf(play(InMemory, Ask, "5 x, 10 b, 20 c, 30 d, 40 e, 50 a"))
       expect(offers.join("")).toBe("abcdeae")
     })
   )
 
   it.live("an item that gets no signal is never serialized", () =>
     Effect.gen(function* () {
-      const items = () => [{ toJSON: () => "a" }, { toJSON: () => expect.unreachable() }]
-      const Ask = Ballot.forEach("Ask", items, Workflow.signal("Vote")).join(Join.atLeast(1), counted)
-      expect(yield* storyOf(ways["in memory"](Ask, "10 a1"))).toBe("10 joined a1, 11 Done")
+      const items = () => untyped<Array<{}>>([{ toJSON: () => "a" }, { toJSON: () => expect.unreachable() }])
+      const Ask = InMemory.forEach("Ask", items, Workflow.signal("Vote")).join(Join.atLeast(1), counted)
+      expect(yield* storyOf(play(InMemory, Ask, "10 a1"))).toBe("10 joined a1, 11 Done")
     })
   )
 
   it.live("thousands of queued signals reach their branches without overflowing the stack", () =>
     Effect.gen(function* () {
       const votes = Array.from({ length: 2000 }, (_, index) => `v${index}`)
-      const Ask = Ballot.forEach("Ask", () => votes, Workflow.signal("Vote"))
+      const Ask = InMemory.forEach("Ask", () => votes, Workflow.signal("Vote"))
         .join(Join.all, all)
         .guard((work) => Effect.delay(work, 10))
-      const ballot = Ballot.implement({ Ask, Tidy })
-      const send = Effect.delay(
-        Effect.forEach(votes, (vote) => ballot.signal("b", "Vote", vote)),
-        5
-      )
-      const story = yield* storyOf(Effect.andThen(Effect.forkScoped(send), ballot.run(undefined, { id: "b" })))
+      const schedule = votes.map((vote) => `5 ${vote}`).join(", ")
+      const story = yield* storyOf(play(InMemory, Ask, schedule))
       expect(story).toBe(`10 joined ${votes.join(" ")}, 11 Done`)
     })
   )

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
 import { PassThrough } from "node:stream"
-import { Effect, Layer, Redacted } from "effect"
-import { Join } from "sluice"
+import { Effect, Layer, Redacted, Schema } from "effect"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { expect, it, onTestFinished } from "vitest"
@@ -23,23 +23,27 @@ it("`forEach` iterates a paginator that is both an AsyncIterable and a Promise",
 })
 
 it("a durable `forEach` misses no lines from `readline`, even if `Join.allSettled` is given a time limit", async () => {
+  class Import extends Workflow.durable("Import", { timeout: Infinity })
+    .state("Work", Schema.Void, ["Done"])
+    .exit("Done", Schema.Array(Schema.String))
+    .start("Work") {}
   const input = new PassThrough()
   const lines = () => {
     const reader = createInterface({ input })
     queueMicrotask(() => input.end("a\nb\n"))
     return reader
   }
-  const Work = Job.forEach("Work", lines, ({ item }) => item).join(
+  const Work = Import.forEach("Work", lines, ({ item }) => item).join(
     Join.allSettled({ within: "1 hour" }),
     ({ results, to }) => to.Done(results.successes.map(({ value }) => value))
   )
   const folder = mkdtempSync(join(tmpdir(), "sluice-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const live = Layer.provide(
-    Durable.layer(Job.implement({ Work })),
+    Durable.layer(Import.implement({ Work })),
     SqliteJournal.layer({ filename: join(folder, "runs.db") })
   )
-  expect((await runLogged(Effect.provide(Job.run(0), live))).result).toEqual(["a", "b"])
+  expect((await runLogged(Effect.provide(Import.run(), live))).result).toEqual(["a", "b"])
 })
 
 // Each letter is one item. The first attempt's items are 'abc'.

@@ -1,14 +1,19 @@
 /** Edge cases of a join: items that were read but never started, and invalid results from a branch. */
-import { Effect, Layer, Queue, Stream } from "effect"
+import { Effect, Layer, Queue, Schema, Stream } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import { expect, it } from "vitest"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { done, Job, runLogged } from "../../../support/job.ts"
 
 it.each(["in memory", "durable"])(
   "a `forEach` lists items as interrupted if it read them from their source but never started them (kind of run: %s)",
   async (how) => {
+    const Job = declare("Job", how === "durable")
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done", Schema.Unknown)
+      .start("Work")
     const queue = Effect.runSync(Queue.unbounded<number>())
     Queue.offerAllUnsafe(queue, [1, 2, 3, 4, 5, 6])
     const job = Job.implement({
@@ -19,11 +24,8 @@ it.each(["in memory", "durable"])(
         { concurrency: 2 }
       ).join(Join.atLeast(2), ({ results, to }) => to.Done(results.interrupted))
     })
-    const durable = Effect.provide(
-      Effect.flatMap(Durable.start(Job, 0), (id) => Durable.wait(Job, id)),
-      Layer.provide(Durable.layer(job), MemoryJournal.layer)
-    )
-    const { result } = await runLogged(how === "durable" ? durable : job.run(0))
+    const layer = how === "durable" ? Layer.provide(Durable.layer(job), MemoryJournal.layer) : inMemoryLayer(job)
+    const { result } = await runLogged(Effect.provide(Job.run(), layer))
     expect(result).toEqual([1, 4, 5, 6].map((item) => ({ item, index: item - 1 })))
   }
 )

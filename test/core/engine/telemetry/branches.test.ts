@@ -230,7 +230,7 @@ holdRows("Parallel branches that satisfy the join rule", [
     what: "The rule is satisfied, but the function passed to `.join` then fails, so `a` is undone",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(5, 1) })
-        .compensate({ a: () => Effect.sleep(3) })
+        .undo({ a: () => Effect.sleep(3) })
         .join(Join.all, ({ results, to }) => (results.a === 1 ? failAfter(5, "join") : Effect.succeed(to.Next(0))))
     ),
     told: [
@@ -297,7 +297,7 @@ holdRows("Parallel branches that fail or are interrupted", [
     what: "With `Join.all`, `b` fails after `a` has succeeded, so `a` is undone",
     run: trial(
       Trial.split("Work", { a: () => succeedAfter(5, 1), b: () => failAfter(10, "b") })
-        .compensate({ a: () => Effect.sleep(3) })
+        .undo({ a: () => Effect.sleep(3) })
         .join(Join.all, ({ to }) => to.Next(0))
     ),
     told: [

@@ -11,7 +11,7 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Observer from "sluice/observer"
 
-class Assistant extends Workflow.define("Assistant")
+class Assistant extends Workflow.durable("Assistant", { timeout: Infinity })
   .event("Token", Schema.String)
   .state("Answer", Schema.String, ["Answered"])
   .exit("Answered", Schema.String)

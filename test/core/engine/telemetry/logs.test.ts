@@ -33,9 +33,7 @@ class Sub extends Workflow.define("Sub")
 
 const sub = Workflow.layer(
   Sub.implement({
-    Step: Sub.task("Step", ({ to }) => Effect.as(Effect.log("callee"), to.Good())).compensate({
-      Good: () => Effect.log("undo callee")
-    })
+    Step: Sub.task("Step", ({ to }) => Effect.as(Effect.log("callee"), to.Good())).undo(() => Effect.log("undo callee"))
   })
 )
 
@@ -63,7 +61,7 @@ const failing = Effect.fail(new Boom({ id: "bad" }))
 const handlers = {
   Function: Kinds.task("Function", ({ to }) => Effect.as(Effect.log("function"), to.Generator()))
     .guard((work) => Effect.andThen(Effect.log("guard"), work))
-    .compensate({ Generator: () => Effect.log("undo function") }),
+    .undo(() => Effect.log("undo function")),
   *Generator({ to }: Workflow.Context<typeof Kinds, "Generator">) {
     yield* Effect.acquireRelease(Effect.log("acquire"), () => Effect.log("release"))
     yield* Effect.yieldNow
@@ -84,14 +82,14 @@ const handlers = {
     },
     c: () => Effect.ensuring(Effect.never, Effect.log("loser"))
   })
-    .compensate({ a: () => Effect.log("undo branch") })
+    .undo({ a: () => Effect.log("undo branch") })
     .join(Join.atLeast(2), ({ to }) => Effect.as(Effect.log("join"), to.Items())),
   Items: Kinds.forEach(
     "Items",
     () => [1],
     ({ item }) => Effect.log(`item ${item}`)
   )
-    .compensate(({ item }) => Effect.log(`undo item ${item}`))
+    .undo(({ item }) => Effect.log(`undo item ${item}`))
     .join(Join.all, ({ to }) => to.Wait()),
   Wait: Kinds.wait("Wait", { Go: ({ to }) => Effect.as(Effect.log("signal"), to.Pause()) }),
   Pause: Kinds.wait("Pause", {}).after(10, ({ to }) => Effect.as(Effect.log("pause"), to.Poll())),
@@ -197,7 +195,7 @@ describe("log annotations", () => {
 
   const one = <E>(work: Effect.Effect<void, E>, undo: Effect.Effect<void> = Effect.void) =>
     One.implement({
-      Work: One.task("Work", ({ to }) => Effect.as(work, to.Wait())).compensate({ Wait: () => undo }),
+      Work: One.task("Work", ({ to }) => Effect.as(work, to.Wait())).undo(() => undo),
       Wait: ({ to }) => Effect.as(Effect.never, to.Done())
     })
 

@@ -70,14 +70,16 @@ const runs: Readonly<Record<string, Effect.Effect<unknown, unknown>>> = {
   }),
   "an interrupted run": interruptedAfter(10, trial(Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) }))),
   "a run that compensates branches": trial(
-    branches.compensate({ a: () => Effect.sleep(3) }).join(Join.all, ({ results, to }) => to.Next(results))
+    branches
+      .undo({ a: ({ result }) => result !== undefined && Effect.sleep(3) })
+      .join(Join.all, ({ results, to }) => to.Next(results))
   ),
   "a run whose rollback fails": trip(undos, () => failAfter(10, "car")).run("Rome", { id: "1" }),
   "a run interrupted after a failed rollback": interruptedAfter(
     17,
     trial(
       branches
-        .compensate({ a: () => failAfter(5, "undo") })
+        .undo({ a: () => failAfter(5, "undo") }, { retry: { times: 0 } })
         .join(Join.all, ({ results, to }) => to.Next(results))
         .guard((work) =>
           Effect.andThen(

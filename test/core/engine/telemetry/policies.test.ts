@@ -81,10 +81,10 @@ holdRows("Retries and timeouts", [
     told: [...starts, "20 Work AttemptInterrupted 1 after 20", "20 Work RunFinished after 20: StateTimeout"]
   },
   {
-    what: "The `uninterruptible` handler of state `Work` succeeds after its timeout, so its step is undone",
+    what: "The handler of state `Work` succeeds in the grace period after its timeout, so its step is undone",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(20, to.Next("y")))
-        .compensate({ Next: () => Effect.sleep(3) }, { uninterruptible: true })
+        .undo(() => Effect.sleep(3))
         .timeout(10)
     ),
     told: [

@@ -3,8 +3,6 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Logger, Metric, Option, References, Schema, Stream, Tracer } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
-import * as Durable from "sluice/durable"
-import * as MemoryJournal from "sluice/durable/memory"
 import * as Metrics from "sluice/metrics"
 import * as Observer from "sluice/observer"
 import * as Testing from "sluice/testing"
@@ -104,18 +102,10 @@ it.effect("the test kit sees a private run", () =>
   Effect.map(Testing.run(silentFlow, undefined), ({ path }) => expect(path).toEqual(["Send", "Tell", "Sent"]))
 )
 
-it.effect("a crash test accepts a private child", () =>
-  Effect.asVoid(Effect.provide(Testing.crashes(parent, undefined), Workflow.layer(silentFlow)))
-)
-
-it("durable runs reject the option", async () => {
+it("a durable workflow rejects the option", () => {
   const problem = "operators must be able to see a durable run: remove `telemetry: false`"
   const options: { readonly telemetry?: boolean } = { telemetry: false }
   expect(() => Shop.implement({ Sell: ({ to }) => to.Sold() }, options)).toThrow(problem)
-  const serve = Effect.suspend(() =>
-    Effect.provide(Effect.void, Layer.provide(Durable.layer(silentFlow), MemoryJournal.layer))
-  )
-  await expect(Effect.runPromise(serve)).rejects.toThrow(problem)
 })
 
 class Link extends Workflow.define("Link")

@@ -43,12 +43,7 @@ const stubborn = () => {
 
 /** A parent whose last step fails after its child has reached an exit. */
 const caller = Trial.implement({
-  Work: Trial.task(
-    "Work",
-    Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
-  ).compensate({
-    Next: () => Effect.sleep(3)
-  }),
+  Work: Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) }),
   Next: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Done(payload)) : failAfter(10, "next"))
 })
 
@@ -104,14 +99,13 @@ holdRows("Rollbacks", [
       const cancel = stubborn()
       let calls = 0
       return Trip.implement({
-        Flight: Trip.task("Flight", ({ payload, to }) => succeedAfter(10, to.Hotel(`seat ${payload}`))).compensate(
-          { Hotel: () => (++calls === 1 ? Effect.never : Effect.sleep(3)) },
+        Flight: Trip.task("Flight", ({ payload, to }) => succeedAfter(10, to.Hotel(`seat ${payload}`))).undo(
+          () => (++calls === 1 ? Effect.never : Effect.sleep(3)),
           { retry: { times: 1 }, timeout: 50 }
         ),
-        Hotel: Trip.task("Hotel", ({ to }) => succeedAfter(10, to.Car("room 7"))).compensate(
-          { Car: () => cancel },
-          { retry: { times: 2 } }
-        ),
+        Hotel: Trip.task("Hotel", ({ to }) => succeedAfter(10, to.Car("room 7"))).undo(() => cancel, {
+          retry: { times: 2 }
+        }),
         Car: failingCar
       }).run("Rome")
     }),
@@ -154,10 +148,10 @@ holdRows("Rollbacks", [
     ]
   },
   {
-    what: "State `Work` times out, and its `unfinished` compensation runs. A `.catch` then returns a transition",
+    what: "State `Work` times out, and its unfinished work is undone. A `.catch` then returns a transition",
     run: trial(
       Trial.task("Work", ({ to }) => succeedAfter(10, to.Next("in time")))
-        .compensate({}, { unfinished: () => Effect.sleep(3) })
+        .undo(() => Effect.sleep(3), { grace: 0 })
         .timeout("5 millis")
         .catch(({ to }) => to.Next("late"))
     ),
@@ -171,14 +165,9 @@ holdRows("Rollbacks", [
       ...ends(8, '"late"')
     ]
   },
+
   {
-    what: "The step fails, but the workflow's `rollback` function returns `false`, so nothing is undone",
-    visit: "Car",
-    run: trip(inTime, failingCar, { rollback: () => false }).run("Rome"),
-    told: [...booked, "30 Car AttemptFailed 1 after 10: Boom", "30 Car RunFinished after 30: Boom"]
-  },
-  {
-    what: "Step `Work` runs the child workflow `Sub`, and a later step fails. Sluice undoes `Work`, then the child's step `One`",
+    what: "Step `Work` runs the child workflow `Sub`, and a later step fails. Sluice undoes the child's step `One`",
     visit: "Next",
     run: Effect.provide(
       caller.run("x", { id: "1" }),
@@ -197,11 +186,9 @@ holdRows("Rollbacks", [
       "10 Next StateEntered with 8",
       "10 Next AttemptStarted 1",
       "20 Next AttemptFailed 1 after 10: Boom",
-      "20 Work Compensating Work with 8",
-      "23 Work Compensated Work after 3",
-      "23 One Compensating One with 8",
-      "26 One Compensated One after 3",
-      "26 Next RunFinished after 26: Boom"
+      "20 One Compensating One with 8",
+      "23 One Compensated One after 3",
+      "23 Next RunFinished after 23: Boom"
     ]
   }
 ])

@@ -163,7 +163,7 @@ describe("the events of a run", () => {
         b: () => Effect.sync(() => happened.push("b")),
         c: () => void happened.push("c")
       })
-        .compensate({ c: () => does("undo c") })
+        .undo({ c: () => does("undo c") })
         .join(Join.all, ({ to }) => Effect.as(Effect.andThen(does("join"), failAfter(10, "join")), to.Next("y")))
         .catch(({ to }) => Effect.as(does("catch"), to.Next("y")))
       yield* settle(Effect.provide(trial(work), watching))
@@ -225,7 +225,7 @@ describe("the events of a run", () => {
         .exit("Off", Schema.Void, { rollback: true })
         .start("Work") {}
       const off = Off.implement({
-        Work: Off.task("Work", ({ to }) => to.Off()).compensate({ Off: () => Effect.sleep(10) })
+        Work: Off.task("Work", ({ to }) => to.Off()).undo(() => Effect.sleep(10))
       })
       const events = yield* eventsOf(
         Effect.gen(function* () {

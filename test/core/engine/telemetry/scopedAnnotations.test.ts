@@ -1,18 +1,22 @@
 /** `Effect.annotateLogsScoped` copies a run's annotations. Later states must still log under their own names. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, References, Schema, type Scope } from "effect"
-import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Observer from "sluice/observer"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
+import { untyped } from "../../../support/loose.ts"
 
-class Order extends Workflow.define("Order")
-  .state("Check", Schema.Void, ["Charge"])
-  .state("Charge", Schema.Void, ["Pack"])
-  .state("Pack", Schema.Void, ["Ship"])
-  .state("Ship", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("Check") {}
+const declareOrder = (isDurable: boolean) =>
+  declare("Order", isDurable)
+    .state("Check", Schema.Void, ["Charge"])
+    .state("Charge", Schema.Void, ["Pack"])
+    .state("Pack", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Check")
+
+const [Order, DurableOrder] = [declareOrder(false), declareOrder(true)]
 
 const handlers = (first: Effect.Effect<unknown, never, Scope.Scope>) =>
   Order.handlers({
@@ -41,16 +45,21 @@ describe.each([
   const order = Order.implement(handlers(first))
 
   it.effect.each([
-    { kind: "in memory", live: Workflow.layer(order) },
+    { kind: "in memory", Order, live: inMemoryLayer(order) },
     {
       kind: "observed",
+      Order,
       live: Layer.merge(
-        Workflow.layer(order),
+        inMemoryLayer(order),
         Observer.layer(() => {})
       )
     },
-    { kind: "durable", live: Layer.provide(Durable.layer(order), MemoryJournal.layer) }
-  ])("later lines have their own state, and the caller's annotations (run: $kind)", ({ live }) =>
+    {
+      kind: "durable",
+      Order: DurableOrder,
+      live: Layer.provide(Durable.layer(DurableOrder.implement(handlers(first))), MemoryJournal.layer)
+    }
+  ])("later lines have their own state, and the caller's annotations (run: $kind)", ({ live, Order }) =>
     Effect.gen(function* () {
       expect(yield* linesOf(Effect.provide(Order.run(), live))).toEqual([firstLine, "r Charge", "r Pack", "r Ship"])
     })
@@ -59,8 +68,8 @@ describe.each([
 
 it.effect("the end of a hold that has annotated the logs leaves later lines their own state", () =>
   Effect.gen(function* () {
-    const order = Order.implement(handlers(annotate), { hold: { Check: { until: ["Pack"] } } })
-    const states = (yield* linesOf(order.run())).map((line) => line.split(" ")[1])
+    const order = Order.implement(handlers(annotate), untyped<{}>({ hold: { Check: { until: ["Pack"] } } }))
+    const states = (yield* linesOf(Effect.provide(Order.run(), inMemoryLayer(order)))).map((line) => line.split(" ")[1])
     expect(states).toEqual(["Check", "Charge", "Pack", "Ship"])
   })
 )

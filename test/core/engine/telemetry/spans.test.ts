@@ -238,7 +238,7 @@ describe("the tracing spans of a rollback", () => {
   it.effect("a branch's compensation span nests under the span of the split's failed attempt", () =>
     Effect.gen(function* () {
       const work = Trial.split("Work", { a: () => 1, b: () => failAfter(10, "b") })
-        .compensate({ a: () => Effect.sleep(3) })
+        .undo({ a: () => Effect.sleep(3) })
         .join(Join.all, ({ to }) => to.Next(0))
       const spans = yield* spansOf(trial(work))
       expect(spans.tree()).toEqual([

@@ -74,10 +74,7 @@ export const sub = (
 ) =>
   Workflow.layer(
     Sub.implement({
-      One: Sub.task("One", ({ to }) => one(to)).compensate({
-        Two: () => Effect.sleep(3),
-        Good: () => Effect.sleep(3)
-      }),
+      One: Sub.task("One", ({ to }) => one(to)).undo(({ result }) => result && Effect.sleep(3), { grace: 0 }),
       Two: ({ payload, to }) => (payload === 0 ? Effect.succeed(to.Good(payload)) : failAfter(5, "two"))
     })
   )

@@ -9,6 +9,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 
 class Job extends Workflow.define("Job")
   .signal("Go", Schema.Void)
@@ -16,6 +17,9 @@ class Job extends Workflow.define("Job")
   .exit("Done", Schema.Void)
   .failure(Schema.Unknown)
   .start("Work") {}
+
+const declareJob = (isDurable: boolean) =>
+  declare("Job", isDurable).state("Work", Schema.Void, ["Done"]).exit("Done").start("Work")
 
 /** Returns the times at which a run has called `note`, and the time of its end. */
 const timesOf = (run: (note: Effect.Effect<number>) => Effect.Effect<unknown, unknown>) =>
@@ -45,6 +49,7 @@ it.effect.each(["in memory", "durable"])(
   "a `delay` function computes each retry delay from the error and the attempt number (kind of run: %s)",
   (kind) =>
     Effect.gen(function* () {
+      const Job = declareJob(kind === "durable")
       const errors = [6000, -5, 60_000, 10, "final"]
       const times = yield* timesOf((note) => {
         const job = Job.implement({
@@ -58,9 +63,10 @@ it.effect.each(["in memory", "durable"])(
             })
             .catch(({ to }) => Effect.as(note, to.Done()))
         })
-        return kind === "durable"
-          ? Effect.provide(Job.run(), Layer.provide(Durable.layer(job), MemoryJournal.layer))
-          : job.run()
+        return Effect.provide(
+          Job.run(),
+          kind === "durable" ? Layer.provide(Durable.layer(job), MemoryJournal.layer) : inMemoryLayer(job)
+        )
       })
       expect(times).toEqual([0, 6000, 6000, 13_000, 13_040, 13_040, 13_040])
     })
@@ -99,7 +105,7 @@ it.effect("the delay between retries of a compensation doubles each time, up to 
       .start("Work") {}
     const times = yield* timesOf((note) =>
       Undone.implement({
-        Work: Undone.task("Work", ({ to }) => to.Done()).compensate({ Done: () => failing(note) }, { retry })
+        Work: Undone.task("Work", ({ to }) => to.Done()).undo(() => failing(note), { retry })
       }).run()
     )
     expect(times).toEqual(doubled)
@@ -169,13 +175,15 @@ it.effect("`.after` accepts a `Date`, and diagrams show it the same way as a `Da
   })
 )
 
+const DurableJob = declareJob(true)
+
 it.effect("the `at` option of `Durable.start` accepts a `Date`, and rejects an invalid `Date`", () =>
   Effect.gen(function* () {
-    const run = yield* Durable.get(Job, yield* Durable.start(Job, undefined, { at: new Date(7000) }))
+    const run = yield* Durable.get(DurableJob, yield* Durable.start(DurableJob, undefined, { at: new Date(7000) }))
     expect(run.wakeAt).toEqual(DateTime.makeUnsafe(7000))
-    const exit = yield* Effect.exit(Durable.start(Job, undefined, { at: new Date("soon") }))
+    const exit = yield* Effect.exit(Durable.start(DurableJob, undefined, { at: new Date("soon") }))
     expect(Exit.isFailure(exit) && Cause.pretty(exit.cause)).toContain(
       "`at` must be a valid Date or a DateTime, not Invalid Date"
     )
-  }).pipe(Effect.provide(Layer.provide(Durable.client(Job), MemoryJournal.layer)))
+  }).pipe(Effect.provide(Layer.provide(Durable.client(DurableJob), MemoryJournal.layer)))
 )

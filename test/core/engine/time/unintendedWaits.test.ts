@@ -6,6 +6,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import type { RetryPolicyOptions } from "../../../../src/core/types/RetryPolicyOptions.ts"
+import { untyped } from "../../../support/loose.ts"
 
 const day = 86_400_000
 const year = 365 * day
@@ -98,11 +99,12 @@ describe.each(Object.entries(places))("%s", (_, implement) => {
 
   it.effect("warns of a timestamp in a durable run", () =>
     Effect.gen(function* () {
-      const Job = defineJob()
-      const live = Layer.provideMerge(
-        Durable.layer(implement(Job, now + day), { shutdownTimeout: 0 }),
-        MemoryJournal.layer
-      )
+      const Job = Workflow.durable(`Job ${count++}`, { timeout: Infinity })
+        .state("Work", Schema.Void, ["Done"])
+        .exit("Done")
+        .start("Work")
+      const job = untyped<Workflow.Workflow<typeof Job, unknown, never>>(implement(untyped(Job), now + day))
+      const live = Layer.provideMerge(Durable.layer(job, { shutdownTimeout: 0 }), MemoryJournal.layer)
       const running = Effect.provide(Effect.andThen(Durable.start(Job, undefined), Effect.never), live)
       expect(yield* warningsOf(running)).toEqual(timestamp)
     })

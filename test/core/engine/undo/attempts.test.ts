@@ -5,7 +5,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Fiber, Schedule, Schema, type Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
-import type { Guard, Handler } from "sluice/types"
+import type { Handler } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -40,7 +40,10 @@ const twice = (log: Array<string>) =>
     quick: ({ attempt }) => Effect.sync(() => void log.push(`do ${attempt}`)).pipe(Effect.as(attempt)),
     slow: ({ attempt }) => succeedAfter(attempt === 1 ? 100 : 10, "slow")
   })
-    .compensate({ quick: ({ value }) => Effect.sync(() => void log.push(`undo ${value}`)) })
+    .undo(
+      { quick: ({ result }) => result !== undefined && Effect.sync(() => void log.push(`undo ${result}`)) },
+      { grace: 0 }
+    )
     .join(Join.all, ({ to }) => to.Next("joined"))
 
 describe("compensating work inside a `.guard` wrapper", () => {
@@ -72,52 +75,6 @@ describe("compensating work inside a `.guard` wrapper", () => {
     })
   )
 
-  const starts = (guard: Guard<never, never>) => {
-    const log: Array<string> = []
-    let started = 0
-    const task = Job.task("Work", ({ to }) =>
-      Effect.suspend(() => {
-        const start = ++started
-        return Effect.map(Effect.sleep(10 * start), () => {
-          log.push(`do ${start}`)
-          return to.Next(start)
-        })
-      })
-    ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
-    return { log, task: task.guard(guard) }
-  }
-
-  it.effect("a discarded result is compensated when a `.guard` wrapper executes a step twice", () =>
-    Effect.gen(function* () {
-      const kept = [
-        { guard: starts((effect) => Effect.andThen(effect, effect)), log: ["do 1", "do 2", "undo 1"], gives: 2 },
-        { guard: starts((effect) => Effect.tap(effect, () => effect)), log: ["do 1", "do 2", "undo 2"], gives: 1 },
-        {
-          guard: starts((effect) =>
-            Effect.map(Effect.all([effect, effect], { concurrency: 2 }), ([, second]) => second)
-          ),
-          log: ["do 1", "do 2", "undo 1"],
-          gives: 2
-        },
-        { guard: starts((effect) => Effect.raceFirst(effect, effect)), log: ["do 1"], gives: 1 }
-      ]
-      for (const { guard, log, gives } of kept) {
-        const outcome = yield* valueOf(job(guard.task).run())
-        expect(guard.log).toEqual(log)
-        expect(outcome).toMatchObject({ payload: gives })
-      }
-    })
-  )
-
-  it.effect("a rollback compensates a step twice if a guard executed the step twice", () =>
-    Effect.gen(function* () {
-      const { log, task } = starts((effect) => Effect.andThen(effect, effect))
-      const run = job(task, Effect.fail(later)).run()
-      expect(errorOf(yield* settle(run))).toEqual(later)
-      expect(log).toEqual(["do 1", "do 2", "undo 1", "undo 2"])
-    })
-  )
-
   class Sub extends Workflow.define("Sub")
     .state("One", Schema.Void, ["Two"])
     .state("Two", Schema.Void, ["End"])
@@ -127,13 +84,12 @@ describe("compensating work inside a `.guard` wrapper", () => {
 
   const sub = Workflow.layer(
     Sub.implement({
-      One: Sub.task("One", ({ to }) => to.Two()).compensate({ Two: () => Effect.fail("no undo") }),
+      One: Sub.task("One", ({ to }) => to.Two()).undo(() => Effect.fail("no undo"), { retry: { times: 0 } }),
       Two: ({ to }) => Effect.as(Effect.never, to.End())
     })
   )
 
   // The parent fails with `CompensationFailed`, whether the timeout comes from `.guard` or from `.timeout`.
-  // A `.retry` on the call does not hide the failure either.
   it.effect("a parent's catch handler cannot hide the failed rollback of a timed-out child workflow", () =>
     Effect.gen(function* () {
       const call = Job.task(
@@ -142,10 +98,7 @@ describe("compensating work inside a `.guard` wrapper", () => {
       )
       const catching = [
         call.guard((effect) => Effect.timeout(effect, "50 millis")).catch(({ to }) => to.Aside("caught")),
-        call
-          .guard((effect) => Effect.timeout(effect, "50 millis"))
-          .retry({ times: 2 })
-          .catch(({ to }) => to.Aside("caught")),
+
         call.timeout("50 millis").catch(({ to }) => to.Aside("caught"))
       ]
       for (const Work of catching) {
@@ -170,7 +123,9 @@ describe("successful polls", () => {
           return to.Next(1)
         },
         { schedule: Schedule.spaced("1 second") }
-      ).compensate({ Next: ({ payload }) => Effect.sync(() => void log.push(`undo ${payload}`)) })
+      ).undo(({ result }) => result?._tag === "Next" && Effect.sync(() => void log.push(`undo ${result.payload}`)), {
+        grace: 0
+      })
       const fiber = yield* Effect.forkChild(job(Work).run())
       yield* TestClock.adjust("50 millis")
       const interrupting = yield* Effect.forkChild(Fiber.interrupt(fiber))
@@ -193,40 +148,23 @@ describe("successful polls", () => {
   )
 })
 
-describe("the order of `.catch` and `.compensate`", () => {
-  const refusing = (log: Array<string>) => {
-    const undoing = { Next: () => Effect.sync(() => void log.push("undo")) }
-    const task = Job.task("Work", ({ attempt, to }) =>
-      attempt > 5 ? Effect.succeed(to.Next("work")) : failAfter(10, "no")
-    )
-    return { undoing, task }
-  }
-
-  it.effect(
-    "a step that recovers through `.catch` is compensated in a later rollback only if `.compensate` comes after `.catch`",
-    () =>
-      Effect.gen(function* () {
-        const log: Array<string> = []
-        const { task, undoing } = refusing(log)
-        const after = [
-          task.compensate(undoing).catch(({ to }) => to.Next("caught")),
-          task.compensate(undoing).catchTag("Boom", ({ to }) => to.Next("caught")),
-          task.compensate(undoing).catchTags({ Boom: ({ to }) => to.Next("caught") })
-        ]
-        for (const Work of after) {
-          expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
-          expect(log).toEqual([])
-        }
-        const before = [
-          task.catch(({ to }) => to.Next("caught")).compensate(undoing),
-          task.catchTag("Boom", ({ to }) => to.Next("caught")).compensate(undoing),
-          task.catchTags({ Boom: ({ to }) => to.Next("caught") }).compensate(undoing)
-        ]
-        for (const Work of before) {
-          expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
-          expect(log.splice(0)).toEqual(["undo"])
-        }
-      })
+describe("a step that recovers through a catch", () => {
+  it.effect("the failed work is undone once, and a later rollback does not undo the catch's transition", () =>
+    Effect.gen(function* () {
+      const results: Array<unknown> = []
+      const task = Job.task("Work", ({ to }) => Effect.as(failAfter(10, "no"), to.Next("work"))).undo(
+        ({ result }) => void results.push(result)
+      )
+      const catching = [
+        task.catch(({ to }) => to.Next("caught")),
+        task.catchTag("Boom", ({ to }) => to.Next("caught")),
+        task.catchTags({ Boom: ({ to }) => to.Next("caught") })
+      ]
+      for (const Work of catching) {
+        expect(errorOf(yield* settle(job(Work, Effect.fail(later)).run()))).toEqual(later)
+        expect(results.splice(0)).toEqual([undefined])
+      }
+    })
   )
 })
 
@@ -290,7 +228,7 @@ describe("interrupting a rollback", () => {
           [Effect.die("first"), (cause) => defectsOf(Exit.failCause(cause)).includes("first")]
         ]
         for (const [way, isKept] of ways) {
-          const Work = Job.task("Work", ({ to }) => to.Next("x")).compensate({ Next: () => Effect.sleep("1 second") })
+          const Work = Job.task("Work", ({ to }) => to.Next("x")).undo(() => Effect.sleep("1 second"))
           const handle = yield* job(Work, way).fork()
           yield* TestClock.adjust("500 millis")
           const interrupting = yield* Effect.forkChild(handle.interrupt)

@@ -3,7 +3,7 @@
  * them.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Schema } from "effect"
+import { Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, JoinTimeout, Workflow } from "sluice"
 import { Boom, ended, errorOf, failAfter, isInterrupted, settle, succeedAfter, valueOf } from "../../../support/runs.ts"
@@ -15,7 +15,13 @@ const boom = new Boom({ id: "later" })
 /** A branch that succeeds after 10 milliseconds, and one that goes on for ever. */
 const oneOfTwo = (ledger: Ledger) =>
   Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
-    .compensate({ a: ({ value }) => ledger.undo(value), b: ({ value }) => ledger.undo(value) })
+    .undo(
+      {
+        a: ({ result }) => result !== undefined && ledger.undo(result),
+        b: ({ result }) => result !== undefined && ledger.undo(result)
+      },
+      { grace: 0 }
+    )
     .join(Join.all, ({ to }) => to.After("joined"))
 
 describe("a timeout on a join", () => {
@@ -40,28 +46,6 @@ describe("a timeout on a join", () => {
       expect(ledger.undone).toEqual(["a", "a", "a", "before"])
     })
   )
-
-  // The `rollback: Cause.hasFails` option compensates after errors, but not after interruptions.
-  it.effect(
-    "a timed-out join compensates its branches in a workflow that rolls back on errors but not on interruptions",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const workflow = Round.implement(
-          {
-            Before: ({ payload, to }) => to.Work(payload),
-            Work: oneOfTwo(ledger)
-              .timeout(50)
-              .catch(({ to }) => to.Recovered("caught")),
-            After: ({ payload, to }) => to.Done(payload),
-            Recovered: ({ payload, to }) => to.Done(payload)
-          },
-          { rollback: Cause.hasFails }
-        )
-        expect((yield* valueOf(workflow.run("x"))).payload).toBe("caught")
-        expect(ledger.undone).toEqual(["a"])
-      })
-  )
 })
 
 describe("interrupting a run during parallel work", () => {
@@ -84,7 +68,7 @@ describe("interrupting a run during parallel work", () => {
         a: () => succeedAfter(10, "a"),
         b: () => Effect.as(time.track("b", Effect.never, 100), "b")
       })
-        .compensate({ a: () => time.mark("a undone") })
+        .undo({ a: ({ result }) => result !== undefined && time.mark("a undone") }, { grace: 0 })
         .join(Join.all, ({ to }) => to.After("joined"))
       const fiber = yield* Effect.forkChild(round(ledger, work).run("x"))
       yield* TestClock.adjust(20)
@@ -102,7 +86,7 @@ describe("interrupting a run during parallel work", () => {
         () => ["a", "b", "c"],
         ({ item }) => item
       )
-        .compensate(({ value }) => ledger.undo(value))
+        .undo(({ result }) => result !== undefined && ledger.undo(result))
         .join(Join.all, ({ to }) => Effect.as(Effect.never, to.After("joined")))
       const fiber = yield* Effect.forkChild(round(ledger, work).run("x"))
       yield* TestClock.adjust(20)
@@ -113,7 +97,7 @@ describe("interrupting a run during parallel work", () => {
 })
 
 describe("rolling back a `forEach` with limited concurrency", () => {
-  it.effect("when an item fails, the items that completed are undone, but not the items that never started", () =>
+  it.effect("when an item fails, the items that started are undone, but not the items that never started", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.forEach(
@@ -122,10 +106,10 @@ describe("rolling back a `forEach` with limited concurrency", () => {
         ({ item }) => (item === 4 ? failAfter(10, "4") : succeedAfter(10, item)),
         { concurrency: 1 }
       )
-        .compensate(({ value }) => ledger.undo(`${value}`))
+        .undo(({ item }) => ledger.undo(`${item}`))
         .join(Join.all, ({ to }) => to.After("joined"))
       expect(Exit.isFailure(yield* settle(round(ledger, work).run("x")))).toBe(true)
-      expect(ledger.undone).toEqual(["3", "2", "1", "before"])
+      expect(ledger.undone).toEqual(["4", "3", "2", "1", "before"])
     })
   )
 
@@ -138,7 +122,7 @@ describe("rolling back a `forEach` with limited concurrency", () => {
         ({ item }) => succeedAfter(item, item),
         { concurrency: 2 }
       )
-        .compensate(({ value }) => ledger.undo(`${value}`))
+        .undo(({ result }) => result !== undefined && ledger.undo(`${result}`), { grace: 0 })
         .join(Join.all, ({ to }) => to.After("joined"))
       yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
       // The items complete at 20, 50, 60 and 60 ms: item 40 starts at 20 ms, and item 10 starts at 50 ms.
@@ -148,12 +132,12 @@ describe("rolling back a `forEach` with limited concurrency", () => {
   )
 })
 
-describe("late results from uninterruptible branches", () => {
+describe("late results from branches with an infinite `grace`", () => {
   /** A quick branch that decides the join, and a slow branch that cannot be interrupted. */
   const tooLate = (ledger: Ledger) =>
     Round.split("Work", { quick: () => succeedAfter(10, "quick"), slow: () => succeedAfter(50, "slow") })
-      .compensate({ quick: ({ value }) => ledger.undo(value) })
-      .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+      .undo({ quick: ({ result }) => result !== undefined && ledger.undo(result) }, { grace: 0 })
+      .undo({ slow: ({ result }) => result !== undefined && ledger.undo(result) }, { grace: Infinity })
 
   // The branch succeeds after losing `Join.any`, and is undone right away. The rollback must not undo it again.
   it.effect("a branch is not compensated twice if it succeeds after losing a race and the run later fails", () =>
@@ -178,7 +162,7 @@ describe("late results from uninterruptible branches", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { slow: () => succeedAfter(50, "slow"), bad: () => failAfter(10, "bad") })
-        .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+        .undo({ slow: ({ result }) => result !== undefined && ledger.undo(result) }, { grace: Infinity })
         .join(Join.all, ({ to }) => to.After("joined"))
         .catch(({ error, to }) => to.Recovered([error.id, ...ledger.undone]))
       expect((yield* valueOf(round(ledger, work).run("x"))).payload).toEqual(["bad", "slow"])
@@ -189,7 +173,7 @@ describe("late results from uninterruptible branches", () => {
     Effect.gen(function* () {
       const stubborn = (ledger: Ledger) =>
         Round.split("Work", { slow: () => succeedAfter(50, "slow"), never: () => Effect.as(Effect.never, "never") })
-          .compensate({ slow: ({ value }) => ledger.undo(value) }, { uninterruptible: true })
+          .undo({ slow: ({ result }) => result !== undefined && ledger.undo(result) }, { grace: Infinity })
           .join(Join.all, ({ to }) => to.After("joined"))
       const interrupted = new Ledger()
       const fiber = yield* Effect.forkChild(round(interrupted, stubborn(interrupted)).run("x"))
@@ -214,7 +198,7 @@ describe("late results from uninterruptible branches", () => {
         () => [10, 50],
         ({ item }) => succeedAfter(item, item)
       )
-        .compensate(({ value }) => ledger.undo(`${value}`), { uninterruptible: true })
+        .undo(({ result }) => result !== undefined && ledger.undo(`${result}`), { grace: Infinity })
         .join(Join.any, ({ to }) => to.After("joined"))
       yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
       expect(ledger.undone).toEqual(["50", "10", "before"])
@@ -235,21 +219,26 @@ describe("the order of compensations", () => {
       const ledger = new Ledger()
       const workflow = Tour.implement({
         One: Tour.split("One", { x: () => succeedAfter(30, "x"), y: () => succeedAfter(10, "y") })
-          .compensate({ x: () => ledger.undo("x"), y: () => ledger.undo("y") })
-          .join(Join.all, ({ to }) => to.Two())
-          .compensate({ Two: () => ledger.undo("one") }),
-        Two: Tour.task("Two", ({ to }) => to.Three()).compensate({ Three: () => ledger.undo("two") }),
+          .undo(
+            {
+              x: ({ result }) => result !== undefined && ledger.undo("x"),
+              y: ({ result }) => result !== undefined && ledger.undo("y")
+            },
+            { grace: 0 }
+          )
+          .join(Join.all, ({ to }) => to.Two()),
+        Two: Tour.task("Two", ({ to }) => to.Three()).undo(() => ledger.undo("two")),
         Three: Tour.forEach(
           "Three",
           () => [20, 30, 10],
           ({ item }) => succeedAfter(item, item)
         )
-          .compensate(({ value }) => ledger.undo(`${value}`))
+          .undo(({ result }) => result !== undefined && ledger.undo(`${result}`), { grace: 0 })
           .join(Join.allSettled, ({ to }) => to.Four()),
         Four: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : Effect.fail(boom))
       })
       yield* settle(workflow.run())
-      expect(ledger.undone).toEqual(["30", "20", "10", "two", "one", "x", "y"])
+      expect(ledger.undone).toEqual(["30", "20", "10", "two", "x", "y"])
     })
   )
 
@@ -262,7 +251,7 @@ describe("the order of compensations", () => {
         () => ["a", "b"],
         ({ item }) => item
       )
-        .compensate(({ value }) => time.track(`undo ${value}`, Effect.sleep(10)))
+        .undo(({ result }) => result !== undefined && time.track(`undo ${result}`, Effect.sleep(10)))
         .join(Join.all, ({ to }) => to.After("joined"))
       yield* settle(round(ledger, work, Effect.fail(boom)).run("x"))
       expect(time.entries).toEqual(["0 undo b starts", "10 undo b done", "10 undo a starts", "20 undo a done"])

@@ -109,7 +109,7 @@ describe("failing to undo a completed child", () => {
             () => ["a", "b"],
             ({ item }) => item
           )
-            .compensate(({ value }) => Effect.fail(`not ${value}`))
+            .undo(({ result }) => result !== undefined && Effect.fail(`not ${result}`), { retry: { times: 0 } })
             .join(Join.all, ({ to }) => to.Done())
         })
       )
@@ -175,8 +175,8 @@ describe("a failed rollback inside a child", () => {
   it.effect("the parent's `CompensationFailed` wraps the child's error if both rollbacks fail", () =>
     Effect.gen(function* () {
       const workflow = Round.implement({
-        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-          Work: () => Effect.fail("no")
+        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).undo(() => Effect.fail("no"), {
+          retry: { times: 0 }
         }),
         Work: Workflow.call(Stay, ({ payload }) => payload, {
           Booked: ({ result, to }) => to.After(result),
@@ -235,7 +235,7 @@ describe("failed rollbacks of interrupted child workflows", () => {
         stay: () => Stay.run("Rome"),
         bad: () => failAfter(50, "bad")
       })
-        .compensate({ good: () => Effect.fail("no") })
+        .undo({ good: ({ result }) => result !== undefined && Effect.fail("no") }, { grace: 0, retry: { times: 0 } })
         .join(Join.all, ({ to }) => to.After("joined"))
       const ledger = new Ledger()
       const exit = yield* settle(Effect.provide(round(ledger, work).run("x"), closed(silentTable)))

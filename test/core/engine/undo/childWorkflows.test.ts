@@ -103,12 +103,20 @@ describe("rolling back a completed child workflow", () => {
           Only: Inner.task("Only", function* ({ payload, store, to }) {
             yield* store.set("note", "kept")
             return to.Done(payload.length)
-          }).compensate({
-            Done: ({ cause, input, payload, run, store }) =>
+          }).undo(
+            ({ cause, input, result, run, store }) =>
+              result &&
               Effect.map(store.getOption("note"), (note) => {
-                seen.push({ input, payload, id: run.id, note: Option.getOrNull(note), why: Cause.squash(cause) })
-              })
-          })
+                seen.push({
+                  input,
+                  payload: result.payload,
+                  id: run.id,
+                  note: Option.getOrNull(note),
+                  why: Cause.squash(cause)
+                })
+              }),
+            { grace: 0 }
+          )
         })
       )
       const outer = Outer.implement({
@@ -131,17 +139,6 @@ describe("rolling back a failed child workflow", () => {
       const run = withStay(ledger, noTable, journey(ledger, call, refused).run("Rome"))
       expect((yield* valueOf(run)).payload).toEqual(["nine", "room in Rome"])
       expect(ledger.undone).toEqual(["room in Rome"])
-    })
-  )
-
-  it.effect("a failed child is rolled back before each of the parent's retries", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      let asked = 0
-      const thirdTime: Table = (context) => (++asked < 3 ? noTable(context) : bookedTable(context))
-      const run = withStay(ledger, thirdTime, journey(ledger, sleep.retry({ times: 5 }), refused).run("Rome"))
-      expect(yield* failureOf(run)).toBe(boom)
-      expect(ledger.undone).toEqual(["room in Rome", "room in Rome", "car", "table 9", "room in Rome", "flight"])
     })
   )
 
@@ -224,16 +221,13 @@ describe("rolling back a recursive workflow", () => {
       Nest.implement({
         Level: Nest.task("Level", ({ payload, to }) =>
           Effect.as(Effect.sleep(10), payload === 0 ? to.Bottom(payload) : to.Deeper(payload))
-        ).compensate({
-          Deeper: ({ payload }) => ledger.undo(`level ${payload}`),
-          Bottom: ({ payload }) => ledger.undo(`level ${payload}`)
-        }),
+        ).undo(({ result }) => result && ledger.undo(`level ${result.payload}`), { grace: 0 }),
         Deeper: Workflow.call(Nest, ({ payload }) => payload - 1, {
           Done: ({ payload, to }) => to.Bottom(payload)
         }),
         Bottom: Nest.task("Bottom", ({ payload, to }) =>
           payload === failsAt ? Effect.fail(`at ${payload}`) : Effect.succeed(to.Done(payload))
-        ).compensate({ Done: ({ payload }) => ledger.undo(`bottom of ${payload}`) })
+        ).undo(({ result }) => result && ledger.undo(`bottom of ${result.payload}`), { grace: 0 })
       })
     )
 

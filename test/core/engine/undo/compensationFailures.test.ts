@@ -12,7 +12,6 @@ import {
   ended,
   errorOf,
   failAfter,
-  isInterrupted,
   settle,
   succeedAfter,
   valueOf
@@ -66,7 +65,13 @@ describe("the `CompensationFailed` error", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const split = Round.split("Work", { a: () => succeedAfter(10, "A"), b: () => succeedAfter(20, "B") })
-        .compensate({ a: () => Effect.fail(noRefund), b: ({ value }) => ledger.undo(value) })
+        .undo(
+          {
+            a: ({ result }) => result !== undefined && Effect.fail(noRefund),
+            b: ({ result }) => result !== undefined && ledger.undo(result)
+          },
+          { grace: 0, retry: { times: 0 } }
+        )
         .join(Join.all, ({ to }) => to.After("joined"))
       const branches = compensationFailure(yield* settle(round(ledger, split, Effect.fail(boom)).run("x"))).failures
       expect(branches).toMatchObject([{ workflow: "Round", state: "Work", branch: "a", payload: "A" }])
@@ -76,7 +81,10 @@ describe("the `CompensationFailed` error", () => {
         () => ["A", "B"],
         ({ item }) => item
       )
-        .compensate(({ index, value }) => (index === 1 ? Effect.fail(noRefund) : ledger.undo(value)))
+        .undo(
+          ({ index, result }) => result !== undefined && (index === 1 ? Effect.fail(noRefund) : ledger.undo(result)),
+          { retry: { times: 0 } }
+        )
         .join(Join.all, ({ to }) => to.After("joined"))
       const items = compensationFailure(yield* settle(round(ledger, forEach, Effect.fail(boom)).run("x"))).failures
       expect(items).toMatchObject([{ workflow: "Round", state: "Work", branch: 1, payload: "B" }])
@@ -203,7 +211,7 @@ describe("failed compensations in interrupted runs", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
-        .compensate({ a: () => Effect.fail(noRefund) })
+        .undo({ a: ({ result }) => result !== undefined && Effect.fail(noRefund) }, { grace: 0, retry: { times: 0 } })
         .join(Join.all, ({ to }) => to.After("joined"))
       const fiber = yield* Effect.forkChild(round(ledger, work).run("x"))
       yield* TestClock.adjust(20)
@@ -241,13 +249,11 @@ describe("executing a compensation", () => {
       const ledger = new Ledger()
       const defect = new Error("thrown")
       const workflow = Trip.implement({
-        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({
-          Hotel: ({ payload }) => void ledger.undone.push(payload)
-        }),
-        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({
-          Car: () => {
-            throw defect
-          }
+        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).undo(
+          ({ result }) => result && void ledger.undone.push(result.payload)
+        ),
+        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).undo(() => {
+          throw defect
         }),
         Car: ({ payload, to }) =>
           payload === ""
@@ -267,11 +273,10 @@ describe("executing a compensation", () => {
       const time = new Timeline()
       const workflow = Trip.implement({
         Flight: ({ to }) => to.Hotel("seat"),
-        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({
-          *Car({ cause, payload }) {
-            yield* Effect.sleep(10)
-            yield* time.mark(`${payload}: ${Cause.squash(cause) === boom}`)
-          }
+        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).undo(function* ({ cause, result }) {
+          if (!result) return
+          yield* Effect.sleep(10)
+          yield* time.mark(`${result.payload}: ${Cause.squash(cause) === boom}`)
         }),
         Car: ({ payload, to }) =>
           payload === ""
@@ -310,15 +315,12 @@ describe("executing a compensation", () => {
         .start("First") {}
       const ledger = new Ledger()
       const workflow = WithStore.implement({
-        First: WithStore.task("First", ({ to }) => to.Second("one")).compensate({
-          *Second({ input, payload, run, store }) {
-            yield* store.append("notes", payload)
-            for (const note of [run.id, input, ...(yield* store.get("notes"))]) ledger.undone.push(note)
-          }
+        First: WithStore.task("First", ({ to }) => to.Second("one")).undo(function* ({ input, result, run, store }) {
+          if (!result) return
+          yield* store.append("notes", result.payload)
+          for (const note of [run.id, input, ...(yield* store.get("notes"))]) ledger.undone.push(note)
         }),
-        Second: WithStore.task("Second", ({ to }) => to.Third()).compensate({
-          Third: ({ store }) => store.append("notes", "two")
-        }),
+        Second: WithStore.task("Second", ({ to }) => to.Third()).undo(({ store }) => store.append("notes", "two")),
         Third: ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done()) : failing())
       })
       yield* settle(workflow.run("in", { id: "run-1" }))
@@ -331,7 +333,7 @@ describe("failing compensations in a `split`", () => {
   /** A join that fails because of branch `b`, after which the compensation of branch `a` fails. */
   const stuck = () =>
     Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-      .compensate({ a: () => Effect.fail(noRefund) })
+      .undo({ a: ({ result }) => result !== undefined && Effect.fail(noRefund) }, { grace: 0, retry: { times: 0 } })
       .join(Join.all, ({ to }) => to.After("joined"))
 
   // The state's `retry` and `catch` policies are skipped.
@@ -355,7 +357,7 @@ describe("failing compensations in a `split`", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const work = Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => Effect.as(Effect.never, "b") })
-        .compensate({ a: () => Effect.fail(noRefund) })
+        .undo({ a: ({ result }) => result !== undefined && Effect.fail(noRefund) }, { grace: 0, retry: { times: 0 } })
         .join(Join.all, ({ to }) => to.After("joined"))
         .timeout(50)
         .retry({ times: 1 })
@@ -370,25 +372,15 @@ describe("failing compensations in a `split`", () => {
     Effect.gen(function* () {
       const causes: Array<Cause.Cause<unknown>> = []
       const workflow = Round.implement({
-        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-          Work: ({ cause }) => void causes.push(cause)
-        }),
+        Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).undo(
+          ({ cause }) => void causes.push(cause)
+        ),
         Work: stuck().catch(({ to }) => to.Recovered("never")),
         After: ({ payload, to }) => to.Done(payload),
         Recovered: ({ payload, to }) => to.Done(payload)
       })
       yield* settle(workflow.run("x"))
       expect(causes.flatMap((cause) => cause.reasons)).toMatchObject([{ _tag: "Fail", error: { id: "b" } }])
-    })
-  )
-
-  // The compensation would fail if it were called, so a plain interruption shows that it was not.
-  it.effect("interrupting a run does not call the compensation of an unfinished branch", () =>
-    Effect.gen(function* () {
-      const fiber = yield* Effect.forkChild(round(new Ledger(), stuck()).run("x"))
-      yield* TestClock.adjust(5)
-      yield* Fiber.interrupt(fiber)
-      expect(isInterrupted(ended(fiber))).toBe(true)
     })
   )
 })

@@ -1,6 +1,6 @@
 /**
- * The main rollback guarantee: wherever and however a run fails, exactly its completed steps are undone, once each, in
- * reverse order.
+ * The main rollback guarantee: wherever and however a run fails, exactly the steps that it started are undone, once
+ * each, in reverse order.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
@@ -50,7 +50,7 @@ const runInto = (length: number, form: Form, trouble: Trouble & { readonly endin
 
 describe("rolling back a chain of steps", () => {
   it.effect.each(chains)(
-    "a failed or interrupted run compensates exactly its completed steps (number of steps: $length, kind of step: $name)",
+    "a failed or interrupted run compensates exactly the steps that it started (number of steps: $length, kind of step: $name)",
     ({ form, length }) =>
       Effect.gen(function* () {
         const all = Array.from({ length }, (_, index) => `Step ${index + 1}`)
@@ -64,7 +64,7 @@ describe("rolling back a chain of steps", () => {
             step,
             ended: ending,
             done: completed,
-            undone: completed.toReversed()
+            undone: [...(where === "step" ? [`Step ${step}, unfinished`] : []), ...completed.toReversed()]
           })
         }
       })
@@ -99,11 +99,11 @@ describe("rolling back synchronous steps", () => {
       const ledger = new Ledger()
       const fibers: Array<Fiber.Fiber<unknown, unknown>> = []
       const workflow = Pair.implement({
-        First: Pair.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
+        First: Pair.task("First", ({ to }) => to.Second()).undo(() => ledger.undo("first")),
         Second: Pair.task("Second", ({ to }) => {
           fibers[0]!.interruptUnsafe()
           return to.Last()
-        }).compensate({ Last: () => ledger.undo("second") }),
+        }).undo(({ result }) => result && ledger.undo("second"), { grace: 0 }),
         Last: ({ to }) => Effect.as(Effect.never, to.Done())
       })
       const fiber = yield* Effect.forkChild(workflow.run())
@@ -114,20 +114,20 @@ describe("rolling back synchronous steps", () => {
     })
   )
 
-  it.effect("a step that throws is not compensated, but the previous step is", () =>
+  it.effect("a step that throws is compensated without a result, before the previous step", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Pair.implement({
-        First: Pair.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
+        First: Pair.task("First", ({ to }) => to.Second()).undo(() => ledger.undo("first")),
         Second: Pair.task("Second", ({ run, to }) => {
           if (run.id !== "") throw new Boom({ id: "second" })
           return to.Last()
-        }).compensate({ Last: () => ledger.undo("second") }),
+        }).undo(({ result }) => ledger.undo(`second with ${result}`)),
         Last: ({ to }) => to.Done()
       })
       const exit = yield* Effect.exit(workflow.run())
       expect(endingOf(exit)).toBe("die")
-      expect(ledger.undone).toEqual(["first"])
+      expect(ledger.undone).toEqual(["second with undefined", "first"])
     })
   )
 })

@@ -50,8 +50,8 @@ describe("ending in a `rollback: true` state", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Trip.implement({
-        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({ Hotel: () => ledger.undo("flight") }),
-        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({ Car: () => ledger.undo("hotel") }),
+        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).undo(() => ledger.undo("flight")),
+        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).undo(() => ledger.undo("hotel")),
         Car: Trip.task("Car", ({ payload, to }) =>
           payload === "" ? Effect.succeed(to.Booked("")) : failAfter(10, "no car")
         ).catch(({ error, to }) => to.Cancelled(error.id))
@@ -61,17 +61,14 @@ describe("ending in a `rollback: true` state", () => {
     })
   )
 
-  it.effect(
-    "an exit marked `rollback: true` triggers compensations even if the workflow is set never to roll back on failure",
-    () =>
-      Effect.gen(function* () {
-        const causes: Array<Cause.Cause<unknown>> = []
-        const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) =>
-          Effect.sync(() => void causes.push(cause))
-        const workflow = trip({ hotel: seeing, flight: seeing }, cancelled, { rollback: () => false })
-        yield* valueOf(workflow.run("4A"))
-        expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
-      })
+  it.effect("the compensations that an exit triggers receive an empty cause", () =>
+    Effect.gen(function* () {
+      const causes: Array<Cause.Cause<unknown>> = []
+      const seeing = ({ cause }: { readonly cause: Cause.Cause<unknown> }) => Effect.sync(() => void causes.push(cause))
+      const workflow = trip({ hotel: seeing, flight: seeing }, cancelled)
+      yield* valueOf(workflow.run("4A"))
+      expect(causes.map((cause) => cause.reasons)).toEqual([[], []])
+    })
   )
 
   it.effect("a fully synchronous run undoes its steps when it reaches a rollback exit", () =>
@@ -83,8 +80,8 @@ describe("ending in a `rollback: true` state", () => {
         .exit("Off", Schema.String, { rollback: true })
         .start("First") {}
       const workflow = Quick.implement({
-        First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
-        Second: Quick.task("Second", ({ to }) => to.Off("off")).compensate({ Off: () => ledger.undo("second") })
+        First: Quick.task("First", ({ to }) => to.Second()).undo(() => ledger.undo("first")),
+        Second: Quick.task("Second", ({ to }) => to.Off("off")).undo(() => ledger.undo("second"))
       })
       expect(yield* workflow.run()).toEqual({ _tag: "Off", payload: "off" })
       expect(ledger.undone).toEqual(["second", "first"])
@@ -112,7 +109,13 @@ describe("ending in a `rollback: true` state", () => {
           .start("Work") {}
         const workflow = Fan.implement({
           Work: Fan.split("Work", { a: () => succeedAfter(20, "a"), b: () => succeedAfter(10, "b") })
-            .compensate({ a: ({ value }) => ledger.undo(value), b: ({ value }) => ledger.undo(value) })
+            .undo(
+              {
+                a: ({ result }) => result !== undefined && ledger.undo(result),
+                b: ({ result }) => result !== undefined && ledger.undo(result)
+              },
+              { grace: 0 }
+            )
             .join(Join.all, ({ to }) => to.Off())
         })
         yield* valueOf(workflow.run())
@@ -231,11 +234,11 @@ describe("ending a run without `rollback: true`", () => {
         .exit("Done", Schema.Void)
         .start("First") {}
       const workflow = Quick.implement({
-        First: Quick.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
+        First: Quick.task("First", ({ to }) => to.Second()).undo(() => ledger.undo("first")),
         Second: Quick.task("Second", ({ to }) => {
           fibers[0]!.interruptUnsafe()
           return to.Done()
-        }).compensate({ Done: () => ledger.undo("second") })
+        }).undo(({ result }) => result && ledger.undo("second"), { grace: 0 })
       })
       const fiber = yield* Effect.forkChild(workflow.run())
       fibers.push(fiber)

@@ -16,9 +16,12 @@ class Hotel extends Workflow.define("Hotel")
 const hotel = (refunds: Array<string> = []) =>
   Workflow.layer(
     Hotel.implement({
-      Pay: Hotel.task("Pay", ({ payload, to }) => to.Book(payload)).compensate({
-        Book: ({ payload }) => (payload === "stuck" ? Effect.fail("down") : Effect.sync(() => refunds.push(payload)))
-      }),
+      Pay: Hotel.task("Pay", ({ payload, to }) => to.Book(payload)).undo(
+        ({ result }) =>
+          result &&
+          (result.payload === "stuck" ? Effect.fail("down") : Effect.sync(() => refunds.push(result.payload))),
+        { retry: { times: 0 } }
+      ),
       Book: ({ payload, to }) => (payload === "free" ? Effect.succeed(to.Booked()) : Effect.fail("full"))
     })
   )

@@ -1,10 +1,22 @@
 /** Once a run enters a state or exit marked `final`, its earlier steps are never undone. */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Fiber, Latch, Schema } from "effect"
+import { Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
-import { Billing, basket, basketCases, billing, Payment, payment, refundsOf } from "../../../support/billing.ts"
+import {
+  Billing,
+  basket,
+  basketCases,
+  billing,
+  defineBasket,
+  defineBilling,
+  definePayment,
+  Payment,
+  payment,
+  refundsOf
+} from "../../../support/billing.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 
 type Sent = "Settle" | "SettleLater" | "Renew" | "Break" | "Refuse"
 
@@ -12,14 +24,15 @@ type Sent = "Settle" | "SettleLater" | "Renew" | "Break" | "Refuse"
 const undoneAfter = (signals: ReadonlyArray<Sent>, hours = 1) =>
   Effect.gen(function* () {
     const undone: Array<string> = []
-    const workflow = billing((what) => undone.push(what))
-    const fiber = yield* Effect.forkChild(workflow.run(1, { id: "b" }), { startImmediately: true })
+    const Billing = defineBilling(true, false)
+    const layer = inMemoryLayer(billing((what) => undone.push(what), Billing))
+    const run = yield* Effect.provide(Billing.fork(1), layer)
     for (const signal of signals) {
-      yield* workflow.signal("b", signal)
+      yield* run.signal(signal)
       yield* TestClock.adjust(1)
     }
     yield* TestClock.adjust(hours * 3_600_000)
-    yield* Fiber.interrupt(fiber)
+    yield* run.interrupt
     return undone
   })
 
@@ -62,9 +75,9 @@ it.effect.each(["Kept", "Done"] as const)(
       let refunds = 0
       const refund = () => void refunds++
       const sale = Sale.implement({
-        Pay: Sale.task("Pay", ({ to }) => Effect.as(paid.await, target === "Kept" ? to.Kept() : to.Done())).compensate(
-          { Kept: refund, Done: refund },
-          { uninterruptible: true }
+        Pay: Sale.task("Pay", ({ to }) => Effect.as(paid.await, target === "Kept" ? to.Kept() : to.Done())).undo(
+          ({ result }) => result && refund(),
+          { grace: Infinity }
         ),
         Kept: ({ to }) => to.Done()
       })
@@ -83,7 +96,9 @@ it.effect.each(basketCases)(
     Effect.gen(function* () {
       const undone: Array<string> = []
       const note = (what: string) => void undone.push(what)
-      const fiber = yield* Effect.forkChild(Effect.provide(basket(note).run(way), Workflow.layer(payment(note))))
+      const [Basket, Payment] = [defineBasket(false), definePayment(false)]
+      const layer = Layer.provide(inMemoryLayer(basket(note, Basket, Payment)), inMemoryLayer(payment(note, Payment)))
+      const fiber = yield* Effect.forkChild(Effect.provide(Basket.run(way), layer))
       yield* TestClock.adjust("1 hour")
       yield* Fiber.await(fiber)
       assert.deepStrictEqual(undone, [...expected])
@@ -126,9 +141,10 @@ it.effect("a delayed `final` state makes a step irreversible before an expired t
       )
         .after(500, ({ to }) => to.Cancelled(), { since: "first" })
         .after(5000, ({ stay }) => Effect.sync(() => log.push("remind")).pipe(Effect.as(stay())), { since: "first" }),
-      Pay: Order.task("Pay", ({ to }) => Effect.delay(Effect.succeed(to.Seal.after(10_000, true)), 1000)).compensate({
-        Seal: () => Effect.sync(() => log.push("refund"))
-      })
+      Pay: Order.task("Pay", ({ to }) => Effect.delay(Effect.succeed(to.Seal.after(10_000, true)), 1000)).undo(
+        ({ result }) => result && Effect.sync(() => log.push("refund")),
+        { grace: 0 }
+      )
     })
     const handle = yield* order.fork(false)
     yield* TestClock.adjust("1 minute")

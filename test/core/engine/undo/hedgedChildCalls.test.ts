@@ -7,57 +7,66 @@ import { Clock, Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import type { ServiceOf } from "sluice/types"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 
-class Lookup extends Workflow.define("Lookup")
-  .state("Ask", Schema.Void, ["Use"])
-  .state("Use", Schema.Int, ["Found"])
-  .exit("Found", Schema.Int)
-  .start("Ask") {}
+const declareLookup = (isDurable: boolean) =>
+  declare("Lookup", isDurable)
+    .state("Ask", Schema.Void, ["Use"])
+    .state("Use", Schema.Int, ["Found"])
+    .exit("Found", Schema.Int)
+    .start("Ask")
 
-class Proxy extends Workflow.define("Proxy")
-  .state("Pass", Schema.Void, ["Found"])
-  .exit("Found", Schema.Int)
-  .start("Pass") {}
+const declareProxy = (isDurable: boolean) =>
+  declare("Proxy", isDurable).state("Pass", Schema.Void, ["Found"]).exit("Found", Schema.Int).start("Pass")
 
-class Search extends Workflow.define("Search")
-  .state("Find", Schema.Void, ["Done"])
-  .exit("Done", Schema.Int)
-  .start("Find") {}
+const declareSearch = (isDurable: boolean) =>
+  declare("Search", isDurable).state("Find", Schema.Void, ["Done"]).exit("Done", Schema.Int).start("Find")
 
 const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, "1 second"))
 
-const proxy = Proxy.implement({
-  Pass: Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
-})
-
-const branch = Search.split("Find", { found: Workflow.call(Lookup, () => undefined) })
-
-const searches = {
-  "a call": Search.task(
-    "Find",
-    Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
-  ).guard(hedge),
-  "a call of a call": Search.task(
-    "Find",
-    Workflow.call(Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) })
-  ).guard(hedge),
-  "a branch": branch
-    .policy({ found: (work) => work.guard(hedge) })
-    .join(Join.all, ({ results, to }) => to.Done(results.found.payload)),
-  "a split": branch.join(Join.all, ({ results, to }) => to.Done(results.found.payload)).guard(hedge)
+/** A durable parent needs durable children, whereas a parent in memory can have either kind. */
+const declareAll = (isParentDurable: boolean, isChildDurable: boolean) => {
+  const [Search, Proxy, Lookup] = [
+    declareSearch(isParentDurable),
+    declareProxy(isParentDurable),
+    declareLookup(isChildDurable)
+  ]
+  const proxy = Proxy.implement({
+    Pass: Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Found(result) })
+  })
+  const branch = Search.split("Find", { found: Workflow.call(Lookup, () => undefined) })
+  const searches = {
+    "a call": Search.task(
+      "Find",
+      Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+    ).guard(hedge),
+    "a call of a call": Search.task(
+      "Find",
+      Workflow.call(Proxy, () => undefined, { Found: ({ result, to }) => to.Done(result) })
+    ).guard(hedge),
+    "a branch": branch
+      .policy({ found: (work) => work.guard(hedge) })
+      .join(Join.all, ({ results, to }) => to.Done(results.found.payload)),
+    "a split": branch.join(Join.all, ({ results, to }) => to.Done(results.found.payload)).guard(hedge)
+  }
+  return { Lookup, Search, proxy, searches }
 }
+
+type Around = keyof ReturnType<typeof declareAll>["searches"]
 
 interface Child {
   /** How long each request in the state `Ask` takes, in seconds. Each request returns its own sequence number. */
   readonly asks: ReadonlyArray<number>
   /** Whether `Use` charges, which takes three seconds. */
   readonly charges?: true
-  readonly isDurable?: true
+  readonly isDurable: boolean
 }
 
-const hedgeChild = (around: keyof typeof searches, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
+const hedgeChild = (around: Around, parent: "memory" | "journal", { asks, charges, isDurable }: Child) =>
   Effect.gen(function* () {
+    const { Lookup, proxy, Search, searches } = declareAll(parent === "journal", isDurable)
     const keys = new Set<string>()
     const warnings: Array<string> = []
     let asked = 0
@@ -71,10 +80,10 @@ const hedgeChild = (around: keyof typeof searches, parent: "memory" | "journal",
     })
     const search = Search.implement({ Find: searches[around] as (typeof searches)["a call of a call"] })
     const children = Layer.provideMerge(
-      Workflow.layer(proxy),
-      isDurable ? Durable.layer(lookup) : Workflow.layer(lookup)
+      parent === "memory" ? inMemoryLayer(proxy) : Durable.layer(proxy),
+      isDurable ? Durable.layer(lookup) : inMemoryLayer(lookup)
     )
-    const all = Layer.provide(parent === "memory" ? Workflow.layer(search) : Durable.layer(search), children)
+    const all = Layer.provide(parent === "memory" ? inMemoryLayer(search) : Durable.layer(search), children)
     const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
     const running = Effect.zip(Search.run(undefined), Clock.currentTimeMillis)
     const ended = yield* passing(
@@ -84,18 +93,17 @@ const hedgeChild = (around: keyof typeof searches, parent: "memory" | "journal",
     return { answer: payload, seconds: Math.round(at / 1000), charges: keys.size, warnings: warnings.length }
   })
 
-describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
+describe.each(["a call", "a call of a call", "a branch", "a split"] as const)(
   "racing work against a delayed duplicate (kind of work: %s)",
   (around) => {
     describe.each(["memory", "journal"] as const)("duplicate child workflows (parent's storage: %s)", (parent) => {
       it.effect("a parent waits for its first child, although a second would be faster", () =>
-        Effect.map(hedgeChild(around, parent, { asks: [60, 1], charges: true }), (played) =>
-          expect(played).toMatchObject({ answer: 1, seconds: 63, charges: 1 })
+        Effect.map(
+          hedgeChild(around, parent, { asks: [60, 1], charges: true, isDurable: parent === "journal" }),
+          (played) => expect(played).toMatchObject({ answer: 1, seconds: 63, charges: 1 })
         )
       )
 
-      // Skipped, because a durable parent rejects an in-memory child that leaves it with a durable run to undo.
-      if (around === "a call of a call" && parent === "journal") return
       it.effect("a durable child gets no second copy", () =>
         Effect.map(hedgeChild(around, parent, { asks: [4, 1], charges: true, isDurable: true }), (played) =>
           expect(played).toEqual({ answer: 1, seconds: 7, charges: 1, warnings: 0 })
@@ -106,14 +114,17 @@ describe.each(Object.keys(searches) as Array<keyof typeof searches>)(
 )
 
 describe("racing or repeating child workflow calls", () => {
+  const { Lookup, Search } = declareAll(false, false)
   const found = Search.task(
     "Find",
     Workflow.call(Lookup, () => undefined, { Found: ({ result, to }) => to.Done(result) })
   )
   const paying = (keys: Array<string>) =>
     Lookup.implement({ Ask: ({ to }) => to.Use(1), Use: ({ run, to }) => to.Found(keys.push(run.idempotencyKey)) })
-  const running = <E>(search: Workflow.Workflow<typeof Search, E, Lookup>, lookup: ReturnType<typeof paying>) =>
-    passing(Effect.provide(search.run(), Workflow.layer(lookup)))
+  const running = <E>(
+    search: Workflow.Workflow<typeof Search, E, ServiceOf<typeof Lookup>>,
+    lookup: ReturnType<typeof paying>
+  ) => passing(Effect.provide(Search.run(), Layer.provide(inMemoryLayer(search), inMemoryLayer(lookup))))
 
   it.effect("`Effect.repeat` does not call a successful child again", () =>
     Effect.gen(function* () {
@@ -171,7 +182,7 @@ describe("racing or repeating child workflow calls", () => {
         Find: call.timeout("1 second").retry({ times: 1 }),
         Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
       })
-      yield* passing(Effect.provide(twice.run(), Workflow.layer(lookup)))
+      yield* passing(Effect.provide(twice.run(), inMemoryLayer(lookup)))
       expect([late.length, keys.size]).toEqual([2, 1])
     })
   )
@@ -198,7 +209,7 @@ describe("racing or repeating child workflow calls", () => {
       const voting = Effect.flatMap(Vote.implement({ Count }).fork(), (run) =>
         Effect.andThen(Effect.delay(run.signal("Yes"), 1500), Fiber.join(run.fiber))
       )
-      expect(yield* passing(Effect.provide(voting, [Workflow.layer(lookup), Logger.layer([])]))).toMatchObject({
+      expect(yield* passing(Effect.provide(voting, [inMemoryLayer(lookup), Logger.layer([])]))).toMatchObject({
         _tag: "Done"
       })
     })

@@ -4,7 +4,7 @@ import { Join, Workflow } from "sluice"
 import { expect, it } from "vitest"
 import { Job, runLogged } from "../../../support/job.ts"
 
-// The `unfinished` option makes the failed items undoable. The order must also hold on the retry.
+// The order must also hold on the retry.
 it("a rollback compensates failed `forEach` items before completed ones, even with hundreds of items", async () => {
   const items = Array.from({ length: 600 }, (_, item) => item)
   const fails = (item: number) => item % 5 < 2
@@ -15,7 +15,7 @@ it("a rollback compensates failed `forEach` items before completed ones, even wi
     ({ item }) => (fails(item) ? Effect.fail("no") : Effect.succeed(item)),
     { concurrency: 1 }
   )
-    .compensate(({ item }) => void undone.push(item), { unfinished: true })
+    .undo(({ item }) => void undone.push(item))
     .join(Join.allSettled, ({ to }) => Effect.map(Effect.fail("no"), to.Done))
     .retry({ times: 1 })
   await expect(runLogged(Job.implement({ Work }).run(0))).rejects.toBe("no")

@@ -17,9 +17,9 @@ const steps = 100_000
 
 const rounds = (undo: (payload: number) => Effect.Effect<void>) =>
   Rounds.implement({
-    Round: Rounds.task("Round", ({ payload, to }) =>
-      payload < steps ? to.Round(payload + 1) : to.Last(payload)
-    ).compensate({ Round: ({ payload }) => undo(payload) }),
+    Round: Rounds.task("Round", ({ payload, to }) => (payload < steps ? to.Round(payload + 1) : to.Last(payload))).undo(
+      ({ result }) => result?._tag === "Round" && undo(result.payload)
+    ),
     Last: ({ payload, to }) => (payload < 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(new Ended()))
   })
 
@@ -75,7 +75,7 @@ describe("rolling back 2,000 nested workflow levels", () => {
           Pages.implement({
             Read: Pages.task("Read", ({ payload, to }) =>
               Effect.map(Effect.yieldNow, () => (payload < levels ? to.Rest(payload) : to.End(payload)))
-            ).compensate({ Rest: undo, End: undo }),
+            ).undo(undo),
             Rest: Workflow.call(Pages, ({ payload }) => payload + 1, { Done: ({ payload, to }) => to.End(payload) }),
             End: ({ payload, to }) => (payload === fails ? Effect.fail(new Ended()) : Effect.succeed(to.Done(payload)))
           })

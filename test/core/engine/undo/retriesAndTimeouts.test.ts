@@ -3,7 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Cause, Clock, Duration, Effect, Fiber, Schedule } from "effect"
 import { TestClock } from "effect/testing"
 import { CompensationFailed, CompensationTimeout, Join } from "sluice"
-import type { CompensationOptions } from "sluice/types"
+import type { UndoOptions } from "sluice/types"
 import { Boom, defectsOf, ended, errorOf, failAfter, failureOf, settle, succeedAfter } from "../../../support/runs.ts"
 import { Ledger, Round, round, Trip, trip, written } from "../../../support/saga.ts"
 import { Timeline } from "../../../support/timeline.ts"
@@ -14,10 +14,10 @@ const noRefund = new Boom({ id: "no refund" })
 const failing = () => Effect.fail(boom)
 
 /** A trip whose hotel step has the given compensation and options. */
-const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, options: CompensationOptions) =>
+const hotelWith = (ledger: Ledger, undo: () => Effect.Effect<unknown, unknown>, options: UndoOptions) =>
   Trip.implement({
-    Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({ Hotel: () => ledger.undo("flight") }),
-    Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({ Car: undo }, options),
+    Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).undo(() => ledger.undo("flight")),
+    Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).undo(undo, { retry: { times: 0 }, ...options }),
     Car: ({ payload, to }) =>
       payload === "" ? Effect.succeed(to.Booked("")) : payload === "-" ? Effect.succeed(to.Cancelled("")) : failing()
   })
@@ -104,7 +104,10 @@ describe("the timeout of a compensation", () => {
     Effect.gen(function* () {
       const workflow = Trip.implement({
         Flight: ({ to }) => to.Hotel("seat"),
-        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).compensate({ Car: () => Effect.never }, { timeout: 100 }),
+        Hotel: Trip.task("Hotel", ({ to }) => to.Car("room")).undo(() => Effect.never, {
+          timeout: 100,
+          retry: { times: 0 }
+        }),
         Car: ({ payload, to }) => Effect.as(Effect.never, payload === "" ? to.Booked("") : to.Cancelled(""))
       })
       const fiber = yield* Effect.forkChild(workflow.run("4A"))
@@ -142,7 +145,9 @@ describe("the `compensationTimeout` option", () => {
         () => [1, 2, 3, 4],
         ({ item }) => item
       )
-        .compensate(({ value }) => Effect.andThen(Effect.sleep("1 second"), ledger.undo(`${value}`)))
+        .undo(
+          ({ result }) => result !== undefined && Effect.andThen(Effect.sleep("1 second"), ledger.undo(`${result}`))
+        )
         .join(Join.all, ({ to }) => to.After("joined"))
       const run = round(ledger, work, Effect.fail(boom)).run("x", { compensationTimeout: "2500 millis" })
       const failure = errorOf(yield* settle(run)) as CompensationFailed
@@ -199,7 +204,13 @@ describe("the `compensationTimeout` option", () => {
         b: () => succeedAfter(20, "b"),
         c: () => failAfter(30, "c")
       })
-        .compensate({ a: () => time.mark("a"), b: () => time.track("b", Effect.never) })
+        .undo(
+          {
+            a: ({ result }) => result !== undefined && time.mark("a"),
+            b: ({ result }) => result !== undefined && time.track("b", Effect.never)
+          },
+          { grace: 0 }
+        )
         .join(Join.all, ({ to }) => to.After("joined"))
         .catch(({ to }) => to.Recovered("never"))
       const failure = errorOf(yield* settle(round(ledger, work).run("x", { compensationTimeout: 100 })))

@@ -1,8 +1,8 @@
-/** Two options that decide when a run is rolled back: the `rollback` predicate and the run's `timeout`. */
+/** Which endings roll a run back, and the run's `timeout`. */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Duration, Effect, Exit, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
-import { Join, RunTimeout, Workflow } from "sluice"
+import { RunTimeout, Workflow } from "sluice"
 import {
   Boom,
   causeOf,
@@ -17,7 +17,7 @@ import {
   succeedAfter,
   valueOf
 } from "../../../support/runs.ts"
-import { type Car, endingOf, Ledger, Round, Trip, trip, written } from "../../../support/saga.ts"
+import { type Car, endingOf, Ledger, Trip, trip, written } from "../../../support/saga.ts"
 import { Timeline } from "../../../support/timeline.ts"
 
 const boom = new Boom({ id: "car" })
@@ -31,122 +31,17 @@ const endsAs: Car<Boom, never> = ({ run, to }) => {
   return run.id === "die" ? Effect.die(defect) : Effect.as(Effect.never, to.Booked("never"))
 }
 
-/** Lets a trip fail, die, time out and be interrupted, and returns which of these endings caused a rollback. */
-const rolledBack = (rollback?: (cause: Cause.Cause<unknown>) => boolean) =>
+it.effect.each(["fail", "die", "timeout", "interrupt"])("a run is rolled back however it ends (ending: %s)", (ending) =>
   Effect.gen(function* () {
-    const undone: Array<string> = []
-    for (const ending of ["fail", "die", "timeout", "interrupt"]) {
-      const ledger = new Ledger()
-      const workflow = trip(written(ledger), endsAs, rollback === undefined ? {} : { rollback })
-      const options = ending === "timeout" ? { id: ending, timeout: "1 minute" as const } : { id: ending }
-      const fiber = yield* Effect.forkChild(workflow.run("4A", options))
-      yield* TestClock.adjust("2 minutes")
-      if (ending === "interrupt") yield* Fiber.interrupt(fiber)
-      const exit = ended(fiber)
-      expect(endingOf(exit)).toBe(ending)
-      expect(ledger.undone).toEqual(ledger.undone.length === 0 ? [] : ["hotel", "flight"])
-      if (ledger.undone.length > 0) undone.push(ending)
-    }
-    return undone
+    const ledger = new Ledger()
+    const options = ending === "timeout" ? { id: ending, timeout: "1 minute" as const } : { id: ending }
+    const fiber = yield* Effect.forkChild(trip(written(ledger), endsAs).run("4A", options))
+    yield* TestClock.adjust("2 minutes")
+    if (ending === "interrupt") yield* Fiber.interrupt(fiber)
+    expect(endingOf(ended(fiber))).toBe(ending)
+    expect(ledger.undone).toEqual(["hotel", "flight"])
   })
-
-describe("the `rollback` predicate", () => {
-  it.effect("without a predicate, a run is rolled back whether it fails, dies, times out or is interrupted", () =>
-    Effect.gen(function* () {
-      expect(yield* rolledBack()).toEqual(["fail", "die", "timeout", "interrupt"])
-    })
-  )
-
-  it.effect("a run is rolled back only if the predicate returns true for its cause", () =>
-    Effect.gen(function* () {
-      expect(yield* rolledBack(() => false)).toEqual([])
-      expect(yield* rolledBack(Cause.hasFails)).toEqual(["fail", "timeout"])
-      expect(yield* rolledBack(Cause.hasDies)).toEqual(["die"])
-      expect(yield* rolledBack(Cause.hasInterruptsOnly)).toEqual(["interrupt"])
-      const isTimeout = (cause: Cause.Cause<unknown>) => Cause.squash(cause) instanceof RunTimeout
-      expect(yield* rolledBack(isTimeout)).toEqual(["timeout"])
-    })
-  )
-
-  // The predicate returns false for the join's failure, which is caught, and true for the later one.
-  it.effect(
-    "a branch is compensated in a later rollback if the predicate declined to compensate it when its join failed",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const asked: Array<unknown> = []
-        const workflow = Round.implement(
-          {
-            Before: ({ payload, to }) => to.Work(payload),
-            Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-              .compensate({ a: ({ value }) => ledger.undo(value) })
-              .join(Join.all, ({ to }) => to.After("joined"))
-              .catch(({ to }) => to.Recovered([...ledger.undone])),
-            After: ({ payload, to }) => to.Done(payload),
-            Recovered: ({ payload, to }) =>
-              Array.isArray(payload) && payload.length > 0 ? Effect.succeed(to.Done(payload)) : Effect.fail(boom)
-          },
-          {
-            rollback: (cause) => {
-              asked.push(Cause.squash(cause))
-              return Cause.squash(cause) === boom
-            }
-          }
-        )
-        expect(errorOf(yield* settle(workflow.run("x")))).toBe(boom)
-        expect(asked).toEqual([new Boom({ id: "b" }), boom])
-        expect(ledger.undone).toEqual(["a"])
-      })
-  )
-
-  it.effect("the predicate receives the run's original failure even if a branch's compensation also fails", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const workflow = Round.implement(
-        {
-          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-            Work: () => ledger.undo("before")
-          }),
-          Work: Round.split("Work", { a: () => succeedAfter(10, "a"), b: () => failAfter(20, "b") })
-            .compensate({ a: () => Effect.fail("no refund") })
-            .join(Join.all, ({ to }) => to.After("joined"))
-            .catch(({ to }) => to.Recovered("never")),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) => to.Done(payload)
-        },
-        { rollback: (cause) => !Cause.hasDies(cause) }
-      )
-      expect(errorOf(yield* settle(workflow.run("x")))).toMatchObject({ _tag: "CompensationFailed" })
-      expect(ledger.undone).toEqual(["before"])
-    })
-  )
-
-  it.effect("a predicate that throws causes a defect, and the run is rolled back anyway", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const bug = new Error("a bug")
-      const workflow = Round.implement(
-        {
-          Before: Round.task("Before", ({ payload, to }) => to.Work(payload)).compensate({
-            Work: () => ledger.undo("before")
-          }),
-          Work: Round.task("Work", ({ payload, to }) =>
-            payload === "x" ? failAfter(20, "b") : Effect.succeed(payload === "y" ? to.After("") : to.Recovered(""))
-          ),
-          After: ({ payload, to }) => to.Done(payload),
-          Recovered: ({ payload, to }) => to.Done(payload)
-        },
-        {
-          rollback: () => {
-            throw bug
-          }
-        }
-      )
-      expect(defectsOf(yield* settle(workflow.run("x")))).toContain(bug)
-      expect(ledger.undone).toEqual(["before"])
-    })
-  )
-})
+)
 
 describe("a run's `timeout` option", () => {
   it.effect("a run that times out is interrupted, rolled back, and fails with `RunTimeout`", () =>
@@ -213,7 +108,7 @@ describe("a run's `timeout` option", () => {
       let begun = 0
       const ledger = new Ledger()
       const workflow = Trip.implement({
-        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).compensate({ Hotel: () => ledger.undo("flight") }),
+        Flight: Trip.task("Flight", ({ to }) => to.Hotel("seat")).undo(() => ledger.undo("flight")),
         Hotel: ({ to }) => to.Car("room"),
         Car: Trip.task("Car", ({ payload, to }) => {
           begun++
@@ -249,8 +144,8 @@ describe("a run's `timeout` option", () => {
         .start("First", "Second") {}
       const ledger = new Ledger()
       const workflow = Entered.implement({
-        First: Entered.task("First", ({ to }) => to.Second()).compensate({ Second: () => ledger.undo("first") }),
-        Second: Entered.task("Second", ({ to }) => to.Third()).compensate({ Third: () => ledger.undo("second") }),
+        First: Entered.task("First", ({ to }) => to.Second()).undo(() => ledger.undo("first")),
+        Second: Entered.task("Second", ({ to }) => to.Third()).undo(() => ledger.undo("second")),
         Third: ({ to }) => Effect.as(Effect.never, to.Done())
       })
       const entered = workflow.run(undefined, { from: { Second: undefined }, timeout: "1 second" })

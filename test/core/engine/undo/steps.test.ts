@@ -2,8 +2,8 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { RunTimeout, StateTimeout, Workflow } from "sluice"
-import type { Guard, Handler } from "sluice/types"
+import { RunTimeout, Workflow } from "sluice"
+import type { Guard, Handler, TaskUndoContext } from "sluice/types"
 import {
   Boom,
   causeOf,
@@ -112,26 +112,22 @@ describe("interruptions and compensations", () => {
   )
 })
 
-describe("the `uninterruptible` option of `.compensate`", () => {
-  /** The three forms of a step that takes 100 milliseconds. */
+describe("a step with an infinite `grace`", () => {
+  /** The two forms of a step that takes 100 milliseconds. */
   const steps = (ledger: Ledger) => {
-    const undo = { Review: () => ledger.undo("charge") }
     return [
       Pay.task("Charge", ({ to }) => Effect.map(Effect.sleep(100), () => ledger.complete("charge", to.Review("r")))),
       Pay.task("Charge", function* ({ to }) {
         yield* Effect.sleep(50)
         yield* Effect.sleep(50)
         return ledger.complete("charge", to.Review("r"))
-      }),
-      Pay.task("Charge", ({ payload, to }) =>
-        payload === "" ? Effect.succeed(to.Review("")) : failAfter(50, "no")
-      ).catch(({ to }) => Effect.map(Effect.sleep(50), () => ledger.complete("charge", to.Review("r"))))
-    ].map((task) => task.compensate(undo, { uninterruptible: true }))
+      })
+    ].map((task) => task.undo(({ result }) => result && ledger.undo("charge"), { grace: Infinity }))
   }
 
-  it.effect("with the option, a step that is running when the run is interrupted finishes and is then undone", () =>
+  it.effect("a step that is running when the run is interrupted finishes and is then undone", () =>
     Effect.gen(function* () {
-      for (const index of [0, 1, 2]) {
+      for (const index of [0, 1]) {
         const ledger = new Ledger()
         const exit = yield* interruptedAt(70, pay(steps(ledger)[index]!, Effect.never).run("x"))
         expect({ index, done: ledger.done, undone: ledger.undone }).toEqual({
@@ -144,9 +140,9 @@ describe("the `uninterruptible` option of `.compensate`", () => {
     })
   )
 
-  it.effect("with the option, a step that is running when the run times out finishes and is then undone", () =>
+  it.effect("a step that is running when the run times out finishes and is then undone", () =>
     Effect.gen(function* () {
-      for (const index of [0, 1, 2]) {
+      for (const index of [0, 1]) {
         const ledger = new Ledger()
         const exit = yield* settle(pay(steps(ledger)[index]!, Effect.never).run("x", { timeout: 70 }))
         expect(errorOf(exit)).toBeInstanceOf(RunTimeout)
@@ -155,7 +151,7 @@ describe("the `uninterruptible` option of `.compensate`", () => {
     })
   )
 
-  it.effect("with the option, a step that times out is allowed to finish and is then compensated once", () =>
+  it.effect("a step that times out is allowed to finish and is then compensated once", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = steps(ledger)[0]!
@@ -166,18 +162,18 @@ describe("the `uninterruptible` option of `.compensate`", () => {
     })
   )
 
-  it.effect("without the option, an interrupted step stops immediately and is not compensated", () =>
+  it.effect("with `grace: 0` instead, an interrupted step stops immediately, and is undone without a result", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) =>
         Effect.map(Effect.sleep(100), () => ledger.complete("charge", to.Review("r")))
-      ).compensate({ Review: () => ledger.undo("charge") })
+      ).undo(({ result }) => ledger.undo(`charge with ${result}`), { grace: 0 })
       yield* interruptedAt(70, pay(charge, Effect.never).run("x"))
-      expect({ done: ledger.done, undone: ledger.undone }).toEqual({ done: [], undone: [] })
+      expect({ done: ledger.done, undone: ledger.undone }).toEqual({ done: [], undone: ["charge with undefined"] })
     })
   )
 
-  it.effect("the option protects only its own step, so the next state can still be interrupted", () =>
+  it.effect("the grace protects only its own step, so the next state can still be interrupted", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const time = new Timeline()
@@ -195,30 +191,19 @@ describe("compensating a timed-out step", () => {
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ to }) => succeedAfter(10, to.Review("r")))
-        .compensate({ Review: () => ledger.undo("charge") })
+        .undo(({ result }) => result && ledger.undo("charge"), { grace: 0 })
         .guard((effect) => Effect.tap(effect, () => Effect.sleep("1 minute")))
         .timeout("1 second")
         .catch(({ error, to }) => to.Refused(error._tag))
-        .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge", "refusal of StateTimeout"])
-    })
-  )
 
-  it.effect("a step is not compensated if it times out before its handler returns", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ to }) => succeedAfter(100, to.Review("r")))
-        .timeout(50)
-        .compensate({ Review: () => ledger.undo("charge") })
-      expect(yield* failureOf(pay(charge, later).run("x"))).toBeInstanceOf(StateTimeout)
-      expect(ledger.undone).toEqual([])
+      expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
+      expect(ledger.undone).toEqual(["charge"])
     })
   )
 })
 
-describe("the position of `.compensate` among other policies", () => {
-  it.effect("`.compensate` behaves the same before or after `.retry` and `.timeout`", () =>
+describe("the position of `.undo` among other policies", () => {
+  it.effect("`.undo` gets the successful attempt's result once, before or after `.retry` and `.timeout`", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const task = Pay.task("Charge", ({ attempt, payload, to }) =>
@@ -226,81 +211,33 @@ describe("the position of `.compensate` among other policies", () => {
           ? failAfter(1, "first")
           : Effect.succeed(payload === "r" ? to.Refused(attempt) : to.Review(attempt))
       )
-      const review = { Review: ({ payload }: { readonly payload: unknown }) => ledger.undo(`review ${payload}`) }
-      const refused = { Refused: ({ payload }: { readonly payload: unknown }) => ledger.undo(`refusal ${payload}`) }
+      const undo = ({ result }: TaskUndoContext<typeof Pay, "Charge">) =>
+        result && ledger.undo(`${result._tag} ${result.payload}`)
       const placed = [
-        task
-          .compensate({ ...review, ...refused })
-          .retry({ times: 1 })
-          .timeout("1 minute"),
-        task.retry({ times: 1 }).compensate(review).timeout("1 minute").compensate(refused),
-        task.compensate(refused).retry({ times: 1 }).timeout("1 minute").compensate(review)
+        task.undo(undo).retry({ times: 1 }).timeout("1 minute"),
+        task.retry({ times: 1 }).undo(undo).timeout("1 minute"),
+        task.retry({ times: 1 }).timeout("1 minute").undo(undo)
       ]
       for (const charge of placed) {
         yield* settle(pay(charge, later).run("x"))
         yield* settle(pay(charge, later).run("r"))
       }
-      expect(ledger.undone).toEqual(placed.flatMap(() => ["review 2", "refusal 2"]))
+      expect(ledger.undone).toEqual(placed.flatMap(() => ["Review 2", "Refused 2"]))
     })
-  )
-
-  it.effect(
-    "with `.catch(…).compensate(…)`, a rollback runs the compensation for a step that recovered through the catch handler",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const charge = Pay.task("Charge", ({ payload, to }) =>
-          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Review(payload))
-        )
-          .catch(({ error, to }) => to.Refused(error.id))
-          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-        yield* settle(pay(charge, later).run("x"))
-        yield* settle(pay(charge, later).run("y"))
-        expect(ledger.undone).toEqual(["refusal of no"])
-      })
-  )
-
-  it.effect(
-    "with `.compensate(…).catch(…)`, a rollback skips the compensation for a step that recovered through the catch handler",
-    () =>
-      Effect.gen(function* () {
-        const ledger = new Ledger()
-        const charge = Pay.task("Charge", ({ payload, to }) =>
-          payload === "x" ? failAfter(10, "no") : Effect.succeed(to.Refused(payload))
-        )
-          .compensate({ Refused: ({ payload }) => ledger.undo(`refusal of ${payload}`) })
-          .catch(({ error, payload, to }) => (payload === "" ? to.Review("") : to.Refused(error.id)))
-        yield* settle(pay(charge, later).run("x"))
-        yield* settle(pay(charge, later).run("y"))
-        expect(ledger.undone).toEqual(["refusal of y"])
-      })
   )
 })
 
 describe("compensating a retried step", () => {
-  it.effect("only the attempt that succeeded is compensated, not the failed attempts before it", () =>
+  it.effect("an `.undo` after `.retry` undoes only the attempt that succeeded", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const charge = Pay.task("Charge", ({ attempt, to }) =>
         attempt < 3 ? failAfter(10, "again") : succeedAfter(10, to.Review(attempt))
       )
-        .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
         .retry({ times: 5 })
+        .undo(({ result }) => ledger.undo(`charge ${result?.payload}`))
       expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
       expect(ledger.undone).toEqual(["charge 3"])
-    })
-  )
-
-  it.effect("a step is not compensated if all of its attempts failed", () =>
-    Effect.gen(function* () {
-      const ledger = new Ledger()
-      const charge = Pay.task("Charge", ({ payload, to }) =>
-        payload === "" ? Effect.succeed(to.Review("")) : failAfter(10, "no")
-      )
-        .compensate({ Review: () => ledger.undo("charge") })
-        .retry({ times: 2 })
-      expect(yield* failureOf(pay(charge, Effect.void).run("x"))).toEqual(new Boom({ id: "no" }))
-      expect(ledger.undone).toEqual([])
     })
   )
 
@@ -314,7 +251,7 @@ describe("compensating a retried step", () => {
         const reluctant: Guard<string, never> = (effect) =>
           Effect.tap(effect, () => (++asked < 3 ? Effect.fail("refused") : Effect.void))
         const charge = Pay.task("Charge", ({ attempt, to }) => succeedAfter(10, to.Review(attempt)))
-          .compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) })
+          .undo(({ result }) => result?._tag === "Review" && ledger.undo(`charge ${result.payload}`), { grace: 0 })
           .guard(reluctant)
           .retry({ times: 5 })
         expect(yield* failureOf(pay(charge, later).run("x"))).toBe(boom)
@@ -322,7 +259,7 @@ describe("compensating a retried step", () => {
       })
   )
 
-  it.effect("a step retried by a workflow-wide `policy` is compensated once, for its successful attempt", () =>
+  it.effect("a step retried by a workflow-wide `policy` is compensated once for each attempt", () =>
     Effect.gen(function* () {
       const ledger = new Ledger()
       const workflow = Pay.implement(
@@ -331,14 +268,14 @@ describe("compensating a retried step", () => {
             attempt < 3
               ? failAfter(10, "again")
               : succeedAfter(10, payload === "" ? to.Refused(attempt) : to.Review(attempt))
-          ).compensate({ Review: ({ payload }) => ledger.undo(`charge ${payload}`) }),
+          ).undo(({ result }) => ledger.undo(`charge ${result?.payload}`)),
           Review: ({ payload, to }) => Effect.as(later, to.Done(payload)),
           Refused: ({ payload, to }) => to.Done(payload)
         },
         { policy: (step) => step.retry({ times: 5 }) }
       )
       expect(yield* failureOf(workflow.run("x"))).toBe(boom)
-      expect(ledger.undone).toEqual(["charge 3"])
+      expect(ledger.undone).toEqual(["charge undefined", "charge undefined", "charge 3"])
     })
   )
 })
@@ -354,14 +291,11 @@ describe("rolling back a loop", () => {
     Rounds.implement({
       Round: Rounds.task("Round", ({ payload, to }) =>
         Effect.as(wait, payload < times ? to.Round(payload + 1) : to.Last(payload))
-      ).compensate({
-        Round: ({ payload }) => ledger.undo(`${payload}`),
-        Last: ({ payload }) => ledger.undo(`last ${payload}`)
-      }),
+      ).undo(({ result }) => result && ledger.undo(`${result._tag === "Last" ? "last " : ""}${result.payload}`)),
       Last: ({ payload, to }) => Effect.as(later, to.Done(payload))
     })
 
-  it.effect("each iteration is undone with its own payload, in reverse order", () =>
+  it.effect("each iteration is undone with its own result, in reverse order", () =>
     Effect.gen(function* () {
       for (const wait of [Effect.void, Effect.sleep(10)]) {
         const ledger = new Ledger()

@@ -133,19 +133,21 @@ describe("compensating a step with `.undo`", () => {
     })
   )
 
-  // `.compensate` warns when a later step mutates a payload that it reads. `.undo` does not.
-  it.effect("`.undo` does not warn if a step's result changes before the rollback", () =>
+  it.effect("the undo function gets the very objects that the step got and returned, even if they have changed", () =>
     Effect.gen(function* () {
       const bank = makeBank()
-      const Charge = Order.task("Charge", ({ payload, to }) =>
-        payload.cents ? to.Ship({ receipt: "r-1" }) : to.Declined()
-      )
+      const paid = { receipt: "r-1" }
+      const received: Array<unknown> = []
+      const given: Array<unknown> = []
+      const Charge = Order.task("Charge", ({ payload, to }) => (given.push(payload) ? to.Ship(paid) : to.Declined()))
       const order = Order.implement({
-        Charge: Charge.undo((context) => bank.refund(context)),
+        Charge: Charge.undo(({ payload, result }) => void received.push(payload, result?.payload)),
         Ship: ({ payload, to }) => Effect.as(Effect.fail(Object.assign(payload, { receipt: "r-2" })), to.Shipped())
       })
       yield* bank.runForAnHour(order.run(cart))
-      expect([bank.calls.length, bank.warnings]).toEqual([1, []])
+      expect(received[0]).toBe(given[0])
+      expect(received[1]).toBe(paid)
+      expect(bank.warnings).toEqual([])
     })
   )
 
@@ -254,17 +256,6 @@ describe("`.undo` on an Effect handler", () => {
         )
         expect(bank.calls).toEqual([`${refundAt}s refund o/0 as o/0/refund`, "100s charge o/0"])
         expect(bank.warnings).toEqual(warning ? [expect.stringMatching(`${warning}.*check the key 'o/\\w+/0'$`)] : [])
-      })
-  )
-
-  it.effect(
-    "unlike `.undo`, `.compensate` does not wait for an interrupted step to finish before compensating it",
-    () =>
-      Effect.gen(function* () {
-        const bank = makeBank()
-        const Charge = charging(bank, 10).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
-        yield* bank.runForAnHour(Order.implement({ Charge, Ship }).run(cart, { id: "o" }), { interrupts: true })
-        expect(bank.calls).toEqual(["1s refund o/0 as o/0/undo/0", "10s charge o/0"])
       })
   )
 

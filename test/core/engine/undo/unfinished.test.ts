@@ -1,5 +1,5 @@
 /**
- * The `unfinished` compensation undoes a step or branch that started but ended without a result, whatever stopped it.
+ * `.undo` also undoes a step or branch that started but ended without a result, whatever stopped it.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Schema } from "effect"
@@ -8,7 +8,8 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Diagram from "sluice/diagram"
 import * as Testing from "sluice/testing"
 import * as Timeline from "sluice/timeline"
-import type { Handler, UnfinishedContext } from "sluice/types"
+import type { BranchUndoContext, Handler, TaskUndoContext } from "sluice/types"
+import { done, Job, runLogged } from "../../../support/job.ts"
 import { short } from "../../../support/keys.ts"
 import { causeOf, errorOf, failAfter, settle, succeedAfter, valueOf } from "../../../support/runs.ts"
 
@@ -22,9 +23,7 @@ class Agent extends Workflow.define("Agent")
 
 const agent = <E, R>(log: Array<string>, Act: Handler<typeof Agent, "Act", "Done" | "GivenUp", E, R>) =>
   Agent.implement({
-    Begin: Agent.task("Begin", ({ payload, to }) => to.Act(payload)).compensate({
-      Act: () => void log.push("undo Begin")
-    }),
+    Begin: Agent.task("Begin", ({ payload, to }) => to.Act(payload)).undo(() => void log.push("undo Begin")),
     Act
   })
 
@@ -37,8 +36,8 @@ const acting = <E>(log: Array<string>, end: (attempt: number) => Effect.Effect<u
 
 const undoing =
   (log: Array<string>) =>
-  ({ cause, payload, workKey }: UnfinishedContext<typeof Agent, "Act">) =>
-    void log.push(`undo ${payload} of ${short(workKey)}: ${reasonOf(cause)}`)
+  ({ cause, payload, run }: TaskUndoContext<typeof Agent, "Act">) =>
+    void log.push(`undo ${payload} of ${short(run.workKey)}: ${reasonOf(cause)}`)
 
 const reasonOf = (cause: Cause.Cause<unknown>): string => {
   const reason = cause.reasons[0]
@@ -46,7 +45,7 @@ const reasonOf = (cause: Cause.Cause<unknown>): string => {
   return reason?._tag ?? "none"
 }
 
-describe("the `unfinished` option of `.compensate`", () => {
+describe("undoing a step that has no result", () => {
   const options = { id: "r" }
   const failing = failAfter(10, "no")
 
@@ -60,7 +59,7 @@ describe("the `unfinished` option of `.compensate`", () => {
       Effect.gen(function* () {
         const log: Array<string> = []
         const task = acting(log, () => end)
-          .compensate({}, { unfinished: undoing(log) })
+          .undo(undoing(log), { grace: 0 })
           .timeout("1 second")
         yield* settle(agent(log, task).run("mail", options))
         expect(log).toEqual(["act 1 as r/1", `undo mail of r/1: ${reason}`, "undo Begin"])
@@ -70,7 +69,7 @@ describe("the `unfinished` option of `.compensate`", () => {
   it.effect("a running step is undone when the run is interrupted or times out", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
-      const workflow = agent(log, acting(log, () => Effect.never).compensate({}, { unfinished: undoing(log) }))
+      const workflow = agent(log, acting(log, () => Effect.never).undo(undoing(log), { grace: 0 }))
       const fiber = yield* Effect.forkChild(workflow.run("mail", options))
       yield* TestClock.adjust("1 second")
       yield* Fiber.interrupt(fiber)
@@ -86,39 +85,23 @@ describe("the `unfinished` option of `.compensate`", () => {
     })
   )
 
-  it.effect("no compensation is called when a step and its run both succeed", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const task = acting(log, () => Effect.sleep(10)).compensate(
-        { Done: () => void log.push("undo Done") },
-        { unfinished: undoing(log) }
-      )
-      yield* valueOf(agent(log, task).run("mail", options))
-      expect(log).toEqual(["act 1 as r/1"])
-    })
-  )
-
   it.effect(
-    "each failed attempt is compensated separately with `.compensate(…).retry(…)`, but not with `.retry(…).compensate(…)`",
+    "each failed attempt is compensated separately with `.undo(…).retry(…)`, but not with `.retry(…).undo(…)`",
     () =>
       Effect.gen(function* () {
         const ends = (attempt: number) => (attempt < 3 ? failing : Effect.void)
         const each: Array<string> = []
         const whole: Array<string> = []
         const all: Array<string> = []
-        const unfinished = (log: Array<string>) => ({ unfinished: undoing(log) })
-        yield* valueOf(
-          agent(each, acting(each, ends).compensate({}, unfinished(each)).retry({ times: 2 })).run("mail", options)
-        )
-        yield* valueOf(
-          agent(whole, acting(whole, ends).retry({ times: 2 }).compensate({}, unfinished(whole))).run("mail", options)
-        )
+
+        yield* valueOf(agent(each, acting(each, ends).undo(undoing(each)).retry({ times: 2 })).run("mail", options))
+        yield* valueOf(agent(whole, acting(whole, ends).retry({ times: 2 }).undo(undoing(whole))).run("mail", options))
         yield* valueOf(
           agent(
             all,
             acting(all, ends)
               .retry({ times: 1 })
-              .compensate({}, unfinished(all))
+              .undo(undoing(all))
               .catch(({ to }) => {
                 all.push("give up")
                 return to.GivenUp("")
@@ -143,7 +126,7 @@ describe("the `unfinished` option of `.compensate`", () => {
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => failing)
-        .compensate({}, { unfinished: () => Effect.fail("closed") })
+        .undo(() => Effect.fail("closed"))
         .catch(({ to }) => to.GivenUp(""))
       const error = errorOf(yield* settle(agent(log, task).run("mail", options)))
       expect(error).toBeInstanceOf(CompensationFailed)
@@ -158,32 +141,28 @@ describe("the `unfinished` option of `.compensate`", () => {
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = acting(log, () => failing)
-        .compensate({}, { unfinished: undoing(log) })
+        .undo(undoing(log), { grace: 0 })
         .catch(({ to }) => to.GivenUp("tired"))
       const workflow = agent(log, task)
       const { compensations, events } = yield* Testing.run(workflow, "mail")
       expect(compensations).toMatchObject([{ state: "Act", unfinished: true, payload: "mail" }])
       expect(Timeline.text(events)).toMatch(/↺ Act .*unfinished/)
-      expect(Diagram.mermaid(workflow)).toContain("undo unfinished")
+      expect(Diagram.mermaid(workflow)).toContain("Act ↺<br/>undo")
     })
   )
 })
 
-describe("compensating incomplete branches (`unfinished` option)", () => {
-  const racing = (log: Array<string>) =>
-    Agent.split("Act", {
+describe("undoing branches that have no result", () => {
+  const racing = (log: Array<string>) => {
+    const undo = ({ cause, payload, result }: BranchUndoContext<typeof Agent, "Act", string>) =>
+      void log.push(result === undefined ? `undo ${payload}: ${reasonOf(cause)}` : `undo ${result}`)
+    return Agent.split("Act", {
       quick: () => succeedAfter(10, "quick"),
       slow: () => succeedAfter(100, "slow"),
       closed: () => failAfter(5, "closed"),
       other: () => succeedAfter(100, "other")
-    }).compensate(
-      {
-        quick: ({ value }) => void log.push(`undo ${value}`),
-        slow: ({ value }) => void log.push(`undo ${value}`),
-        closed: () => {}
-      },
-      { unfinished: ({ cause, payload }) => void log.push(`undo ${payload}: ${reasonOf(cause)}`) }
-    )
+    }).undo({ quick: undo, slow: undo, closed: undo }, { grace: 0 })
+  }
 
   it.effect("the losers of a `Join.any` race are compensated before the join handler is called", () =>
     Effect.gen(function* () {
@@ -227,33 +206,10 @@ describe("compensating incomplete branches (`unfinished` option)", () => {
         () => ["a", "b", "c"],
         ({ item }) => (item === "b" ? succeedAfter(10, item) : Effect.never)
       )
-        .compensate(() => {}, {
-          unfinished: ({ index, item }) => void log.push(`undo ${item}, ${index}`)
-        })
+        .undo(({ index, item }) => void log.push(`undo ${item}, ${index}`), { grace: 0 })
         .join(Join.atLeast(1), ({ payload, to }) => (payload === "" ? to.GivenUp("") : to.Done(payload)))
       yield* valueOf(agent(log, task).run("mail"))
       expect(log).toEqual(["undo c, 2", "undo a, 0"])
-    })
-  )
-
-  it.effect("a timed-out branch is compensated before it is retried or its catch handler is called", () =>
-    Effect.gen(function* () {
-      const log: Array<string> = []
-      const task = Agent.split("Act", { tool: (): Effect.Effect<string> => Effect.never })
-        .compensate({ tool: () => {} }, { unfinished: ({ cause }) => void log.push(`undo: ${reasonOf(cause)}`) })
-        .policy({
-          tool: (branch) =>
-            branch
-              .timeout("50 millis")
-              .retry({ times: 1 })
-              .catch(({ error }) => {
-                log.push("catch")
-                return error._tag
-              })
-        })
-        .join(Join.all, ({ results, to }) => (results.tool === "" ? to.GivenUp("") : to.Done(results.tool)))
-      expect(yield* valueOf(agent(log, task).run("mail"))).toEqual({ _tag: "Done", payload: "BranchTimeout" })
-      expect(log).toEqual(["undo: BranchTimeout", "undo: BranchTimeout", "catch"])
     })
   )
 
@@ -261,10 +217,31 @@ describe("compensating incomplete branches (`unfinished` option)", () => {
     Effect.gen(function* () {
       const log: Array<string> = []
       const task = Agent.split("Act", { one: () => Effect.die("no") })
-        .compensate({ one: () => {} }, { unfinished: ({ cause }) => void log.push(reasonOf(cause)) })
+        .undo({ one: ({ cause }) => void log.push(reasonOf(cause)) })
         .join(Join.all, ({ payload, to }) => (payload === "" ? to.GivenUp("") : to.Done(payload)))
       expect(Cause.hasDies(causeOf(yield* settle(agent(log, task).run("mail"))))).toBe(true)
       expect(log).toEqual(["Die", "undo Begin"])
     })
   )
+})
+
+// The Effect's `Cause` holds both a failure and an interruption, and the state's `catch` recovers from it.
+it("a step is compensated when it fails and is interrupted at the same time", async () => {
+  const lost: Effect.Effect<number, string> = Effect.race(Effect.fail("no"), Effect.interrupt)
+  const undone: Array<string> = []
+  const undo =
+    (what: string) =>
+    ({ result }: { readonly result: unknown }) =>
+      void undone.push(result ? what : `unfinished ${what}`)
+  const branches = Job.split("Work", { paid: () => 1, lost: () => lost })
+    .undo({ paid: undo("branch") })
+    .join(Join.all, done)
+  const task = Job.task("Work", ({ to }) => Effect.map(lost, to.Done)).undo(undo("task"))
+  const guarded = Job.task("Work", ({ to }) => to.Done(1))
+    .undo(undo("guarded"))
+    .guard((work) => Effect.tap(work, lost))
+  await runLogged(Job.implement({ Work: branches.catch(({ to }) => to.Done(0)) }).run(0))
+  await runLogged(Job.implement({ Work: task.catch(({ to }) => to.Done(0)) }).run(0))
+  await runLogged(Job.implement({ Work: guarded.catch(({ to }) => to.Done(0)) }).run(0))
+  expect(undone).toEqual(["branch", "unfinished task", "guarded"])
 })

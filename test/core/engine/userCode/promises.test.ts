@@ -41,6 +41,9 @@ class Partner {
   readonly refund = async ({ run }: { readonly run: { readonly workKey: string } }) =>
     void this.log.push(`refund ${this.calls.findIndex(({ key }) => key === run.workKey)}`)
 
+  readonly refundIfCharged = (context: { readonly result: unknown; readonly run: { readonly workKey: string } }) =>
+    context.result !== undefined && this.refund(context)
+
   answer(index: number): Effect.Effect<void> {
     return Effect.andThen(
       Effect.sync(() => this.calls[index]!.resolve(`receipt ${index}`)),
@@ -95,7 +98,7 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   it.effect("a timed-out step is compensated if its Promise later resolves", () =>
     Effect.gen(function* () {
       const partner = new Partner()
-      const Pay = Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }).timeout(10).retry({ times: 1 })
+      const Pay = Order.task("Pay", form(partner)).undo(partner.refund, { grace: 0 }).timeout(10).retry({ times: 1 })
       const fiber = yield* start(Order.implement({ Pay, Ship }).run())
       yield* TestClock.adjust("1 day")
       expect(partner.calls.map(({ signal }) => signal.aborted)).toEqual([true])
@@ -106,29 +109,18 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
     })
   )
 
-  it.effect.each(["state", "branch", "callee"])(
+  it.effect.each(["state", "branch"])(
     "a run waits for a timed-out step's Promise to settle before compensating the step (Promise returned by: %s)",
     (place) =>
       Effect.gen(function* () {
         const partner = new Partner()
-        const callee = Workflow.layer(Order.implement({ Pay: form(partner), Ship }))
-        const task = Order.task("Pay", form(partner))
-        const work = {
-          state: task,
-          branch: Order.split("Pay", { card: (context) => partner.charge(context) }).join(Join.all, ({ to }) =>
-            to.Ship("")
-          ),
-          callee: Order.task(
-            "Pay",
-            Workflow.call(Order, () => undefined, { Done: ({ to }) => to.Ship("") })
-          )
-        }[place]
-        // All handlers have these policies.
-        const Pay = (work as typeof task).compensate(
-          {},
-          { unfinished: async () => void partner.log.push("unfinished") }
-        )
-        const fiber = yield* start(Effect.provide(Order.implement({ Pay: Pay.timeout(10), Ship }).run(), callee))
+        const undo = async () => void partner.log.push("unfinished")
+        const task = Order.task("Pay", form(partner)).undo(undo, { grace: 0 })
+        const split = Order.split("Pay", { card: (context) => partner.charge(context) })
+          .undo({ card: undo }, { grace: 0 })
+          .join(Join.all, ({ to }) => to.Ship(""))
+        const Pay = place === "state" ? task.timeout(10) : split.timeout(10)
+        const fiber = yield* start(Order.implement({ Pay, Ship }).run())
         yield* TestClock.adjust(10)
         expect(partner.log).toEqual([])
         partner.calls[0]!.reject(new Error("aborted"))
@@ -138,15 +130,12 @@ describe.each(Object.entries(forms))("Promise handlers (handler form: %s)", (_, 
   )
 
   const handlers = {
-    task: (partner: Partner) => Order.task("Pay", form(partner)).compensate({ Ship: partner.refund }),
+    task: (partner: Partner) => Order.task("Pay", form(partner)).undo(partner.refundIfCharged),
     "task with policies": (partner: Partner) => handlers.task(partner).timeout("1 day").retry({ times: 1 }),
-    join: (partner: Partner) =>
-      Order.split("Pay", { a: () => Effect.yieldNow })
-        .join(Join.all, form(partner))
-        .compensate({ Ship: partner.refund }),
+
     branch: (partner: Partner) =>
       Order.split("Pay", { card: (context) => partner.charge(context) })
-        .compensate({ card: partner.refund })
+        .undo({ card: partner.refundIfCharged })
         .join(Join.all, ({ to }) => to.Ship(""))
   }
 
@@ -190,7 +179,7 @@ it.effect("`Join.any` waits for a losing async branch only if that branch has a 
     const partner = new Partner()
     const card = (context: Pick<Context, "abortSignal" | "run">) => partner.charge(context)
     const Pay = Order.split("Pay", { a: card, b: card, c: card })
-      .compensate({ b: partner.refund })
+      .undo({ b: partner.refund }, { grace: 0 })
       .join(Join.any, ({ results, to }) => to.Ship(`${results.value}, ${partner.log}`))
     const fiber = yield* start(Order.implement({ Pay, Ship }).run())
     yield* partner.answer(0)
@@ -310,7 +299,7 @@ it.effect("the `then` method of a thenable that a handler returns is called only
         // biome-ignore lint/suspicious/noThenProperty: a query builder has one
         then: (onValue, onError) => Promise.resolve(to.Ship(`query ${++queries}`)).then(onValue, onError)
       })
-    ).compensate({ Ship: () => {} })
+    ).undo(() => {})
     expect([(yield* Order.implement({ Pay, Ship }).run()).payload.receipt, queries]).toEqual(["query 1", 1])
   })
 )

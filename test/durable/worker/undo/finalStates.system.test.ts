@@ -15,6 +15,7 @@ import {
   basket,
   basketCases,
   billing,
+  defineBasket,
   defineBilling,
   Payment,
   payment,
@@ -23,6 +24,7 @@ import {
 import { Deeds, everywhere, keepUp, passing } from "../../../support/processes.ts"
 import { memoryJournal, sqliteJournal, storedJournal } from "../../kinds.ts"
 import { postgresJournal, serverOfTests, until } from "../../postgres.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 
 const server = serverOfTests()
 
@@ -72,29 +74,19 @@ describe.each([
       yield* Effect.gen(function* () {
         yield* settle(1, "bug")
         yield* Billing.signal("bug", "Break")
-        yield* reaches("failed", 4, "bug")
+        yield* reaches("blocked", 4, "bug")
+        yield* cancel("bug")
         assert.deepStrictEqual(undone.splice(0), refundsOf(2))
 
         yield* settle(2)
-        assert.deepStrictEqual(yield* toUndo, [6, 6, 5])
+        assert.deepStrictEqual(yield* toUndo, [7, 6, 6, 5])
         yield* cancel()
-        assert.deepStrictEqual(undone.splice(0), refundsOf(3))
-
-        yield* Durable.retry(Billing, "b")
-        assert.deepInclude(yield* reaches("waiting", 8), { state: "Active", payload: 2 })
-        yield* cancel()
-        assert.deepStrictEqual(undone, [])
-
-        // An operator may go back to before a final state. The months that were settled by then are still not undone.
-        yield* Durable.retry(Billing, "b", { visit: 3 })
-        yield* Billing.signal("b", "Refuse")
-        yield* reaches("undone")
-        assert.deepStrictEqual(undone, ["refund 2", "refund fee 2"])
+        assert.deepStrictEqual(undone, refundsOf(3))
 
         const past = yield* journal.past((yield* journal.find("Billing", "b"))!.key)
         assert.deepStrictEqual(
           past.map(({ value }) => value),
-          ["1", "2"]
+          ["1", "1", "2", "2"]
         )
       }).pipe(deployed())
     })
@@ -128,10 +120,11 @@ describe.each([
           yield* reaches("waiting", 5, id, Before)
         }
         yield* settle(1, "pending", Before)
-        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 7)
+        assert.lengthOf(yield* Durable.toUndo(Before, "b"), 8)
       }).pipe(deployed(false))
       yield* Effect.gen(function* () {
-        assert.deepStrictEqual(yield* toUndo, [])
+        // Only the wait of the final state itself is left.
+        assert.deepStrictEqual(yield* toUndo, [5])
         yield* cancel()
         assert.deepStrictEqual(undone, [])
         yield* Billing.signal("renewed", "Renew")
@@ -170,7 +163,7 @@ describe.each([
           Effect.sync(() => searched.push([before!.seq - from, length]))
         )
       yield* deployed(true, { ...journal, toUndo })(settle(10))
-      assert.deepStrictEqual(searched, [[2, 2], ...Array(9).fill([3, 3])])
+      assert.deepStrictEqual(searched, [[2, 3], ...Array(9).fill([3, 4])])
       assert.strictEqual(yield* journal.trim((yield* journal.find("Billing", "b"))!.key, 31, 100), 29)
     })
   )
@@ -252,33 +245,25 @@ describe("points of no return under crashes", () => {
 
 const fresh = () => Layer.merge(Layer.succeed(Durable.Journal, make()), quiet)
 
-// The child ends at an exit marked `final`.
-it.live(
-  "a durable parent does not compensate a non-durable child that ended in a state marked `final` (irreversible)",
-  () =>
-    Effect.gen(function* () {
-      const undone: Array<string> = []
-      const note = (what: string) => void undone.push(what)
-      const layers = Layer.provide(Durable.layer(basket(note)), [Workflow.layer(payment(note)), fresh()])
-      assert.deepInclude(yield* Effect.provide(Basket.run("paid"), layers), { _tag: "Off" })
-      assert.deepStrictEqual(undone, ["release"])
-    })
-)
-
 it.live.each(basketCases)(
   "a non-durable parent does not compensate a durable child's steps before a state marked `final` (child's outcome: %s)",
   ([way, expected]) =>
     Effect.gen(function* () {
       const undone: Array<string> = []
       const note = (what: string) => void undone.push(what)
-      yield* Effect.exit(Effect.provide(basket(note).run(way), Layer.provide(Durable.layer(payment(note)), fresh())))
+      const Basket = defineBasket(false)
+      const layer = Layer.provide(
+        inMemoryLayer(basket(note, Basket)),
+        Layer.provide(Durable.layer(payment(note)), fresh())
+      )
+      yield* Effect.exit(Effect.provide(Basket.run(way), layer))
       assert.deepStrictEqual(undone, [...expected])
     })
 )
 
 it.live("a migration makes a run's completed steps irreversible by moving the run to a state marked `final`", () =>
   Effect.gen(function* () {
-    const Next = Workflow.define("Billing", { version: 2 })
+    const Next = Workflow.durable("Billing", { timeout: Infinity, version: 2 })
       .signal("Renew")
       .state("Active", Schema.Int, ["Active"], { final: true })
       .start("Active")
@@ -287,11 +272,19 @@ it.live("a migration makes a run's completed steps irreversible by moving the ru
     const undo = () => Effect.sync(() => undone.push("undone"))
     const migration = Durable.migrate(Billing, Next, {
       states: { Charge: ({ payload, to }) => to.Active(payload), Pending: ({ payload, to }) => to.Active(payload) },
-      undo: { Charge: undo, Pending: undo },
-      undoBranches: { Charge: undo }
+      undo: { Charge: undo }
+    })
+    // The run waits in a state without an undo, because a migration cannot undo unfinished work.
+    const old = Billing.implement({
+      Charge: Billing.task("Charge", ({ payload, to }) => to.Pending(payload)).undo(undo),
+      Pending: Billing.wait("Pending", {
+        Settle: ({ payload, to }) => to.Active(payload),
+        Refuse: ({ to }) => to.Refused()
+      }),
+      Active: Billing.wait("Active", { Renew: ({ payload, to }) => to.Charge(payload + 1) })
     })
     const journal = fresh()
-    yield* Effect.provide(settle(0), Layer.provide(Durable.layer(billing(undo)), journal))
+    yield* Effect.provide(settle(0), Layer.provide(Durable.layer(old), journal))
     yield* Effect.andThen(
       Durable.cancel(Next, "b"),
       until(Durable.get(Next, "b"), ({ status }) => status === "cancelled")
