@@ -25,7 +25,7 @@ const pauseAt = (second: number) => Effect.andThen(untilSecond(second), Durable.
 
 it.live.each([
   ["no child wins in time", 30, Effect.void],
-  ["the join function is too slow", 1, Effect.sleep(9500)],
+  ["the join function is too slow", 1, Effect.sleep(10_500)],
   ["the join function fails in every attempt", 1, Effect.fail("down")]
 ] as const)("a race times out and keeps no payment if %s", ([, seconds, joining]) =>
   playFamily(function* ({ bank }) {
@@ -34,7 +34,7 @@ it.live.each([
       .retry({ delay: 3000 })
       .timeout(10_000)
       .catch(giveUp)
-    yield* Effect.all([start(seconds, 30), boot(bothOf(bank, Cart.implement({ Buy }))), untilSecond(11)])
+    yield* Effect.all([start(seconds, 30), boot(bothOf(bank, Cart.implement({ Buy }))), untilSecond(13)])
     expect((yield* Durable.get(Cart, "c")).state).toBe("GaveUp")
     expect((yield* resultOf(bank)).filter((kept) => kept !== "parcel a")).toEqual(["GaveUp"])
   })
