@@ -106,6 +106,9 @@ export const usageKinds = {
 /** Prefixes for the entries that hold `forEach` items' hashes, one for each `Naming`. The item's name follows. */
 export const itemUsagePrefixes = { name: "named.", value: "value.", content: "item." } as const
 
+/** Prefix of an entry in which releases up to 0.12.0 recorded one call of a `forEach`'s `name` function. */
+export const nameSamplePrefix = "sample "
+
 /** Names the entry that holds the largest number of items in any attempt of a `forEach`. */
 export const maxItemCountUsage = "count"
 

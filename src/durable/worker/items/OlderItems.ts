@@ -4,16 +4,19 @@
  *
  * They named an object without a `name` by its content, and recorded such names in the run's metadata. If one is
  * missing, it may be among the other items in a changed form, and would get a second idempotency key. So the run blocks.
+ * It also blocks if a deploy has changed the `name` function, or has turned strings or numbers into objects.
  */
+import { Predicate } from "effect"
 import { tryOr } from "../../../core/base/tryOr.ts"
-import { inferStoredNaming } from "../../../core/engine/idempotency/itemNames.ts"
+import { inferStoredNaming, isNamedAfter } from "../../../core/engine/idempotency/itemNames.ts"
 import { parseItemUsage, usagesForVisit } from "../../../core/engine/idempotency/keyUsage.ts"
 import type { Label, NamedItem } from "../../../core/engine/model/work.ts"
 import { firstGeneration, type Named, parseCallingGeneration } from "../../../core/engine/names/idempotencyKeys.ts"
 import { readData, writeData } from "../../encoding/schemalessCodec.ts"
 import { hasItem, nameOfBranch, readItem } from "../../encoding/storedBranches.ts"
 import type { Part } from "../../journal/Journal.ts"
-import { readDuplicateItemNames } from "../../records/metadata.ts"
+import { readDuplicateItemNames, readNameSample } from "../../records/metadata.ts"
+import type { Data } from "../../records/parts.ts"
 import { quotingItems } from "../owned/BlockReason.ts"
 import { type ItemHost, type ListAttempt, toLabel } from "./ListAttempt.ts"
 
@@ -26,6 +29,8 @@ export class OlderItems {
   private readonly required = new Set<string>()
   /** The objects without a `name` that may have taken effect, and that the source has not returned yet. */
   private readonly unnamed = new Set<string>()
+  /** The strings and numbers that were their own names, and that the source has not returned yet. */
+  private readonly values = new Set<string>()
   private readonly known = new Set<string>()
   /** Set if the step's keys are based on the items themselves. They must stay so, even if a deploy has added a `name` option. */
   private nameByContent: ((label: Label) => Named) | undefined
@@ -52,11 +57,16 @@ export class OlderItems {
       const work = { ...firstGeneration, branch: { name } }
       this.addUnnamed(name, host.ambiguity.mayBeInEffect(earlier!.workOf(run.seq)!, work), false)
     }
-    for (const [usage] of usages) {
+    for (const [usage, index] of usages) {
       // They also recorded one sample of any other kind of name, which shows if a deploy has added or removed `name`.
       const sample = parseItemUsage(usage)
-      if (sample?.naming === "value") this.addUnnamed(sample.name, false, false)
+      if (sample?.naming === "value") {
+        this.addUnnamed(sample.name, false, false)
+        this.values.add(sample.name)
+      }
       if (sample?.naming === "name" && !attempt.list.hasName) this.require(sample.name)
+      const call = readNameSample(usage)
+      if (call !== undefined && this.isRenamed(...call, index)) this.require(call[0])
     }
     // If the first of two equal payments has left the list, the second would get its key.
     for (const names of readDuplicateItemNames(usages))
@@ -65,16 +75,28 @@ export class OlderItems {
 
   private addRow(name: string, part: Part | undefined): void {
     const record = part && { ...readItem(part.value), name }
-    if (record !== undefined && inferStoredNaming(record) === "content") this.addUnnamed(name, true, false)
     const { hasName, resultsIncludeItems } = this.attempt.list
+    const naming = record && inferStoredNaming(record)
+    // Up to 0.1.0c, a row lacks an object that is not plain JSON, so it does not say how that was named.
+    const mayBeUnnamed = !hasName && record !== undefined && naming === undefined && record.stored === undefined
+    if (naming === "content" || mayBeUnnamed) this.addUnnamed(name, true, false)
+    if (naming === "value") this.values.add(name)
     const isWhole = record !== undefined && ("item" in record || record.stored?.isWhole === true)
-    if (record === undefined || (!isWhole && (part!.kind !== "item" || resultsIncludeItems || part!.undo)))
-      this.require(name)
+    const needsItem = part?.kind !== "item" || resultsIncludeItems || part.undo
+    // Only a whole item can be matched with its new name.
+    const isRenamed = record?.stored !== undefined && this.isRenamed(name, record.stored.data, record.index)
+    if (record === undefined || (!isWhole && (needsItem || isRenamed))) this.require(name)
     else {
       const item = "item" in record ? record.item : isWhole ? readData(record.stored!.data) : undefined
       this.known.add(name)
       this.restorable.set(name, { named: { name }, label: toLabel(record.index, item, hasName ? name : undefined) })
     }
+  }
+
+  /** `fields` holds what the old `name` function read. If the current one needs more, nothing shows a change. */
+  private isRenamed(name: string, fields: Data, index: number): boolean {
+    const currentName = tryOr(() => this.attempt.list.labelOf(readData(fields), index).name, undefined)
+    return currentName !== undefined && !isNamedAfter({ name }, currentName)
   }
 
   private addUnnamed(name: string, mayBeInEffect: boolean, isRequired: boolean): void {
@@ -114,6 +136,7 @@ export class OlderItems {
     this.restorable.delete(name)
     this.required.delete(name)
     this.unnamed.delete(name)
+    this.values.delete(name)
   }
 
   /** Returns the started items that the source has not returned, in their original order. */
@@ -145,9 +168,12 @@ export class OlderItems {
     return [...missing, ...current]
   }
 
-  checkNew({ named }: NamedItem): void {
-    const [missing] = this.unnamed
-    if (missing !== undefined && !this.known.has(named.name)) this.block(missing)
+  checkNew({ label, named }: NamedItem): void {
+    if (this.known.has(named.name)) return
+    const [unnamed] = this.unnamed
+    const [value] = Predicate.isObjectKeyword(label.item) ? this.values : []
+    const missing = unnamed ?? value
+    if (missing !== undefined) this.block(missing)
   }
 
   checkEnd(): void {
