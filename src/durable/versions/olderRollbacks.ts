@@ -8,16 +8,27 @@ import type { FormerCompensation, StoredHandler } from "../records/journalNotes.
 import { currentUndoRecord } from "../records/parts.ts"
 
 /** Returns the `older` field for the record that replaces `previous`, in a step that 0.12.0 began. */
-export const olderRollbackOf = (previous: Over | undefined): NonNullable<Over["older"]> | null => {
-  if (previous === undefined) return null
-  return previous.older === undefined ? { from: previous.from, parts: previous.parts } : previous.older
+export const olderRollbackOf = (run: LoadedRun, previous: Over | undefined): NonNullable<Over["older"]> | null => {
+  if (previous !== undefined)
+    return previous.older === undefined ? { from: previous.from, parts: previous.parts } : previous.older
+  // In format 1, which has no origins, only a run's status shows that its rollback has begun.
+  if (run.origin !== undefined || run.status !== "undoing") return null
+  return { from: 0, parts: run.parts.map(({ n }) => n), isFormat1: true }
 }
 
-/** Returns a test for the steps that 0.12.0 had begun to undo, or `undefined` if it had begun no undo. */
-export const findOlderRollback = (run: LoadedRun): ((step: Step) => boolean) | undefined => {
-  const older = run.isInOldStep ? olderRollbackOf(currentUndoRecord(run)) : null
+type KeyTest = (step: Step, branch: string | undefined, former: ReadonlyArray<FormerCompensation>) => boolean
+
+/**
+ * Returns a test for the steps whose undo keeps its numbered key, or `undefined` if 0.12.0 had begun no undo. `branch`
+ * is the name of the step's branch or item, if it has one.
+ */
+export const findOlderRollback = (run: LoadedRun): KeyTest | undefined => {
+  const older = run.isInOldStep ? olderRollbackOf(run, currentUndoRecord(run)) : null
   if (older === null) return undefined
-  return ({ n, seq }) => (seq === run.visit.seq ? older.parts.includes(n) : older.from <= seq && seq < run.visit.seq)
+  return ({ n, seq, state }, branch, former) =>
+    (seq === run.visit.seq ? older.parts.includes(n) : older.from <= seq && seq < run.visit.seq) &&
+    // Format 1 stored no handlers, but its only compensation was `.compensate`.
+    (older.isFormat1 === true || hadCompensate(former, state, branch))
 }
 
 /**
@@ -35,12 +46,7 @@ export const formerCompensationsOf = (
   ]
 }
 
-/** `branch` is the name of the step's branch or item, if it has one. */
-export const hadCompensate = (
-  former: ReadonlyArray<FormerCompensation>,
-  state: string,
-  branch: string | undefined
-): boolean =>
+const hadCompensate = (former: ReadonlyArray<FormerCompensation>, state: string, branch: string | undefined): boolean =>
   former.some(
     (entry) => entry.state === state && (entry.branch === branch || (entry.branch === "" && branch !== undefined))
   )
