@@ -6,7 +6,7 @@ import { finish, work } from "./partner.ts"
 
 const ways = ["Work", "Try", "Sign", "Late", "Queue"] as const
 
-export class Approval extends Workflow.define("Approval")
+export class Approval extends Workflow.durable("Approval", { timeout: Infinity })
   .store({ asked: Schema.Int, reminded: Schema.Int }, { asked: 0, reminded: 0 })
   .signal("Ask", Schema.Int, { reply: Schema.Int })
   .signal("Signed", Schema.String)

@@ -1,19 +1,20 @@
-import { readFileSync } from "node:fs"
-import { join } from "node:path"
 import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { serverOfTests } from "../postgres.ts"
 import { resume } from "./blocks/runs.ts"
 import { continuedBy } from "./continued.ts"
 import { inFile, inServer } from "./copies.ts"
+import { readLedger, withKeysOfUndo } from "./ledgers.ts"
 import { savedFrom } from "./manifest.ts"
 
 const age = "25 days"
 
 /** What 0.3.0 itself does when it continues these runs. */
-const expected = readFileSync(join(import.meta.dirname, "blocks/continued.txt"), "utf8")
-  .trimEnd()
-  .split("\n")
+const expected = readLedger("blocks/continued.txt", {
+  batch: withKeysOfUndo,
+  cancelled: withKeysOfUndo,
+  expired: withKeysOfUndo
+})
 
 // The fixture also has runs that are waiting for a shared rate limit.
 describe.each(savedFrom("blocks"))("blocked runs from an earlier release (fixture: $name)", (stored) => {

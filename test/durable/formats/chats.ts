@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 
-export class Chat extends Workflow.define("Chat")
+export class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .store({ lines: Schema.Array(Schema.String) }, { lines: [] })
   .event("Token", Schema.String, { keep: "all" })
   .signal("Say", Schema.String)

@@ -1,4 +1,5 @@
-import { Effect, Logger } from "effect"
+import { Effect, type Layer, Logger } from "effect"
+import * as Durable from "sluice/durable"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { service } from "./names/service.ts"
 
@@ -9,6 +10,13 @@ const withoutNewNumber = (request: string): string =>
   request.replace(/signal\/(\d+)/, (stored, n) => (Number(n) > lastMessage ? "signal/new" : stored))
 
 export const quietly = Effect.provide(Logger.layer([]))
+
+/** A call of `work` may return just as the end of a child makes its parent due. */
+export const workUntilIdle = <A, E, R>(live: Layer.Layer<A, E, R>) =>
+  Durable.work(live).pipe(
+    Effect.repeat({ times: 10, while: (next) => next !== undefined && next.epochMilliseconds <= Date.now() }),
+    Effect.asVoid
+  )
 
 /**
  * Continues the stored runs, and describes the end of each, followed by its requests. `~` stands for exactly the text with which the

@@ -21,34 +21,29 @@ const expectOutcomes = Effect.gen(function* () {
 describe.each(hasSystem ? fixtures : [newest])("runs from an earlier Sluice release (fixture: $name)", (stored) => {
   const share = stored === newest ? local : system
 
-  share.it.live(
-    "in SQLite, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    () => Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
+  share.it.live("in SQLite, the runs resume with the expected requests, keys and outcomes", () =>
+    Effect.flatMap(inFile(stored, age), (copy) => Effect.provide(expectOutcomes, copy))
   )
 
   system.describe("in PostgreSQL", () => {
     const server = serverOfTests()
-    it.live("the runs resume with the same outcomes as in the release that stored them", () =>
+    it.live("the runs resume with the expected requests, keys and outcomes", () =>
       Effect.flatMap(inServer(stored, age, server().url), (copy) => Effect.provide(expectOutcomes, copy))
     )
   })
 
-  share.it.live(
-    "in browser storage, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    () => Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
+  share.it.live("in browser storage, the runs resume with the expected requests, keys and outcomes", () =>
+    Effect.provide(expectOutcomes, inStorage(textOf(stored, age, "storage")))
   )
 
-  system.it(
-    "in a Durable Object, the runs resume with the same requests, keys and outcomes as in the release that stored them",
-    async () => {
-      await using object = await startObject()
-      await object.call("query", textOf(stored, age, "object.sql"))
-      for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
-    }
-  )
+  system.it("in a Durable Object, the runs resume with the expected requests, keys and outcomes", async () => {
+    await using object = await startObject()
+    await object.call("query", textOf(stored, age, "object.sql"))
+    for (const { name } of situations) expect.soft(await object.call("outcomeOf", name), name).toEqual(outcomes[name])
+  })
 })
 
-local.it.live.each(situations)(
+local.it.live.each(situations.flatMap(({ mark, name }) => (mark === undefined ? [] : { mark, name })))(
   "the stored run $name ends differently if its marker $mark is removed, which shows that the fixture covers the marker",
   ({ mark, name }) =>
     Effect.gen(function* () {

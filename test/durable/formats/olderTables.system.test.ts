@@ -55,7 +55,7 @@ const refusal = /format \d+, and this release of Sluice needs format \d+.*`sluic
 const errorOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.map(Effect.exit(effect), (exit) => (Exit.isSuccess(exit) ? "no error" : String(Cause.squash(exit.cause))))
 
-class Ping extends Workflow.define("Ping")
+class Ping extends Workflow.durable("Ping", { timeout: Infinity })
   .state("Send", Schema.String, ["Sent"])
   .exit("Sent", Schema.String)
   .start("Send") {}

@@ -3,47 +3,42 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
-import { refuse, request, service } from "../names/service.ts"
+import { immediately, refuse, request, service } from "../names/service.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Charge", Schema.Void, ["Ship"])
   .state("Ship", Schema.Void, ["Done"])
   .exit("Done")
   .start("Charge") {}
 
-class Batch extends Workflow.define("Batch")
+class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Call", Schema.Void, ["Done"])
   .exit("Done")
   .start("Call") {}
 
-class Question extends Workflow.define("Question")
+class Question extends Workflow.durable("Question", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Ask", Schema.Void, ["Done"])
   .exit("Done")
   .start("Ask") {}
 
-const order = Order.implement(
-  {
-    Charge: Order.task("Charge", (context) => Effect.as(request(context, "charge"), context.to.Ship())).compensate({
-      Ship: (context) => request(context, "refund")
-    }),
-    Ship: (context) => request(context, "ship").pipe(Effect.andThen(refuse), Effect.as(context.to.Done()))
-  },
-  { onFailure: "block" }
-)
+const order = Order.implement({
+  Charge: Order.task("Charge", (context) => Effect.as(request(context, "charge"), context.to.Ship())).undo(
+    (context) => context.result && request(context, "refund"),
+    immediately
+  ),
+  Ship: (context) => request(context, "ship").pipe(Effect.andThen(refuse), Effect.as(context.to.Done()))
+})
 
-const batch = Batch.implement(
-  {
-    Call: Batch.forEach(
-      "Call",
-      () => ["a", "b"],
-      Workflow.call(Order, () => undefined)
-    ).join(Join.all, ({ to }) => to.Done())
-  },
-  { onFailure: "block" }
-)
+const batch = Batch.implement({
+  Call: Batch.forEach(
+    "Call",
+    () => ["a", "b"],
+    Workflow.call(Order, () => undefined)
+  ).join(Join.all, ({ to }) => to.Done())
+})
 
 const question = Question.implement({
   Ask: Question.task("Ask", (context) => Effect.as(request(context, "ask"), context.to.Done())).guard(

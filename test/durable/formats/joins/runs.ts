@@ -3,7 +3,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 
-export class Tour extends Workflow.define("Tour")
+export class Tour extends Workflow.durable("Tour", { timeout: Infinity })
   .signal("Vote")
   .state("Ask", Schema.Void, ["Approve"])
   .state("Approve", Schema.Void, ["Booked"])

@@ -5,7 +5,7 @@ import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
 import { request } from "./service.ts"
 
-class Account1 extends Workflow.define("Account")
+class Account1 extends Workflow.durable("Account", { timeout: Infinity })
   .store({ balance: Schema.String }, { balance: "1" })
   .signal("Add", Schema.Int)
   .signal("Close", Schema.Int)
@@ -24,7 +24,7 @@ const account1 = Account1.implement({
 
 /** Version 2, with the schema of its signal `Close`. */
 const accountWith = <Close extends Schema.Codec<string | number>>(close: Close) =>
-  Workflow.define("Account", { version: 2 })
+  Workflow.durable("Account", { version: 2, timeout: Infinity })
     .failure(Schema.String)
     .store({ balance: Schema.Int }, { balance: 0 })
     .signal("Add", Schema.Int)
@@ -59,7 +59,7 @@ const conversion = {
   store: ({ store }: { readonly store: { readonly balance: string } }) => ({ balance: Number(store.balance) })
 }
 
-export class Round extends Workflow.define("Round")
+export class Round extends Workflow.durable("Round", { timeout: Infinity })
   .tag("team", Schema.String, { concurrency: 1 })
   .state("Turn", Schema.Int, ["Turn", "Done"])
   .exit("Done")

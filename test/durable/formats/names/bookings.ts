@@ -2,11 +2,11 @@
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { hang, later, refuse, request, setDown } from "./service.ts"
+import { hang, immediately, later, refuse, request } from "./service.ts"
 
 const ways = ["Work", "Beside", "Timer", "Hold", "PutBack"] as const
 
-export class Booking extends Workflow.define("Booking")
+export class Booking extends Workflow.durable("Booking", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .store({ tips: Schema.Int }, { tips: 0 })
   .signal("Tip")
@@ -51,7 +51,7 @@ const booking = Booking.implement({
       Durable.once((c) => Effect.as(request(c, "once"), c.stay()))
     )
     .catchTag("SqlError", Effect.die),
-  Hold: Booking.task("Hold", ({ to }) => Effect.succeed(to.Again())).compensate({ Again: () => Effect.void }),
+  Hold: Booking.task("Hold", ({ to }) => Effect.succeed(to.Again())).undo(() => Effect.void, immediately),
   Again: Booking.task("Again", (c) =>
     Effect.andThen(
       request(c, "open"),
@@ -74,10 +74,7 @@ export const client = Durable.client(Booking)
 
 export const leave = Effect.gen(function* () {
   yield* Durable.start(Booking, "Timer", { id: "b-Timer" })
-  yield* Durable.start(Booking, "Hold", { id: "b-Again" })
-  yield* setDown("b-Again open")
   yield* Durable.work(live)
-  yield* setDown()
 })
 
 /** Starts the runs that hang, and returns the number of their pieces of work that do. */
@@ -87,8 +84,8 @@ export const start = Effect.gen(function* () {
   yield* Durable.start(Booking, "Work", { id: "b-long".padEnd(495, "g") })
   yield* Durable.start(Booking, "Beside", { id: "b-Beside" })
   yield* Durable.start(Booking, "PutBack", { id: "b-PutBack" })
-  yield* Durable.retry(Booking, "b-Again")
-  return 4
+  // Only saved journals have `b-Again`, which was retried after its rollback.
+  return 3
 })
 
 /** Sends the signals whose handlers hang, or lead to work that does. */

@@ -16,7 +16,7 @@ const shortOfZod = z.array(z.object({ sku: z.string(), n: z.int() }))
 const ways = ["Effect", "Zod", "ShortEffect", "ShortZod"] as const
 const forms = ["declared", "reordered", "extra"] as const
 
-export class List extends Workflow.define("List")
+export class List extends Workflow.durable("List", { timeout: Infinity })
   .failure(Schema.String)
   .state("Plan", Schema.Struct({ way: Schema.Literals(ways), form: Schema.Literals(forms) }), ways)
   .state("Effect", ofEffect, ["Done"])

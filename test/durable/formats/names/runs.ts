@@ -1,6 +1,6 @@
 /** Runs that hold each name that Sluice stores: how they are left, and how they are continued. */
 import { Effect, Layer } from "effect"
-import * as Durable from "sluice/durable"
+import { workUntilIdle } from "../continued.ts"
 import * as accounts from "./accounts.ts"
 import * as bookings from "./bookings.ts"
 import * as children from "./children.ts"
@@ -20,6 +20,18 @@ const clients = Layer.mergeAll(
   waits.client
 )
 
+const live = Layer.mergeAll(
+  accounts.live,
+  bookings.live,
+  children.live,
+  lists.live,
+  repairs.live,
+  rests.live,
+  waits.live
+)
+
+const work = workUntilIdle(live)
+
 const begin = (isLeaving: boolean) =>
   Effect.suspend(() => {
     service.isLeaving = isLeaving
@@ -30,7 +42,7 @@ const begin = (isLeaving: boolean) =>
 /** Leaves the runs. Some are still at work afterwards, until the scope closes. */
 export const leave = Effect.gen(function* () {
   yield* begin(true)
-  yield* Effect.all([repairs.leave, waits.leave, accounts.leave, rests.leave, children.leave, bookings.leave])
+  yield* Effect.all([waits.leave, accounts.leave, rests.leave, bookings.leave])
   const untilHanging = (count: number) => service.hanging.take(count)
   const counts = yield* Effect.all([children.start, bookings.start, lists.start])
   yield* Layer.build(Layer.mergeAll(children.live, bookings.live, lists.live))
@@ -41,9 +53,8 @@ export const leave = Effect.gen(function* () {
 /** Continues the runs until none is due. */
 export const resume = Effect.gen(function* () {
   yield* begin(false)
-  yield* Effect.all([repairs.resume, waits.resume, accounts.resume, children.resume])
-  yield* Durable.work(
-    Layer.mergeAll(accounts.live, bookings.live, children.live, lists.live, repairs.live, rests.live, waits.live)
-  )
+  yield* Effect.all([waits.resume, accounts.resume, children.resume])
+  yield* work
+  yield* Effect.andThen(children.cancelBlocked, work)
   yield* repairs.decide
 }).pipe(Effect.provide(clients))

@@ -2,11 +2,11 @@
 import { Effect, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { later, refuse, request, setDown } from "./service.ts"
+import { immediately, later, refuse, request, setDown } from "./service.ts"
 
 const ways = ["Stayed", "PutBack", "First", "Timers"] as const
 
-export class Wait extends Workflow.define("Wait")
+export class Wait extends Workflow.durable("Wait", { timeout: Infinity })
   .failure(Schema.Union([Schema.String, CompensationFailed]))
   .signal("Note", Schema.String)
   .state("Plan", Schema.Literals(ways), ways)
@@ -22,14 +22,14 @@ const wait = Wait.implement({
   Plan: ({ payload, to }) => to[payload](),
   Stayed: Wait.wait("Stayed", {
     Note: (c) => Effect.as(request(c, "note"), c.signal === "last" ? c.to.Done("last") : c.stay())
-  }).compensate({ Done: () => Effect.void }, { unfinished: (c) => request(c, "cancel") }),
+  }).undo((c) => (c.result ? Effect.void : request(c, "cancel")), immediately),
   PutBack: Wait.wait("PutBack", {
     Note: (c) =>
       c.signal === "first"
         ? Effect.as(request(c, "first"), c.stay())
         : request(c, "second").pipe(Effect.andThen(refuse), Effect.as(c.to.Done("second")))
   })
-    .compensate({ Done: () => Effect.void }, { unfinished: (c) => request(c, "cancel") })
+    .undo((c) => (c.result ? Effect.void : request(c, "cancel")), immediately)
     .retry(later),
   First: Wait.wait("First", { Note: ({ to }) => to.Away() })
     .after("22 days", ({ to }) => to.Done("deadline"), { since: "first" })

@@ -2,7 +2,7 @@
 import { Effect, Layer, Schedule, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { hang, request, service } from "../names/service.ts"
+import { hang, immediately, request, service } from "../names/service.ts"
 import { orderNamed, type Situation } from "./situation.ts"
 
 const withJournal = (change: (journal: Durable.Journal) => Partial<Durable.Journal>) =>
@@ -11,7 +11,7 @@ const withJournal = (change: (journal: Durable.Journal) => Partial<Durable.Journ
 /** A deploy has stored a new limit, but has not moved the open run to its queue. */
 export const unfinishedDeploy = (name: string): Situation => {
   const deskWith = (limit: { readonly concurrency?: number }) => {
-    class Desk extends Workflow.define(name)
+    class Desk extends Workflow.durable(name, { timeout: Infinity })
       .tag("team", Schema.String, limit)
       .signal("Close")
       // With a stream, the text of a browser storage has format 2.
@@ -75,7 +75,7 @@ export const overduePayment = (name: string): Situation => {
     await Effect.runPromise(Effect.andThen(request(c, "pay"), hang))
     return c.to.Ship()
   })
-    .compensate({ Ship: (c) => request(c, "refund") })
+    .undo((c) => c.result && request(c, "refund"), immediately)
     .timeout(() => (service.isLeaving ? "1 second" : "1 hour"))
     .retry({ times: 1 })
   const live = Durable.layer(Order.implement({ ...usual, Pay }))

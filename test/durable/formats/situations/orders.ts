@@ -2,69 +2,52 @@
 import { Effect, Schema } from "effect"
 import { Join } from "sluice"
 import * as Durable from "sluice/durable"
-import { request, service } from "../names/service.ts"
-import { orderNamed, type Situation } from "./situation.ts"
+import { immediately, request } from "../names/service.ts"
+import { forkOf, orderNamed, type Situation } from "./situation.ts"
 
 /** An order that has paid 1. Its retry is blocked before it pays 2. */
 const blockedOrder = (name: string) => {
-  let reservations = 0
-  const { Order, usual } = orderNamed(name, () => (service.isLeaving ? ++reservations : 2))
+  const { Order, usual } = orderNamed(name, () => 2)
   const client = Effect.provide(Durable.client(Order))
   const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement(usual))))
-  const retry = Effect.andThen(client(Durable.retry(Order, name)), work)
   return {
     work,
-    retry,
-    block: Effect.all([client(Durable.start(Order, undefined, { id: name })), work, retry]),
     cancel: Effect.andThen(client(Durable.cancel(Order, name)), work),
     confirm: client(Durable.retry(Order, name, { from: { Pay: 2 } }))
   }
 }
 
-export const doubted = (name: string): Situation => {
-  const { block, cancel, retry } = blockedOrder(name)
-  return { name, mark: "/doubted", leave: block, resume: Effect.andThen(cancel, retry) }
-}
+export const doubted = (name: string): Situation => ({ name, resume: blockedOrder(name).cancel })
 
 export const undecided = (name: string): Situation => {
-  const { block, confirm, work } = blockedOrder(name)
-  return { name, mark: "undecided", leave: block, resume: Effect.andThen(confirm, work) }
+  const { confirm, work } = blockedOrder(name)
+  return { name, mark: "undecided", resume: Effect.andThen(confirm, work) }
 }
 
-export const confirmed = (name: string): Situation => {
-  const { block, confirm, work } = blockedOrder(name)
-  return { name, mark: "/new work", leave: Effect.andThen(block, confirm), resume: work }
-}
+export const confirmed = (name: string): Situation => ({ name, mark: "/new work", resume: blockedOrder(name).work })
 
-/** The answer for `a` is lost, and `c` takes its place. So two items of two are refunded, but `a` is not. */
+/** The run has read its list twice, and has failed. */
 export const listReadTwice = (name: string): Situation => {
-  const { Order, usual } = orderNamed(name, () => (service.isLeaving ? 1 : 2))
-  let readings = 0
+  const { Order, usual } = orderNamed(name)
   const Pay = Order.forEach(
     "Pay",
-    () => (service.isLeaving && ++readings === 2 ? ["b", "c"] : ["a", "b"]),
-    (c) => Effect.andThen(request(c, "pay"), c.item === "a" ? Effect.fail("no answer") : Effect.void),
+    () => ["a", "b"],
+    (c) => request(c, "pay"),
     { concurrency: 1 }
   )
     .journal(Schema.Void)
-    .compensate((c) => request(c, "refund"))
-    .join(Join.allSettled, ({ to }) => (readings === 1 ? Effect.fail("down") : Effect.succeed(to.Ship())))
-    .retry({ times: 1 })
+    .undo((c) => request(c, "refund"), immediately)
+    .join(Join.allSettled, ({ to }) => to.Ship())
   const client = Effect.provide(Durable.client(Order))
   const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement({ ...usual, Pay }))))
-  return {
-    name,
-    mark: "/reread",
-    leave: Effect.andThen(client(Durable.start(Order, undefined, { id: name })), work),
-    resume: Effect.andThen(client(Durable.retry(Order, name)), work)
-  }
+  return { name, resume: Effect.andThen(client(Durable.fork(Order, name, forkOf(name))), work) }
 }
 
+/** The run had failed without a rollback, and an operator has asked for one. */
 export const orderedUndo = (name: string): Situation => {
   const { Order, usual } = orderNamed(name)
-  const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement(usual, { rollback: () => false }))))
-  const leave = Effect.all([Durable.start(Order, undefined, { id: name }), work, Durable.undoAgain(Order, name)])
-  return { name, mark: "isOrdered", leave: Effect.provide(leave, Durable.client(Order)), resume: work }
+  const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement(usual))))
+  return { name, resume: work }
 }
 
 export const forked = (name: string): Situation => {
@@ -96,7 +79,7 @@ export const emptyList = (name: string): Situation => {
   const before = items.join(Join.all, ({ to }) => to.Ship())
   const after = items
     .journal(Schema.Void)
-    .compensate((c) => request(c, "refund"))
+    .undo((c) => request(c, "refund"), immediately)
     .join(Join.all, ({ to }) => to.Ship())
   const client = Effect.provide(Durable.client(Order))
   const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement({ ...usual, Pay: after, Ship: untilGo }))))

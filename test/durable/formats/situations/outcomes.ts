@@ -1,40 +1,46 @@
-/** The outcome of each stored situation when 0.2.0 continues its own runs. */
+/**
+ * The outcome of each stored situation. It is what 0.2.0 does with its own runs, except that a failure blocks, an ended
+ * run is forked rather than retried, and an undo that had not begun gets the key of `.undo`.
+ */
 export const outcomes: Record<string, ReadonlyArray<string>> = {
-  Doubted: [
-    "~/3/undo/0 release of ~/3",
-    "~/5 reserve",
-    "Doubted is blocked at Pay: state 'Pay' is about to get a new idempotency key"
-  ],
+  Doubted: ["~/3/refund release of ~/3", "Doubted is cancelled at Pay"],
   Undecided: ["~/5 pay 2", "Undecided is done at Done"],
   Confirmed: ["~/5 pay 2", "Confirmed is done at Done"],
-  Reread: ["~/3 reserve", "Reread is blocked at Pay: state 'Pay' is about to get a new idempotency key"],
-  Ordered: ["~/0/undo/0 release of ~/0", "Ordered is failed at Ship"],
+  Reread: [
+    "Reread-fork/0 reserve",
+    "Reread-fork/1/1.a pay",
+    "Reread-fork/1/1.b pay",
+    "Reread is failed at Ship",
+    "Reread-fork is done at Done"
+  ],
+  Ordered: ["~/0/refund release of ~/0", "Ordered is failed at Ship"],
   Forked: [
     "Forked is failed at Ship: CompensationFailed, The fork 'Forked-fork' needs this step",
     "Forked-fork is done at Done"
   ],
-  Empty: ["~/0/undo/0 release of ~/0", "Empty is cancelled at Ship"],
+  Empty: ["~/0/refund release of ~/0", "Empty is cancelled at Ship"],
   Cancelled: ["Cancelled is done at Done", "~/0/1.a is cancelled at Ship"],
-  Stuck: ["Stuck is failed at Call: CompensationFailed, RunCancelled", "~/0/1 is failed at Ship: CompensationFailed"],
+  Stuck: [
+    "Stuck is blocked at Call: state 'Call' has failed: RunCancelled: Run '~/0/1' of workflow 'StuckChild' was cancelled",
+    "~/0/1 is failed at Ship: CompensationFailed"
+  ],
   Resolved: [
-    "~/0/2/1/1.flight flight",
-    "~/0/1/1/1.hotel hotel",
-    "Resolved is done at Done",
+    "Resolved-fork/0/1/1/1.flight flight",
+    "Resolved-fork/0/1/1/1.hotel hotel",
+    "Resolved is failed at Call",
     "~/0/1 is undone at Pay",
-    "~/0/2 is done at Done"
+    "Resolved-fork is done at Done",
+    "Resolved-fork/0/1 is done at Done"
   ],
-  Partly: [
-    "~/0/1/0.2 reserve",
-    "~/0/1/2/1.a pay",
-    "Partly is blocked at Call: state 'Pay' of the child workflow 'PartlyChild' has another payload or input than in an earlier call"
-  ],
+  // The engine cannot continue this child in memory as a durable one yet.
+  Partly: ["Partly is blocked at Call: the child workflow of state 'Call' has begun in memory"],
   Replaced: [
     "answer: `retry` would do its work twice, because run '~/0/2' of workflow 'ReplacedChild' has repeated it",
     "~/0/1 is failed at Ship",
     "~/0/2 is failed at Ship"
   ],
-  Retried: ["~/0/1/2/undo/0 release of ~/0/1/2", "Retried is cancelled at Call", "~/0/1 is undone at Done"],
-  Refused: ["answer: NotWaiting", "Refused is waiting at Open"],
+  Retried: ["~/0/1/2/refund release of ~/0/1/2", "Retried is cancelled at Call", "~/0/1 is undone at Done"],
+  Refused: ["answer: NotWaiting", "Refused is failed at Open"],
   Started: ["answer: accepted", "~/0 send day 1", "Started is done at Done"],
   Limited: ["Limited is waiting at Serve", "Limited-next is queued at Open"],
   Overdue: [

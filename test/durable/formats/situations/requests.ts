@@ -7,7 +7,7 @@ import type { Situation } from "./situation.ts"
 
 /** The handler of a request has paid, and then failed its run. */
 export const refusedRequest = (name: string): Situation => {
-  class Tab extends Workflow.define(name)
+  class Tab extends Workflow.durable(name, { timeout: Infinity })
     .failure(Schema.String)
     .signal("Tip", Schema.Void, { reply: Schema.String })
     .signal("Close")
@@ -20,24 +20,21 @@ export const refusedRequest = (name: string): Situation => {
     Close: ({ to }) => to.Done()
   })
   const live = Durable.layer(Tab.implement({ Open }))
-  const client = Effect.provide(Durable.client(Tab))
   const work = Durable.work(live)
   const tip = Durable.signal(Tab, name, { signal: "Tip", id: "mail" }).pipe(
-    Effect.catchTag("NotWaiting", ({ _tag }) => Effect.succeed(_tag)),
+    Effect.catch(({ _tag }) => Effect.succeed(_tag)),
     Effect.provide(live)
   )
   return {
     name,
-    mark: "/used",
-    leave: Effect.all([client(Durable.start(Tab, undefined, { id: name })), work, tip]),
-    resume: client(Durable.retry(Tab, name)).pipe(Effect.andThen(work), Effect.andThen(tip), Effect.tap(work))
+    resume: Effect.tap(tip, work)
   }
 }
 
 /** The schema of the input computes a default, which differs when the start is repeated. */
 export const repeatedStart = (name: string): Situation => {
   const day = Schema.Int.pipe(Schema.withDecodingDefaultKey(Effect.sync(() => (service.isLeaving ? 1 : 2))))
-  class Invoice extends Workflow.define(name)
+  class Invoice extends Workflow.durable(name, { timeout: Infinity })
     .failure(Schema.String)
     .state("Send", Schema.Struct({ customer: Schema.String, day }), ["Done"])
     .exit("Done")

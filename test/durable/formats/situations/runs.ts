@@ -33,7 +33,7 @@ export const situations: ReadonlyArray<Situation> = [
 
 export const leave = Effect.gen(function* () {
   service.isLeaving = true
-  for (const situation of situations) yield* situation.leave
+  for (const { leave } of situations) if (leave !== undefined) yield* leave
 })
 
 /** Returns the beginning of the reason for a block, or the errors of Sluice within a failure. */
@@ -58,6 +58,6 @@ export const outcomeOf = Effect.fnUntraced(function* (name: string) {
     [`${id} is ${status} at ${visit.place}`, summaryOf(status, reason)].filter(Boolean).join(": ")
   )
   return [...(answer ? [`answer: ${answer.split(". ")[0]}`] : []), ...service.requests, ...ends].map((line) =>
-    line.replaceAll(origin, "~")
+    line.replaceAll(origin, "~").replace(/-fork\/[0-9a-z]{8}/g, "-fork")
   )
 }, quietly)

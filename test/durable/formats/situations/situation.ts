@@ -2,22 +2,25 @@
 import { Effect, Schema, type Scope } from "effect"
 import { Workflow } from "sluice"
 import type * as Durable from "sluice/durable"
-import { refuse, request } from "../names/service.ts"
+import { immediately, refuse, request } from "../names/service.ts"
 
 export interface Situation {
   /** Name of its workflow, and id of its run. Those of its further runs begin with it. */
   readonly name: string
-  /** Stored text on which the outcome depends. */
-  readonly mark: string
-  /** What the release has done. Its process is killed before the scope closes. */
-  readonly leave: Effect.Effect<unknown, unknown, Durable.Journal | Scope.Scope>
+  /** Stored text on which the outcome depends. Absent if only a form that no longer exists depended on it. */
+  readonly mark?: string
+  /** What the release has done. Its process is killed before the scope closes. Absent if only earlier releases could do it. */
+  readonly leave?: Effect.Effect<unknown, unknown, Durable.Journal | Scope.Scope>
   /** Continues the runs, and may return the answer that an operator or a sender gets. */
   readonly resume: Effect.Effect<string | void, unknown, Durable.Journal>
 }
 
+/** The options of a fork that starts an ended run again from its first state. */
+export const forkOf = (id: string) => ({ from: 0, id: `${id}-fork` })
+
 /** Returns an order, and its usual handlers. Each reservation leads to `amount()`, and the shipment fails in the release. */
 export const orderNamed = (name: string, amount: () => number = () => 1, final = false) => {
-  class Order extends Workflow.define(name)
+  class Order extends Workflow.durable(name, { timeout: Infinity })
     .failure(Schema.Unknown)
     .signal("Go")
     .state("Reserve", Schema.Void, ["Pay"])
@@ -27,9 +30,10 @@ export const orderNamed = (name: string, amount: () => number = () => 1, final =
     .start("Reserve") {}
 
   const usual = {
-    Reserve: Order.task("Reserve", (c) => Effect.as(request(c, "reserve"), c.to.Pay(amount()))).compensate({
-      Pay: (c) => request(c, "release")
-    }),
+    Reserve: Order.task("Reserve", (c) => Effect.as(request(c, "reserve"), c.to.Pay(amount()))).undo(
+      (c) => c.result && request(c, "release"),
+      immediately
+    ),
     Pay: Order.task("Pay", (c) => Effect.as(request(c, `pay ${c.payload}`), c.to.Ship())),
     Ship: Order.task("Ship", ({ to }) => Effect.as(refuse, to.Done()))
   }

@@ -3,7 +3,7 @@ import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 
-export class Offer extends Workflow.define("Offer")
+export class Offer extends Workflow.durable("Offer", { timeout: Infinity })
   .signal("Accept")
   .state("Wait", Schema.Void, ["Done"])
   .exit("Done")

@@ -1,0 +1,92 @@
+/** Runs that earlier releases left as failed or cancelled open whole, and an operator can still deal with them. */
+import { describe, expect, it } from "@effect/vitest"
+import { Effect, Layer } from "effect"
+import * as Durable from "sluice/durable"
+import { serverOfTests } from "../postgres.ts"
+import { quietly, workUntilIdle } from "./continued.ts"
+import { copiesFrom } from "./copies.ts"
+import * as marks from "./marks/runs.ts"
+import * as repairs from "./names/repairs.ts"
+import * as rests from "./names/rests.ts"
+import { service, setDown } from "./names/service.ts"
+
+const server = serverOfTests()
+const age = "25 days"
+
+const { Mark } = marks
+const { Repair, Tally } = repairs
+const { Rest } = rests
+
+const begin = Effect.suspend(() => {
+  service.isLeaving = false
+  service.requests = []
+  return setDown()
+})
+
+/** Returns the requests of a run, with `~` for its id and the random characters that follow. */
+const requestsOf = (id: string) =>
+  service.requests
+    .filter((request) => request.startsWith(`${id}/`))
+    .map((request) => request.replace(/[\w-]+\/[0-9a-z]{8}\b/g, "~"))
+
+const statesOf = (visits: ReadonlyArray<{ readonly state?: string | undefined }>) =>
+  visits.map(({ state }) => state).join(" ")
+
+describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
+  it.live("a failed run keeps its history and failure, and its fork gets new keys", () =>
+    Effect.gen(function* () {
+      const checking = Effect.gen(function* () {
+        yield* begin
+        expect(statesOf(yield* Durable.history(Repair, "r-failed"))).toBe(
+          "Hold Open Quote Price Excuse Check Parts Object Book Close Ship"
+        )
+        expect(yield* Effect.flip(Durable.wait(Repair, "r-failed"))).toBe("ship is down")
+        for (const id of ["t-signal", "t-work"]) {
+          expect(statesOf(yield* Durable.history(Tally, id))).toBe("Hold Count Round Ship")
+          expect(yield* Effect.flip(Durable.wait(Tally, id))).toBe("ship is down")
+        }
+        yield* Durable.fork(Tally, "t-signal", { from: 0, id: "again" })
+        yield* Durable.signal(Tally, "again", { signal: "Add", payload: 4 })
+        yield* workUntilIdle(repairs.live)
+        expect((yield* Durable.wait(Tally, "again")).payload).toBe(4)
+        expect(requestsOf("again")).toEqual(["~/1 add", "~/3 ship"])
+        expect(["r-failed", "t-signal", "t-work"].flatMap(requestsOf)).toEqual([])
+
+        // Both of these rollbacks fail, and each keeps two steps to undo.
+        yield* workUntilIdle(rests.live)
+        service.requests = []
+        yield* Durable.undoAgain(Rest, "s-Rollback")
+        yield* Durable.resolve(Rest, "s-limited", "Undone by hand")
+        yield* workUntilIdle(rests.live)
+        expect(requestsOf("s-Rollback")).toEqual(["~/2/undo/0 given up of ~/2", "~/1/undo/0 last attempt of ~/1"])
+        expect(requestsOf("s-limited")).toEqual([])
+        expect(yield* Durable.toUndo(Rest, "s-limited")).toEqual([])
+      })
+      yield* Effect.provide(checking, Layer.provideMerge(Layer.merge(repairs.client, rests.client), yield* copy))
+    }).pipe(Effect.scoped, quietly)
+  )
+})
+
+describe.each(copiesFrom("marks", age, server))("database: %s", (_, copy) => {
+  it.live("a failed and a terminated run keep their histories, and their forks get new keys", () =>
+    Effect.gen(function* () {
+      const checking = Effect.gen(function* () {
+        yield* begin
+        expect(statesOf(yield* Durable.history(Mark, "failed"))).toBe("Plan Hold Approve Ship")
+        expect(yield* Effect.flip(Durable.wait(Mark, "failed"))).toBe("refused")
+        expect(statesOf(yield* Durable.history(Mark, "terminated"))).toBe("Plan Call")
+        for (const id of ["failed", "terminated"]) yield* Durable.fork(Mark, id, { from: 1, id: `${id}-again` })
+        yield* Durable.signal(Mark, "failed-again", { signal: "Approval" })
+        yield* workUntilIdle(marks.live)
+        expect((yield* Durable.get(Mark, "failed-again")).status).toBe("done")
+        expect(["failed", "terminated", "failed-again", "terminated-again"].map(requestsOf)).toEqual([
+          [],
+          [],
+          ["~/0 hold"],
+          ["~/0/1/0 book"]
+        ])
+      })
+      yield* Effect.provide(checking, Layer.provideMerge(Durable.client(Mark), yield* copy))
+    }).pipe(Effect.scoped, quietly)
+  )
+})

@@ -1,0 +1,38 @@
+/** Where today's engine deliberately continues a stored run otherwise than its ledger says. */
+import { type Difference, staying, withKeysOfUndo } from "../ledgers.ts"
+
+const replacing =
+  (before: string, after: string): Difference =>
+  ([end, ...requests]) => [end, ...requests.map((request) => request.replace(before, after))]
+
+/** The failure now blocks the run, which the test then cancels. */
+const cancelledInstead: Difference = ([end, ...requests]) =>
+  withKeysOfUndo([end.replace("failed", "cancelled"), ...requests])
+
+/** A catch now has a `workKey`. It keeps the key that an earlier release gave it before the retry. */
+const withWorkKey = replacing("catch again", "catch again of ~/15")
+
+export const differences: Readonly<Record<string, Difference>> = {
+  "p-Settled": cancelledInstead,
+  "p-Steps": cancelledInstead,
+  "p-cancelled": withKeysOfUndo,
+  "w-Stayed": withKeysOfUndo,
+  "r-rewound": replacing("~/17 catch again", "~/17/catch catch again of ~/17"),
+  // The ledger retries these runs, which have ended.
+  "r-failed": staying("failed at Ship"),
+  "t-signal": staying("failed at Ship"),
+  // The engine cannot continue these children in memory as durable ones yet. It blocks their parents, and the test
+  // cancels the first and skips the call of the second.
+  "p-Repeated": staying("cancelled at Repeated"),
+  "r-early": ([end, ...requests]) => withWorkKey([end, ...requests.filter((request) => !request.includes("order"))])
+}
+
+/**
+ * These undos had begun, but format 7 stores a branch's `.compensate` with `unfinished` exactly like an `.undo`. The
+ * manual told such a compensation to send `${run.workKey}/refund`, which is the key of `.undo`.
+ */
+export const branchDifferences: Readonly<Record<string, Difference>> = {
+  "s-BranchGuard": withKeysOfUndo,
+  "s-Late": withKeysOfUndo,
+  "s-Loser": withKeysOfUndo
+}
