@@ -12,7 +12,7 @@ export const Failure = Schema.Union([CompensationFailed, Rejected, Schema.String
 export const options = { shutdownTimeout: 0 }
 
 /** A child workflow that pays a non-refundable fee, and then the amount itself. */
-export class Transfer extends Workflow.define("Transfer")
+export class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .failure(Failure)
   .state("Fee", Schema.Struct({ to: Schema.String, readAt: Schema.optional(Schema.Int) }), ["Send"])
   .state("Send", Schema.String, ["Sent"])
@@ -43,10 +43,9 @@ export class Office {
   transfer() {
     return Transfer.implement({
       Fee: (c) => Effect.as(this.pay(`fee ${c.payload.to}`, c), c.to.Send(c.payload.to)),
-      Send: Transfer.task("Send", (c) => Effect.map(this.pay(c.payload, c), c.to.Sent)).compensate(
-        { Sent: this.bank.refund },
-        { unfinished: this.bank.refund }
-      )
+      Send: Transfer.task("Send", (c) => Effect.map(this.pay(c.payload, c), c.to.Sent)).undo(this.bank.refund, {
+        grace: 0
+      })
     })
   }
 

@@ -12,8 +12,6 @@ import { type MemoryDatabase, make } from "../../../../src/durable/backends/memo
 import { playWith, type Scenario } from "../../../support/business.ts"
 import { peakOf } from "../../../support/rates.ts"
 
-const block = { onFailure: "block" } as const
-
 const itForDays = (name: string, scenario: Scenario<void, never>) =>
   it.live(name, () => playWith(Layer.empty, "60 days")(scenario))
 
@@ -30,7 +28,7 @@ describe("retrying blocked runs", () => {
     banks: ReadonlyArray<string>,
     { concurrency = 1, outage = 10 * 3_600_000 } = {}
   ) {
-    class Payment extends Workflow.define("Payment")
+    class Payment extends Workflow.durable("Payment", { timeout: Infinity })
       .tag("bank", Schema.String, limits)
       .failure(Schema.String)
       .state("Book", Schema.String, ["Booked"])
@@ -41,7 +39,7 @@ describe("retrying blocked runs", () => {
         now <= outage ? Effect.fail("503") : Effect.succeed(to.Booked(now - outage - 1))
       )
     )
-    const payments = Durable.layer(Payment.implement({ Book }, block), { tags: ({ input }) => ({ bank: input }) })
+    const payments = Durable.layer(Payment.implement({ Book }), { tags: ({ input }) => ({ bank: input }) })
     return yield* Effect.gen(function* () {
       const ids = yield* Effect.forEach(banks, (bank) => Durable.start(Payment, bank))
       yield* Effect.sleep(outage)
@@ -72,13 +70,13 @@ describe("retrying blocked runs", () => {
   itForDays(
     "runs that are retried directly at an exit end immediately, even though their tag's rate limit is used up",
     function* ({ memory }) {
-      class Payment extends Workflow.define("Payment")
+      class Payment extends Workflow.durable("Payment", { timeout: Infinity })
         .tag("bank", Schema.String, { rate: { ...rate, limit: 3 } })
         .failure(Schema.String)
         .state("Book", Schema.Void, ["Declined"])
         .exit("Declined", Schema.Void, { rollback: true })
         .start("Book") {}
-      const payment = Payment.implement({ Book: ({ to }) => Effect.as(Effect.fail("503"), to.Declined()) }, block)
+      const payment = Payment.implement({ Book: ({ to }) => Effect.as(Effect.fail("503"), to.Declined()) })
       yield* Effect.gen(function* () {
         const ids = yield* Effect.replicateEffect(Durable.start(Payment, undefined), 3)
         yield* Effect.sleep("1 minute")
@@ -100,19 +98,19 @@ describe("retrying blocked runs", () => {
   )
 })
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Int, ["Paid"])
   .exit("Paid")
   .start("Pay") {}
 
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.fail("declined"), 1000), to.Paid()))
-const declined = Bill.implement({ Pay }, block)
+const declined = Bill.implement({ Pay })
 
 itForDays(
   "retrying a parent that waits for a blocked child fails with an error that names the child",
   function* ({ memory }) {
-    class Order extends Workflow.define("Order")
+    class Order extends Workflow.durable("Order", { timeout: Infinity })
       .failure(Schema.Unknown)
       .state("Settle", Schema.Void, ["Done"])
       .exit("Done")
@@ -184,7 +182,7 @@ describe("the `RunParked` event of a blocked run", () => {
   })
 
   itForDays("the event is emitted when a run is blocked because a deploy changed its timers", function* ({ memory }) {
-    class Invoice extends Workflow.define("Invoice")
+    class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
       .signal("Payment")
       .state("Open", Schema.Void, ["Closed"])
       .exit("Closed")
@@ -210,7 +208,10 @@ describe("the `RunParked` event of a blocked run", () => {
   itForDays(
     "a run blocked by a changed payload schema emits the event once, and is no longer counted as active",
     function* ({ memory }) {
-      class Changed extends Workflow.define("Bill").state("Pay", Schema.String, ["Paid"]).exit("Paid").start("Pay") {}
+      class Changed extends Workflow.durable("Bill", { timeout: Infinity })
+        .state("Pay", Schema.String, ["Paid"])
+        .exit("Paid")
+        .start("Pay") {}
       yield* Effect.provide(Durable.start(Bill, 1, { id: "b" }), inProcess(memory, Durable.client(Bill)))
       const events: Array<RunEvent> = []
       const changed = Durable.layer(Changed.implement({ Pay: ({ to }) => to.Paid() }))

@@ -1,6 +1,6 @@
 /**
- * Tests each kind of handler under `onFailure: "block"`. The run is blocked twice and then retried or cancelled, with a
- * crash at every possible moment.
+ * Tests each kind of handler. The run is blocked twice and then retried or cancelled, with a crash at every possible
+ * moment.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Logger, Schedule, Schema, Semaphore } from "effect"
@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import type { Handler, ServiceOf } from "sluice/types"
 
-class Job extends Workflow.define("Job")
+class Job extends Workflow.durable("Job", { timeout: Infinity })
   .failure(Schema.Unknown)
   .store({ count: Schema.Int }, { count: 0 })
   .signal("Pay", Schema.String)
@@ -18,7 +18,7 @@ class Job extends Workflow.define("Job")
   .exit("Done", Schema.Int)
   .start("Work") {}
 
-class Child extends Workflow.define("Child")
+class Child extends Workflow.durable("Child", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Paid"])
   .exit("Paid")
@@ -44,7 +44,6 @@ const pay = (name: string, { run }: Keyed) =>
 
 const refund = ({ run }: { readonly run: { readonly workKey: string } }) =>
   Effect.sync(() => void refunded.add(run.workKey))
-const undo = [{ Count: refund }, { unfinished: refund }] as const
 
 type Context = Keyed & Pick<Workflow.Context<typeof Job, "Work">, "store" | "to">
 
@@ -55,17 +54,16 @@ const count = ({ store, to }: Context) =>
   )
 const work = (c: Context, name = "late") => Effect.tap(count(c), pay(name, c))
 
-const child = Child.implement(
-  { Pay: Child.task("Pay", (c) => Effect.as(pay("late", c), c.to.Paid())).compensate({ Paid: refund }, undo[1]) },
-  { onFailure: "block" }
-)
+const child = Child.implement({
+  Pay: Child.task("Pay", (c) => Effect.as(pay("late", c), c.to.Paid())).undo(refund, { grace: 0 })
+})
 
 type Work = Handler<typeof Job, "Work", "Count", unknown, ServiceOf<typeof Child>>
 
 const crashAndUnblock = Effect.fnUntraced(
   function* (Work: Work, last: "retry" | "cancel" | "skipSignal", signals: ReadonlyArray<string>) {
     const Count = Job.task("Count", ({ store, to }) => Effect.map(store.get("count"), to.Done))
-    const report = yield* Testing.crashes(Job.implement({ Work, Count }, { onFailure: "block" }), undefined, {
+    const report = yield* Testing.crashes(Job.implement({ Work, Count }), undefined, {
       process: Durable.layer(child),
       limit: "25 minutes",
       signals: signals.map((payload) => ({ at: "1 second", signal: "Pay", payload }) as const),
@@ -92,23 +90,23 @@ const beside = Job.task("Work", ({ to }) => Effect.delay(Effect.succeed(to.Count
 
 // The payment step fails and blocks its run twice, while the process keeps crashing.
 describe.each<[string, Work, string?]>([
-  ["a task", task.compensate(...undo)],
+  ["a task", task.undo(refund, { grace: 0 })],
   [
-    "a task with `retry` applied after `compensate`",
+    "a task with `retry` applied after `undo`",
     Job.task("Work", (c) => Effect.andThen(pay("late", c), count(c)))
-      .compensate(...undo)
+      .undo(refund, { grace: 0 })
       .retry({ times: 1, delay: "1 minute" })
   ],
   [
     "a task that times out",
     Job.task("Work", (c) => Effect.catch(work(c), () => Effect.never))
       .timeout("1 minute")
-      .compensate(...undo)
+      .undo(refund, { grace: 0 })
   ],
-  ["a guarded task", task.compensate(...undo).guard((work) => Semaphore.makeUnsafe(1).withPermit(work))],
-  ["a poll", Job.poll("Work", (c) => work(c), { schedule: Schedule.spaced("1 minute") }).compensate(...undo)],
-  ["a signal handler", wait.compensate(...undo), "late"],
-  ["a timer handler", wait.after("1 minute", (c) => work(c)).compensate(...undo)],
+  ["a guarded task", task.undo(refund, { grace: 0 }).guard((work) => Semaphore.makeUnsafe(1).withPermit(work))],
+  ["a poll", Job.poll("Work", (c) => work(c), { schedule: Schedule.spaced("1 minute") }).undo(refund, { grace: 0 })],
+  ["a signal handler", wait.undo(refund, { grace: 0 }), "late"],
+  ["a timer handler", wait.after("1 minute", (c) => work(c)).undo(refund, { grace: 0 })],
   [
     "a child workflow",
     Job.task(
@@ -145,9 +143,9 @@ const accepts = (signal: string) => {
   return true
 }
 
-const twoSignals = Job.wait("Work", { Pay: (c) => (c.signal === "stay" ? c.stay() : work(c, c.signal)) }).compensate(
-  ...undo
-)
+const twoSignals = Job.wait("Work", { Pay: (c) => (c.signal === "stay" ? c.stay() : work(c, c.signal)) }).undo(refund, {
+  grace: 0
+})
 
 it.live.each<readonly [string, Work, ReadonlyArray<string>, ReadonlyArray<string>]>([
   ["a wait", wait, [], ["bad", "good"]],

@@ -1,4 +1,4 @@
-/** Tests of `onFailure: "block"` that run against every kind of journal. */
+/** Tests of blocked runs that run against every kind of journal. */
 import { type Layer, Logger } from "effect"
 import { Rejected, Workflow } from "sluice"
 import type { Journal } from "sluice/durable"
@@ -59,17 +59,16 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
   // A retried run is queued while other runs with the same tag value are still blocked. Here 'a' is queued. The last
   // run to be retried, 'b', does not wait for the limit.
   it("retrying several failed runs at once is subject to their shared rate limit", async () => {
-    class Payment extends Workflow.define("Payment")
+    class Payment extends Workflow.durable("Payment", { timeout: Infinity })
       .tag("bank", z.string(), { rate: { limit: 2, window: "1 hour" } })
       .failure(Rejected)
       .state("Book", z.void(), ["Booked"])
       .exit("Booked")
       .start("Book") {}
     let isDown = true
-    const payment = Payment.implement(
-      { Book: async ({ to }) => (isDown ? Promise.reject(new Error("503")) : to.Booked()) },
-      { onFailure: "block" }
-    )
+    const payment = Payment.implement({
+      Book: async ({ to }) => (isDown ? Promise.reject(new Error("503")) : to.Booked())
+    })
     await using payments = await open(payment, { journal: newJournal(), provide, tags: () => ({ bank: "north" }) })
     for (const id of ["a", "b"])
       await expect(payments.wait(await payments.start(undefined, { id }), unlessBlocked)).rejects.toThrow("503")

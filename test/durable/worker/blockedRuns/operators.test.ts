@@ -7,7 +7,6 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { passing } from "../../../support/processes.ts"
 
 const Failure = Schema.Union([Schema.String, CompensationFailed])
-const block = { onFailure: "block" } as const
 
 interface Keys {
   readonly run: { readonly idempotencyKey: string }
@@ -51,7 +50,7 @@ class Bank {
 
 // An operator calls `retry` with `from`, which names the state to continue in.
 describe("skipping steps in blocked runs", () => {
-  class Sale extends Workflow.define("Sale")
+  class Sale extends Workflow.durable("Sale", { timeout: Infinity })
     .failure(Failure)
     .state("Charge", Schema.Void, ["Ship", "Downloaded", "Declined", "Void"])
     .state("Ship", Schema.Void, ["Shipped"])
@@ -65,7 +64,7 @@ describe("skipping steps in blocked runs", () => {
     { to: "Declined", trouble: "losing", kept: ["ada"], warns: true },
     { to: "Declined", trouble: "down", kept: [], warns: true },
     { to: "Downloaded", trouble: "losing", kept: ["ada"], warns: true },
-    { to: "Ship", trouble: "losing", kept: ["ada"], warns: false },
+    { to: "Ship", trouble: "losing", kept: ["ada"], warns: true },
     { to: "Void", trouble: "losing", kept: [], warns: false }
   ] as const)(
     "a worker logs a warning if an operator skips a failed step whose work may never be compensated (next state: $to, kind of failure: $trouble)",
@@ -74,10 +73,10 @@ describe("skipping steps in blocked runs", () => {
         const bank = new Bank()
         const Charge = Sale.task("Charge", (context) =>
           Effect.map(bank.pay("ada", context), (account) => context.to[account as typeof to]())
-        ).compensate({ Ship: bank.refund }, { unfinished: bank.refund })
+        ).undo(bank.refund)
         bank[trouble].add("ada")
         const run = yield* bank.runSteps(
-          Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() }, block)),
+          Durable.layer(Sale.implement({ Charge, Ship: ({ to }) => to.Shipped() })),
           Durable.start(Sale, undefined, { id: "s" }),
           Durable.retry(Sale, "s", { from: { [to]: undefined } as { Ship: undefined } }),
           Durable.get(Sale, "s")
@@ -91,7 +90,7 @@ describe("skipping steps in blocked runs", () => {
   // `from` names the state to continue in: the next state skips the step, and the step's own state is rejected.
   it.live.each([1, 2])("an operator can skip a failed step inside a loop (failing iteration: %i)", (month) =>
     Effect.gen(function* () {
-      class Plan extends Workflow.define("Plan")
+      class Plan extends Workflow.durable("Plan", { timeout: Infinity })
         .failure(Failure)
         .state("Charge", Schema.Int, ["Active"])
         .state("Active", Schema.Int, ["Charge"], { final: true })
@@ -99,14 +98,14 @@ describe("skipping steps in blocked runs", () => {
       const bank = new Bank()
       const Charge = Plan.task("Charge", (context) =>
         Effect.as(bank.pay(`month ${context.payload}`, context), context.to.Active(context.payload))
-      ).compensate({ Active: bank.refund }, { unfinished: bank.refund })
+      ).undo(bank.refund)
       const Active = Plan.wait("Active", {}).after(
         ({ payload }) => (payload < month ? 10 : "365 days"),
         ({ payload, to }) => to.Charge(payload + 1)
       )
       bank.losing.add(`month ${month}`)
       const run = yield* bank.runSteps(
-        Durable.layer(Plan.implement({ Charge, Active }, block)),
+        Durable.layer(Plan.implement({ Charge, Active })),
         Durable.start(Plan, 1, { id: "p" }),
         Effect.flip(Durable.retry(Plan, "p", { from: { Charge: month } })),
         Durable.retry(Plan, "p", { from: { Active: month } }),
@@ -118,7 +117,7 @@ describe("skipping steps in blocked runs", () => {
   )
 })
 
-class Batch extends Workflow.define("Batch")
+class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(Failure)
   .state("All", Schema.Array(Schema.String), ["Done"])
   .exit("Done")
@@ -142,7 +141,7 @@ describe("retrying a blocked `forEach`", () => {
           .join(Join.all, ({ to }) => to.Done())
         bank.down.add("typo")
         yield* bank.runSteps(
-          Durable.layer(Batch.implement({ All }, block)),
+          Durable.layer(Batch.implement({ All })),
           Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
           Durable.retry(Batch, "b", { from: { All: list } })
         )
@@ -152,96 +151,13 @@ describe("retrying a blocked `forEach`", () => {
   )
 })
 
-describe("a blocked parent whose children have failed", () => {
-  class Order extends Workflow.define("Order")
-    .failure(Failure)
-    .state("Charge", Schema.String, ["Ship", "Packed"])
-    .state("Packed", Schema.String, ["Ship"], { final: true })
-    .state("Ship", Schema.String, ["Shipped"])
-    .exit("Shipped")
-    .start("Charge") {}
-
-  const setUp = () => {
-    const bank = new Bank()
-    const attempts: Array<string> = []
-    const order = Order.implement({
-      Charge: Order.task("Charge", (context) => {
-        const { payload: row, to } = context
-        return Effect.as(bank.pay(row, context), row === "final" ? to.Packed(row) : to.Ship(row))
-      }).compensate({ Ship: bank.refund }),
-      Packed: ({ payload, to }) => to.Ship(payload),
-      Ship: (context) =>
-        Effect.as(bank.pay("parcel", context, 1000 * attempts.push(context.payload)), context.to.Shipped())
-    })
-    bank.down.add("parcel")
-    return { attempts, bank, orders: Durable.layer(order) }
-  }
-  const each = Batch.forEach(
-    "All",
-    ({ payload }) => payload,
-    Workflow.call(Order, ({ item }) => item)
-  )
-  const batch = Batch.implement({ All: each.join(Join.all, ({ to }) => to.Done()) }, block)
-  const start = (rows: ReadonlyArray<string>) => Durable.start(Batch, rows, { id: "b" })
-  const [retry, get] = [Durable.retry(Batch, "b"), Durable.get(Batch, "b")]
-
-  it.live("a single `retry` of the parent runs all failed children again and completes the parent", () =>
-    Effect.gen(function* () {
-      const { bank, orders } = setUp()
-      const workers = Layer.provide(Durable.layer(batch), orders)
-      expect(yield* bank.runSteps(workers, start(["a", "b", "c"]), bank.recover, retry, get)).toMatchObject({
-        status: "done"
-      })
-      expect(bank.kept).toEqual(["a", "b", "c", "parcel", "parcel", "parcel"])
-    })
-  )
-
-  // The child has passed a state marked `final`, so its earlier steps can no longer be compensated.
-  it.live("retrying the parent does not rerun a child whose work is irreversible", () =>
-    Effect.gen(function* () {
-      const { attempts, bank, orders } = setUp()
-      const workers = Layer.provide(Durable.layer(batch), orders)
-      expect(yield* bank.runSteps(workers, start(["a", "final"]), bank.recover, retry, get)).toMatchObject({
-        status: "blocked"
-      })
-      expect(attempts.filter((row) => row === "final")).toHaveLength(1)
-    })
-  )
-
-  // The failure of the other branch, 'invoice', is what blocks the parent.
-  it.live.each(["a", "final"])(
-    "retrying the parent does not rerun a child whose failure the parent caught (child: %s)",
-    (row) =>
-      Effect.gen(function* () {
-        const { attempts, bank, orders } = setUp()
-        const All = Batch.split("All", {
-          order: Workflow.call(Order, () => row),
-          invoice: (context) => bank.pay("invoice", context)
-        })
-          .policy({ order: (branch) => branch.catch(() => "by phone") })
-          .join(Join.all, ({ to }) => to.Done())
-        bank.down.add("invoice")
-        const workers = Layer.provide(Durable.layer(Batch.implement({ All }, block)), orders)
-        expect(yield* bank.runSteps(workers, start([]), bank.recover, retry, get)).toMatchObject({ status: "done" })
-        expect(attempts).toEqual([row])
-      })
-  )
-
-  it.live("an operator can retry a failed child to completion after the parent is cancelled", () =>
-    Effect.gen(function* () {
-      const { bank, orders } = setUp()
-      const rescue = Effect.flatMap(Durable.list(Order), ([child]) => Durable.retry(Order, child!.id))
-      const workers = Layer.provideMerge(Durable.layer(batch), orders)
-      yield* bank.runSteps(workers, start(["a"]), Durable.cancel(Batch, "b"), bank.recover, rescue)
-      expect(bank.kept).toEqual(["a", "parcel"])
-    })
-  )
-})
-
 it.live("a timed-out run rejects retries and signals, telling the operator to close it with `Durable.resolve`", () =>
   Effect.gen(function* () {
-    class Chat extends Workflow.define("Chat").signal("Message").state("Idle", Schema.Void, ["Idle"]).start("Idle") {}
-    const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) }, block)
+    class Chat extends Workflow.durable("Chat", { timeout: Infinity })
+      .signal("Message")
+      .state("Idle", Schema.Void, ["Idle"])
+      .start("Idle") {}
+    const chat = Chat.implement({ Idle: Chat.wait("Idle", { Message: ({ to }) => to.Idle() }) })
     const send = Durable.signal(Chat, "c", { signal: "Message", start: { input: undefined } })
     const expectAdvice = (call: Effect.Effect<unknown, Error, Chat>) =>
       Effect.map(Effect.flip(call), ({ message }) => expect(message).toContain("`resolve`"))

@@ -1,4 +1,4 @@
-/** `onFailure: "block"` with SQL, migrations, jobs, child workflows and observers. */
+/** Blocked runs with SQL, migrations, jobs, child workflows and observers. */
 import { expect, it } from "@effect/vitest"
 import { Cause, Effect, Fiber, Layer, Logger, Metric, Schema } from "effect"
 import { PrometheusMetrics } from "effect/observability"
@@ -12,14 +12,13 @@ import * as Scheduler from "sluice/scheduler"
 import { newFile } from "../../files.ts"
 import { assertBlocked, minute, Office } from "../office.ts"
 
-class Bill extends Workflow.define("Bill")
+class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Note")
   .state("Pay", Schema.Int, ["Paid"])
   .exit("Paid")
   .start("Pay") {}
 
-const block = { onFailure: "block" } as const
 const start = Effect.andThen(Durable.start(Bill, 2, { id: "b" }), minute)
 const get = Durable.get(Bill, "b")
 
@@ -27,17 +26,7 @@ const decline = (): void => {
   throw new Error("declined")
 }
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.sync(decline), to.Paid()))
-const failing = Bill.implement({ Pay }, block)
-
-it("`implement` rejects an `onFailure` value that is unknown or conflicts with the `rollback` option", () => {
-  // @ts-expect-error
-  expect(() => Bill.implement({ Pay }, { onFailure: "wait" })).toThrow('must be "fail" or "block"')
-  // @ts-expect-error
-  expect(() => Bill.implement({ Pay }, { ...block, rollback: () => true })).toThrow("remove one")
-})
-
-it("with `onFailure: 'block'`, a failing step still fails the run if the run has no journal", () =>
-  expect(Effect.runPromise(failing.run(1))).rejects.toThrow("declined"))
+const failing = Bill.implement({ Pay })
 
 it.effect("a blocked run is logged once with a stack trace, and metrics count it as blocked rather than ended", () => {
   const log: Array<string> = []
@@ -79,10 +68,7 @@ it.effect("a `Durable.once` step commits the SQL of its successful attempt and d
       }
       expect([(yield* get).status, yield* sql`select call from ledger`.values]).toEqual(["done", [[3]]])
     })
-    yield* new Office().process(
-      Layer.provideMerge(Durable.layer(Bill.implement({ Pay: book }, block)), client),
-      playing
-    )
+    yield* new Office().process(Layer.provideMerge(Durable.layer(Bill.implement({ Pay: book })), client), playing)
   })
 )
 
@@ -90,23 +76,22 @@ it.effect.each(["retry", "cancel"] as const)(
   "a failed step keeps its idempotency key when an operator retries the run after a migration (operator's final command: `%s`)",
   (act) =>
     Effect.gen(function* () {
-      class Next extends Workflow.define("Bill", { version: 2 })
+      class Next extends Workflow.durable("Bill", { version: 2, timeout: Infinity })
         .failure(Schema.Unknown)
         .signal("Note")
         .state("Pay", Schema.String, ["Paid"])
         .exit("Paid")
         .start("Pay") {}
       const office = new Office()
-      const undo = [{ Paid: office.bank.refund }, { unfinished: office.bank.refund }] as const
-      const old = Bill.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).compensate(...undo)
-      const next = Next.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).compensate(...undo)
+      const old = Bill.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).undo(office.bank.refund)
+      const next = Next.task("Pay", (c) => Effect.as(office.pay("sum", c), c.to.Paid())).undo(office.bank.refund)
       const migration = Durable.migrate(Bill, Next, {
         input: ({ input }) => `${input}`,
         states: { Pay: ({ payload, to }) => to.Pay(`${payload}`) }
       })
       office.failing.add("sum")
-      yield* office.process(Durable.layer(Bill.implement({ Pay: old }, block)), start)
-      const layer = Durable.layer(Next.implement({ Pay: next }, block), { migrations: [migration] })
+      yield* office.process(Durable.layer(Bill.implement({ Pay: old })), start)
+      const layer = Durable.layer(Next.implement({ Pay: next }), { migrations: [migration] })
       yield* office.process(layer, Durable.retry(Next, "b"))
       office.failing.clear()
       const read = office.process(layer, Effect.andThen(minute, Durable.get(Next, "b")))
@@ -132,22 +117,21 @@ it.effect("a scheduler keeps starting a job's runs while an earlier run of that 
 it.effect(
   "calling `Durable.wait` with the `unlessBlocked` option fails when a grandchild of the awaited run becomes blocked",
   () => {
-    class Middle extends Workflow.define("Middle")
+    class Middle extends Workflow.durable("Middle", { timeout: Infinity })
       .failure(Schema.Unknown)
       .state("Call", Schema.Void, ["Done"])
       .exit("Done")
       .start("Call") {}
-    class Top extends Workflow.define("Top")
+    class Top extends Workflow.durable("Top", { timeout: Infinity })
       .failure(Schema.Unknown)
       .state("Call", Schema.Void, ["Done"])
       .exit("Done")
       .start("Call") {}
     const top = Top.implement({ Call: Workflow.call(Middle, () => undefined, { Done: ({ to }) => to.Done() }) })
     const middle = Middle.implement({ Call: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
-    const late = Bill.implement(
-      { Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid()) },
-      block
-    )
+    const late = Bill.implement({
+      Pay: ({ to }) => Effect.as(Effect.delay(Effect.sync(decline), "20 seconds"), to.Paid())
+    })
     const waited = Effect.gen(function* () {
       const waiting = yield* Effect.forkChild(Effect.exit(Durable.wait(Top, "t", { unlessBlocked: true })), {
         startImmediately: true
@@ -178,12 +162,12 @@ it.effect("an operator cannot retry a blocked run with the `skipSignal` option i
     assertBlocked(yield* get, /state 'Pay' has failed: /)
     expect(yield* Effect.flip(Durable.retry(Bill, "b", { skipSignal: true }))).toBeInstanceOf(Durable.RunNotReady)
   })
-  return new Office().process(Durable.layer(Bill.implement({ Pay }, block)), playing)
+  return new Office().process(Durable.layer(Bill.implement({ Pay })), playing)
 })
 
 // That failure is what blocked the parent.
 it.effect("retrying a blocked parent executes a child's failed compensation again", () => {
-  class Top extends Workflow.define("Top")
+  class Top extends Workflow.durable("Top", { timeout: Infinity })
     .failure(Schema.Unknown)
     .state("Call", Schema.Void, ["Done"])
     .exit("Done")
@@ -196,7 +180,7 @@ it.effect("retrying a blocked parent executes a child's failed compensation agai
       Effect.sync(() => ledger.push("pay")),
       to.Paid()
     )
-  ).compensate({ Paid: () => refund })
+  ).undo(() => refund, { retry: { times: 0 } })
   const Call = Top.split("Call", {
     bill: Workflow.call(Bill, () => 1),
     stock: () => Effect.delay(Effect.fail("sold out"), "1 second")
@@ -211,6 +195,6 @@ it.effect("retrying a blocked parent executes a child's failed compensation agai
     expect((yield* Durable.get(Top, "t")).status).toBe("done")
     expect(ledger.join()).toMatch(/^(pay,refund,?)+$/)
   })
-  const bills = Durable.layer(Bill.implement({ Pay }, block))
-  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call }, block)), bills), playing)
+  const bills = Durable.layer(Bill.implement({ Pay }))
+  return new Office().process(Layer.provideMerge(Durable.layer(Top.implement({ Call })), bills), playing)
 })

@@ -6,13 +6,13 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 
-class Search extends Workflow.define("Search")
+class Search extends Workflow.durable("Search", { timeout: Infinity })
   .failure(Schema.String)
   .state("Ask", Schema.Void, ["Found"])
   .exit("Found")
   .start("Ask") {}
 
-class Chat extends Workflow.define("Chat")
+class Chat extends Workflow.durable("Chat", { timeout: Infinity })
   .failure(Schema.Unknown)
   .event("Token", Schema.String, { keep: "all" })
   .state("Greet", Schema.Void, ["LookUp"])
@@ -20,10 +20,9 @@ class Chat extends Workflow.define("Chat")
   .exit("Done")
   .start("Greet") {}
 
-const search = Search.implement(
-  { Ask: ({ to }) => Effect.as(Effect.delay(Effect.fail("the index is down"), "20 seconds"), to.Found()) },
-  { onFailure: "block" }
-)
+const search = Search.implement({
+  Ask: ({ to }) => Effect.as(Effect.delay(Effect.fail("the index is down"), "20 seconds"), to.Found())
+})
 const chat = Chat.implement({
   Greet: ({ emit, to }) => Effect.as(emit.Token("Let me see"), to.LookUp()),
   LookUp: Workflow.call(Search, () => undefined, { Found: ({ to }) => to.Done() })

@@ -7,18 +7,19 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { called } from "../../../support/keys.ts"
 
-class Copy extends Workflow.define("Copy")
+class Copy extends Workflow.durable("Copy", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Write", Schema.String, ["Settle"])
   .state("Settle", Schema.String, ["Copied"])
   .exit("Copied", Schema.Number)
   .start("Write") {}
 
-class Backup extends Workflow.define("Backup")
-  .failure(Schema.Union([Schema.Literal("full"), CompensationFailed]))
+class Backup extends Workflow.durable("Backup", { timeout: Infinity })
+  .failure(CompensationFailed)
   .state("Copy", Schema.Array(Schema.String), ["Report"])
-  .state("Report", Schema.Array(Schema.Number), ["Done"])
+  .state("Report", Schema.Array(Schema.Number), ["Done", "Full"])
   .exit("Done", Schema.Array(Schema.Number))
+  .exit("Full", Schema.Void, { rollback: true })
   .start("Copy") {}
 
 const copying = Backup.forEach(
@@ -36,9 +37,9 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
   const log: Array<string> = []
   const say = (text: string) => Effect.sync(() => void log.push(text))
   const copy = Copy.implement({
-    Write: Copy.task("Write", ({ payload, to }) => Effect.as(say(`write ${payload}`), to.Settle(payload))).compensate({
-      Settle: ({ payload }) => say(`delete ${payload}`)
-    }),
+    Write: Copy.task("Write", ({ payload, to }) => Effect.as(say(`write ${payload}`), to.Settle(payload))).undo(
+      ({ result }) => result && say(`delete ${result.payload}`)
+    ),
     Settle: Copy.wait("Settle", {}).after(
       ({ payload }) => `${payload.length} hours`,
       ({ payload, to }) => to.Copied(payload.length)
@@ -46,7 +47,7 @@ const processes = (Copy_: typeof all | typeof first, report: "done" | "full" = "
   })
   const backup = Backup.implement({
     Copy: Copy_,
-    Report: ({ payload, to }) => (report === "done" ? Effect.succeed(to.Done(payload)) : Effect.fail(report))
+    Report: ({ payload, to }) => (report === "done" ? to.Done(payload) : to.Full())
   })
   const memory = new MemoryDatabase()
   const live = Layer.suspend(() =>
@@ -79,16 +80,16 @@ it.effect("after a restart, a `forEach` finds its existing child runs and starts
   })
 )
 
-it.effect("a parent that fails after a `forEach` undoes its completed children in reverse order", () =>
+it.effect("a parent that rolls back after a `forEach` undoes its completed children in reverse order", () =>
   Effect.gen(function* () {
     const { live, log } = processes(all, "full")
-    const error = yield* Effect.gen(function* () {
+    const outcome = yield* Effect.gen(function* () {
       yield* Durable.start(Backup, ["a", "bbb"], { id: "b" })
-      const run = yield* Effect.forkChild(Effect.flip(Durable.wait(Backup, "b")))
+      const run = yield* Effect.forkChild(Durable.wait(Backup, "b"))
       yield* TestClock.adjust("4 hours")
       return yield* Fiber.join(run)
     }).pipe(Effect.provide(live))
-    assert.strictEqual(error, "full")
+    assert.strictEqual(outcome._tag, "Full")
     assert.deepStrictEqual(log, ["write a", "write bbb", "delete bbb", "delete a"])
   })
 )
@@ -128,7 +129,7 @@ it.effect("cancelling a parent compensates both completed and waiting children a
   })
 )
 
-class Folder extends Workflow.define("Folder")
+class Folder extends Workflow.durable("Folder", { timeout: Infinity })
   .state("Visit", Schema.Int, ["Visited"])
   .exit("Visited", Schema.Int)
   .start("Visit") {}

@@ -1,6 +1,6 @@
 /** When an operator cancels a child workflow, its parent sees a single failed call, with the error `RunCancelled`. */
 import { assert, describe, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Join, RunCancelled, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
@@ -9,7 +9,7 @@ import { local, shareOf } from "../../../support/shares.ts"
 import { Bank } from "../../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../../hosts.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(CompensationFailed)
   .failure(RunCancelled)
   .state("Send", Schema.String, ["Clear"])
@@ -17,7 +17,7 @@ class Payout extends Workflow.define("Payout")
   .exit("Paid")
   .start("Send") {}
 
-class Batch extends Workflow.define("Batch")
+class Batch extends Workflow.durable("Batch", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Done"])
   .exit("Done", Schema.Array(Schema.String))
@@ -35,7 +35,7 @@ const cancelling = (host: DurableHost, bank: Bank, Pay: Pay, { compensate = true
           bank.pay(payload, context),
           to.Clear.after(payload === "stuck" ? "50 days" : "1 hour", payload)
         )
-      }).compensate({ Clear: (context) => (isRefused ? Effect.fail("refused") : bank.refund(context)) }),
+      }).undo((context) => (isRefused ? Effect.fail("refused") : bank.refund(context)), { retry: { times: 0 } }),
       Clear: ({ to }) => to.Paid()
     })
     const journal = yield* serve(host, Layer.provide(Durable.layer(Batch.implement({ Pay })), Durable.layer(payout)))
@@ -46,8 +46,7 @@ const cancelling = (host: DurableHost, bank: Bank, Pay: Pay, { compensate = true
       const inputs = yield* Effect.forEach(payouts, ({ id }) => Durable.get(Payout, id))
       const stuck = inputs.find((run) => run.state === "Clear" && run.payload === "stuck")!
       yield* Durable.cancel(Payout, stuck.id, { compensate })
-      const exit = yield* Effect.exit(Durable.wait(Batch, id))
-      return Exit.isSuccess(exit) ? exit.value.payload : Object(Cause.squash(exit.cause))._tag
+      return (yield* Durable.wait(Batch, id, { unlessBlocked: true })).payload
     })
     return yield* Effect.provide(
       scenario,
@@ -68,14 +67,8 @@ const one = Batch.task(
   Workflow.call(Payout, () => "stuck", { Paid: ({ to }) => to.Done([]) })
 )
 
-/** Fails after the first hour, and succeeds when the payouts have cleared again. */
-const reported = each.join(Join.allSettled, ({ results, to }) =>
-  Effect.clockWith((clock) =>
-    clock.currentTimeMillisUnsafe() < 6_600_000
-      ? Effect.fail("down")
-      : Effect.succeed(to.Done(results.failures.map(({ error }) => error._tag)))
-  )
-)
+const report = ({ error, to }: Pick<Workflow.Context<typeof Batch, "Pay">, "to"> & { error: { _tag: string } }) =>
+  to.Done([error._tag])
 
 const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, kept: ReadonlyArray<string>]> = [
   ["`Join.allSettled`, which reports `RunCancelled`", settled, ["RunCancelled"], ["a", "b"]],
@@ -87,26 +80,12 @@ const cases: ReadonlyArray<readonly [what: string, pay: Pay, result: unknown, ke
   ],
   [
     "`Join.all`, which fails and compensates the other children",
-    each.join(Join.all, ({ to }) => to.Done([])),
-    "RunCancelled",
+    each.join(Join.all, ({ to }) => to.Done([])).catch(report),
+    ["RunCancelled"],
     []
   ],
   ["`catchTag`", one.catchTag("RunCancelled", ({ error, to }) => to.Done([error.workflow])), ["Payout"], []],
-  ["a `retry` policy on the calling step", one.retry({ times: 2 }), "RunCancelled", []],
-  ["a retry after an unrelated failure", reported.retry({ times: 2 }), ["RunCancelled"], ["a", "b"]],
-  [
-    "a delayed retry after an unrelated failure",
-    reported.retry({ times: 2, schedule: Schedule.spaced("1 hour") }),
-    ["RunCancelled"],
-    ["a", "b"]
-  ],
-  ["a guard that retries the call", one.guard(Effect.retry({ times: 2 })), "RunCancelled", []],
-  [
-    "a `retry` policy on the child's branch",
-    each.policy((branch) => branch.retry({ times: 2 })).join(Join.allSettled, ({ to }) => to.Done([])),
-    [],
-    ["a", "b"]
-  ]
+  ["a guard that retries the call", one.guard(Effect.retry({ times: 2 })).catch(report), ["RunCancelled"], []]
 ]
 
 describe.each(durableHosts)("cancelling a child workflow (worker setup: %s)", (host) => {

@@ -9,14 +9,14 @@ import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 
-class Payment extends Workflow.define("Payment")
+class Payment extends Workflow.durable("Payment", { timeout: Infinity })
   .signal("Settled")
   .state("Pending", Schema.Void, ["Paid", "Unpaid"])
   .exit("Paid", Schema.Void, { final: true })
   .exit("Unpaid")
   .start("Pending") {}
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .state("Pay", Schema.Void, ["Shipped", "Expired"])
   .exit("Shipped")
   .exit("Expired")

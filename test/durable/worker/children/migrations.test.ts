@@ -5,18 +5,18 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { assertBlocked, Failure, minute, Office, options } from "../office.ts"
 
-class Approval extends Workflow.define("Approval")
+class Approval extends Workflow.durable("Approval", { timeout: Infinity })
   .state("Wait", Schema.Void, ["Approved"])
   .exit("Approved")
   .start("Wait") {}
 
-class V1 extends Workflow.define("Order")
+class V1 extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Failure)
   .state("Ask", Schema.Void, ["Done"])
   .exit("Done")
   .start("Ask") {}
 
-class V2 extends Workflow.define("Order", { version: 2 })
+class V2 extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .failure(Failure)
   .state("Begin", Schema.Void, ["Done"])
   .exit("Done")

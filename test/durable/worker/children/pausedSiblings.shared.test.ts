@@ -1,15 +1,14 @@
 /** While a parent undoes its children one at a time, the others must not start new steps. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Layer, Schema, Semaphore } from "effect"
-import { CompensationFailed, Join, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Guard from "sluice/guard"
 import { playWith } from "../../../support/business.ts"
 import { local, shareOf } from "../../../support/shares.ts"
-import { allOrders, Batch, firstOrder, Order, orders, Shop } from "./shop.ts"
+import { allOrders, Batch, drop, finish, firstOrder, Order, Shop, timedOrders } from "./shop.ts"
 
-class Agent extends Workflow.define("Agent")
-  .failure(Schema.Union([Schema.String, CompensationFailed]))
+class Agent extends Workflow.durable("Agent", { timeout: Infinity })
   .state("Order", Schema.String, ["Done"])
   .exit("Done")
   .start("Order") {}
@@ -51,21 +50,21 @@ const statusesOfOrders = Effect.map(Effect.delay(Durable.list(Order), "1 minute"
 ])
 
 describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished children (worker: %s)", (_, host) => {
-  const retryEach = orders.policy((order) => order.retry({ times: 0 })).join(Join.all, ({ to }) => to.Done())
-
   it.live.each([
     { when: "the parent is cancelled", All: allOrders, end: "cancelled", cancels: true },
-    { when: "a parent whose items have policies is cancelled", All: retryEach, end: "cancelled", cancels: true },
+
     { when: "the parent times out", All: allOrders, end: "failed", timeout: 2000 },
-    { when: "the parent's state times out", All: allOrders.timeout(2000), end: "failed" },
-    { when: "one child fails", All: allOrders, end: "failed", extra: "fails" },
+    { when: "the parent's state times out", All: allOrders.timeout(2000).catch(drop), end: "undone" },
+    { when: "one child times out", All: timedOrders, end: "undone", extra: "hangs" },
+    { when: "a parent whose items have policies is cancelled", All: timedOrders, end: "cancelled", cancels: true },
     { when: "one child wins the race", All: firstOrder, end: "done", extra: "wins" }
   ])(
     "a parent stops and compensates children that it no longer needs (reason: $when)",
     ({ All, cancels, end, extra, timeout }) =>
       playInShop(function* () {
         const shop = new Shop()
-        shop.rejectsConcurrentRefunds = All !== retryEach
+        shop.rejectsConcurrentRefunds = All !== timedOrders
+
         yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
         yield* host(shop.layerOf(Batch.implement({ All: All as typeof allOrders })))
         if (cancels) yield* cancelAfter(2)
@@ -99,7 +98,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
       "All",
       ({ payload }) => payload,
       Workflow.call(Agent, ({ item }) => item)
-    ).join(Join.all, ({ to }) => to.Done())
+    ).join(Join.all, finish)
     return Durable.layer(Batch.implement({ All })).pipe(
       Layer.provide(Durable.layer(agent)),
       Layer.provide(Durable.layer(shop.order))
@@ -151,30 +150,15 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
   )
 
   // The parent pauses its children before it compensates them. None may stay paused if a compensation fails.
-  it.live.each([
-    { end: "blocked", batch: Batch.implement({ All: firstOrder }, { onFailure: "block" }) },
-    { end: "failed", batch: Batch.implement({ All: firstOrder }, { rollback: () => false }) }
-  ])(
-    "a parent leaves no child paused when it fails to compensate one of them (parent's final status: $end)",
-    ({ batch, end }) =>
-      playInShop(function* () {
-        const shop = new Shop()
-        shop.unrefundable.add("d")
-        yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
-        yield* host(shop.layerOf(batch))
-        expect(yield* endOfBatch).toBe(end)
-        expect(yield* statusesOfOrders).not.toContain("paused")
-        expect([...shop.shipped]).toEqual(["wins"])
-      })
-  )
-
-  it.live("a parent with rollback turned off lets its other children continue when one child fails", () =>
+  it.live("a parent leaves no child paused when it fails to compensate one of them", () =>
     playInShop(function* () {
       const shop = new Shop()
-      yield* Durable.start(Batch, ["a", "b", "fails"], { id: "batch" })
-      yield* host(shop.layerOf(Batch.implement({ All: allOrders }, { rollback: () => false })))
-      yield* Effect.andThen(endOfBatch, statusesOfOrders)
-      expect([...shop.shipped]).toEqual(["a", "b"])
+      shop.unrefundable.add("d")
+      yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
+      yield* host(shop.layerOf(Batch.implement({ All: firstOrder })))
+      expect(yield* endOfBatch).toBe("blocked")
+      expect(yield* statusesOfOrders).not.toContain("paused")
+      expect([...shop.shipped]).toEqual(["wins"])
     })
   )
 
@@ -205,7 +189,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
           ),
           to.Ship(row)
         )
-      ).compensate({ Ship: refund }, { uninterruptible: true, retry: patiently }),
+      ).undo(refund, { retry: patiently, grace: Infinity }),
       Ship: ({ payload: row, to }) => (row === "done" ? to.Done() : Effect.as(release(row), to.Deliver())),
       Deliver: Order.wait("Deliver", { Delivered: ({ to }) => to.Done() })
     })
@@ -233,8 +217,7 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
 })
 
 local.describe("children that share a limited resource", () => {
-  class Job extends Workflow.define("Job")
-    .failure(CompensationFailed)
+  class Job extends Workflow.durable("Job", { timeout: Infinity })
     .tag("shop", Schema.String, { concurrency: 1 })
     .state("Charge", Schema.String, ["Ship"])
     .state("Ship", Schema.Void, ["Done"])
@@ -265,9 +248,7 @@ local.describe("children that share a limited resource", () => {
               useBank(() => kept.add(payload)),
               to.Ship()
             )
-          ).compensate({
-            Ship: ({ input }) => useBank(() => kept.delete(input))
-          }),
+          ).undo(({ input }) => useBank(() => kept.delete(input)), { grace: 0 }),
           Ship: ({ input, to }) =>
             Effect.as(
               useBank(() => shipped.add(input)),
@@ -278,7 +259,7 @@ local.describe("children that share a limited resource", () => {
           "All",
           ({ payload }) => payload,
           Workflow.call(Job, ({ item }) => item)
-        ).join(Join.all, ({ to }) => to.Done())
+        ).join(Join.all, finish)
         const jobs = Durable.layer(job, { concurrency, tags: ({ input }) => ({ shop: sharesTag ? "one" : input }) })
         yield* Durable.start(Batch, rows, { id: "batch" })
         yield* Layer.build(Layer.provide(Durable.layer(Batch.implement({ All })), jobs))

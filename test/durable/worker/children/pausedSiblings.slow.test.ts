@@ -1,15 +1,16 @@
 /** The process dies before or after each write, including between the parent's messages to its children. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
-import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
-import { allOrders, Batch, firstOrder, Shop } from "./shop.ts"
+import { untyped } from "../../../support/loose.ts"
+import { allOrders, Batch, drop, firstOrder, Shop, timedOrders } from "./shop.ts"
 
-class Region extends Workflow.define("Region")
-  .failure(Schema.Union([Schema.String, CompensationFailed, JoinTimeout]))
-  .state("All", Schema.Array(Schema.String), ["Done"])
+class Region extends Workflow.durable("Region", { timeout: Infinity })
+  .state("All", Schema.Array(Schema.String), ["Done", "Dropped"])
   .exit("Done")
+  .exit("Dropped", Schema.Void, { rollback: true })
   .start("All") {}
 
 /** Charges take five minutes, so that no order gets as far as shipping while the process is down. */
@@ -37,12 +38,12 @@ const quietly = Effect.provide(Logger.layer([]))
 
 // The children stay stopped wherever the process crashes.
 it.live.each([
-  { when: "one child fails", All: allOrders, last: "fails", outcome: "failed: kept , shipped " },
+  { when: "one child times out", All: timedOrders, last: "hangs", outcome: "undone: kept , shipped " },
   {
     when: "the parent's state times out",
-    All: allOrders.timeout("10 seconds"),
+    All: allOrders.timeout("10 seconds").catch(drop),
     last: "c",
-    outcome: "failed: kept , shipped "
+    outcome: "undone: kept , shipped "
   },
   {
     when: "one child wins the race",
@@ -55,7 +56,7 @@ it.live.each([
   ({ All, last, outcome }) =>
     Effect.gen(function* () {
       const shop = makeShop()
-      const batch = Batch.implement({ All: All as typeof allOrders })
+      const batch = Batch.implement({ All: untyped<typeof allOrders>(All) })
       const report = yield* Testing.crashes(batch, ["a", "b", last], {
         ...ledgerOf(shop),
         process: Durable.layer(shop.order)
@@ -75,8 +76,9 @@ it.live("a parent's timeout stops the children of its child workflows, despite a
     )
       .join(Join.all, ({ to }) => to.Done())
       .timeout("10 seconds")
+      .catch(({ to }) => to.Dropped())
     const process = Layer.provide(Durable.layer(Batch.implement({ All: allOrders })), Durable.layer(shop.order))
     const report = yield* Testing.crashes(Region.implement({ All }), ["a", "b"], { ...ledgerOf(shop), process })
-    expect(outcomesOf(report)).toEqual(["failed: kept , shipped "])
+    expect(outcomesOf(report)).toEqual(["undone: kept , shipped "])
   }).pipe(quietly)
 )

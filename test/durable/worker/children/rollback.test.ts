@@ -7,7 +7,7 @@ import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/Me
 import { called } from "../../../support/keys.ts"
 import { Deeds, keepUp, passing } from "../../../support/processes.ts"
 
-class Hotel extends Workflow.define("Hotel")
+class Hotel extends Workflow.durable("Hotel", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Paid", Schema.Void)
   .state("Book", Schema.Void, ["Pay"])
@@ -15,7 +15,7 @@ class Hotel extends Workflow.define("Hotel")
   .exit("Booked", Schema.Void)
   .start("Book") {}
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(CompensationFailed)
   .state("Stay", Schema.Void, ["Off"])
   .exit("Off", Schema.Void, { rollback: true })
@@ -31,13 +31,12 @@ const live = (deeds: Deeds, payMillis = 0) =>
     ),
     Durable.layer(
       Hotel.implement({
-        Book: Hotel.task("Book", ({ to }) => to.Pay()).compensate({
-          Pay: () =>
-            Effect.delay(
-              Effect.sync(() => deeds.add("unbook")),
-              "1 hour"
-            )
-        }),
+        Book: Hotel.task("Book", ({ to }) => to.Pay()).undo(() =>
+          Effect.delay(
+            Effect.sync(() => deeds.add("unbook")),
+            "1 hour"
+          )
+        ),
         Pay: Hotel.wait("Pay", { Paid: ({ to }) => Effect.as(Effect.sleep(payMillis), to.Booked()) })
       })
     )

@@ -1,10 +1,9 @@
 /** A batch that calls one durable order per row. Each order charges, ships and then waits until it is delivered. */
 import { type Duration, Effect, Layer, Schema } from "effect"
-import { CompensationFailed, Join, JoinTimeout, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 
-export class Order extends Workflow.define("Order")
-  .failure(Schema.Union([Schema.String, CompensationFailed]))
+export class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Delivered")
   .state("Charge", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Deliver", "Done"])
@@ -12,10 +11,10 @@ export class Order extends Workflow.define("Order")
   .exit("Done")
   .start("Charge") {}
 
-export class Batch extends Workflow.define("Batch")
-  .failure(Schema.Union([Schema.String, CompensationFailed, JoinTimeout]))
-  .state("All", Schema.Array(Schema.String), ["Done"])
+export class Batch extends Workflow.durable("Batch", { timeout: Infinity })
+  .state("All", Schema.Array(Schema.String), ["Done", "Dropped"])
   .exit("Done")
+  .exit("Dropped", Schema.Void, { rollback: true })
   .start("All") {}
 
 export const orders = Batch.forEach(
@@ -25,11 +24,20 @@ export const orders = Batch.forEach(
   { name: ({ item }) => item }
 )
 
-export const allOrders = orders.join(Join.all, ({ to }) => to.Done())
+type Context = Pick<Workflow.Context<typeof Batch, "All">, "payload" | "to">
 
-export const firstOrder = orders.join(Join.any, ({ to }) => to.Done())
+export const drop = ({ to }: Context) => to.Dropped()
+export const finish = ({ payload, to }: Context) => (payload.length > 0 ? to.Done() : to.Dropped())
 
-/** The order for the row "wins" completes after one second, and the order for "fails" fails after one second. */
+export const allOrders = orders.join(Join.all, finish)
+
+export const timedOrders = orders
+  .policy((order) => order.timeout(({ item }) => (item === "hangs" ? "1 second" : "1 hour")))
+  .join(Join.all, finish)
+  .catch(drop)
+export const firstOrder = orders.join(Join.any, finish)
+
+/** The order for the row "wins" completes after one second, and the order for "hangs" never completes. */
 export class Shop {
   readonly charged = new Map<string, string>()
   readonly shipped = new Set<string>()
@@ -43,13 +51,10 @@ export class Shop {
 
   readonly order = Order.implement({
     Charge: Order.task("Charge", ({ payload: row, run, to }) => {
-      if (row === "fails") return Effect.delay(Effect.fail("declined"), "1 second")
+      if (row === "hangs") return Effect.never
       this.charged.set(run.idempotencyKey, row)
       return Effect.as(Effect.sleep(row === "wins" ? "1 second" : this.chargeTime), to.Ship(row))
-    }).compensate(
-      { Ship: ({ run }) => this.refund(run.workKey) },
-      { unfinished: ({ run }) => this.refund(run.workKey) }
-    ),
+    }).undo(({ run }) => this.refund(run.workKey), { grace: 0, retry: { times: 0 } }),
     Ship: ({ payload: row, to }) => {
       this.shipped.add(row)
       return row === "wins" ? to.Done() : to.Deliver()

@@ -34,7 +34,7 @@ it.live(
           (c) => shop.bank.pay("card", c)
         )
           .journal(Schema.Void)
-          .compensate((c) => shop.refund(c))
+          .undo((c) => shop.refund(c))
           .join(Join.all, ({ to }) => to.Approve(receipt)),
         Approve: ({ to }) => to.Done()
       })

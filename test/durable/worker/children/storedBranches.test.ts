@@ -11,16 +11,15 @@ import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../support/processes.ts"
 import { Bank } from "../../Bank.ts"
 
-class Booking extends Workflow.define("Booking")
+class Booking extends Workflow.durable("Booking", { timeout: Infinity })
   .failure(CompensationFailed)
-  .state("Choose", Schema.String, ["Send", "Booked"])
   .state("Send", Schema.String, ["Hold"])
   .state("Hold", Schema.String, ["Booked", "Settled"])
   .exit("Booked")
   .exit("Settled", Schema.Void, { final: true })
-  .start("Choose") {}
+  .start("Send") {}
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Book", Schema.Void, ["Done", "Dropped"])
   .exit("Done", Schema.Void, { final: true })
@@ -29,31 +28,20 @@ class Trip extends Workflow.define("Trip")
 
 type Book = Handler<typeof Trip, "Book", "Done" | "Dropped", unknown, ServiceOf<typeof Booking>>
 
-/**
- * A new process takes over after 40 and 80 minutes. `slow` and `fickle` end after 100 minutes, but only the first
- * process pays for `fickle`.
- */
-const booked = (child: "durable" | "in memory", bank: Bank, Book: Book) => {
-  let processes = 0
+/** A new process takes over after 40 and 80 minutes. `slow` ends after 100 minutes. */
+const booked = (bank: Bank, Book: Book) => {
   const booking = Booking.implement({
-    Choose: ({ payload, to }) => (payload === "fickle" && processes > 1 ? to.Booked() : to.Send(payload)),
     Send: Booking.task("Send", (context) =>
       Effect.as(bank.pay(context.payload, context), context.to.Hold(context.payload))
-    ).compensate({ Hold: bank.refund }),
+    ).undo(bank.refund),
     Hold: ({ payload, to }) =>
-      payload === "final"
-        ? to.Settled()
-        : Effect.as(payload === "slow" || payload === "fickle" ? until(100) : Effect.void, to.Booked())
+      payload === "final" ? to.Settled() : Effect.as(payload === "slow" ? until(100) : Effect.void, to.Booked())
   })
   const process = Durable.layer(Trip.implement({ Book }), { shutdownTimeout: 0 }).pipe(
-    Layer.provide(child === "durable" ? Durable.layer(booking, { shutdownTimeout: 0 }) : Workflow.layer(booking)),
+    Layer.provide(Durable.layer(booking, { shutdownTimeout: 0 })),
     Layer.provide(Layer.succeed(Durable.Journal, make()))
   )
-  const within = <A, E>(effect: Effect.Effect<A, E, ServiceOf<typeof Trip>>) =>
-    Effect.andThen(
-      Effect.sync(() => processes++),
-      Effect.provide(effect, process)
-    )
+  const within = <A, E>(effect: Effect.Effect<A, E, ServiceOf<typeof Trip>>) => Effect.provide(effect, process)
   return passing(
     Effect.gen(function* () {
       const id = yield* within(Effect.tap(Durable.start(Trip, undefined), until(40)))
@@ -97,53 +85,33 @@ const cases: ReadonlyArray<readonly [what: string, book: Book, exit: string, kep
     "Done",
     ["a"]
   ],
-  ["the join fails", beside("a", Effect.fail("no")).join(Join.all, done).catch(done), "Done", []],
-  [
-    "the state is retried",
-    beside("a")
-      .join(Join.all, ({ attempt, to }) => (attempt === 1 ? Effect.fail("no") : Effect.succeed(to.Done())))
-      .retry({ times: 1 }),
-    "Done",
-    ["a"]
-  ]
+  ["the join fails", beside("a", Effect.fail("no")).join(Join.all, done).catch(done), "Done", []]
 ]
 
 // The process restarts after the parent has stored the result of a branch that called a child workflow.
-describe.each(["durable", "in memory"] as const)(
-  "completed children across worker restarts (kind of child: %s)",
-  (child) => {
-    // The steps of the other children are neither repeated nor compensated.
-    it.effect.each(cases)(
-      "a restarted parent compensates just the children whose results it discards (events at the join: %s)",
-      ([, book, exit, kept]) =>
-        Effect.gen(function* () {
-          const bank = new Bank()
-          assert.strictEqual(yield* booked(child, bank, book), exit)
-          bank.check(...kept)
-        })
-    )
-
-    // A child that ends at an exit marked `final` can no longer be compensated.
-    it.effect("a parent's rollback skips a child that ended in a state marked `final` (irreversible)", () =>
+describe("completed children across worker restarts", () => {
+  // The steps of the other children are neither repeated nor compensated.
+  it.effect.each(cases)(
+    "a restarted parent compensates just the children whose results it discards (events at the join: %s)",
+    ([, book, exit, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
-        const book = Trip.split("Book", {
-          a: Workflow.call(Booking, () => "a"),
-          final: Workflow.call(Booking, () => "final"),
-          other: () => until(100)
-        }).journal({ a: Schema.Any, final: Schema.Any })
-        assert.strictEqual(yield* booked(child, bank, book.join(Join.all, dropped)), "Dropped")
-        bank.check("final")
+        assert.strictEqual(yield* booked(bank, book), exit)
+        bank.check(...kept)
       })
-    )
-  }
-)
+  )
 
-// The child starts over after the restart, and takes a path that does not include the step.
-it.effect("a non-durable child's completed step is compensated if the child skips that step after a restart", () =>
-  Effect.gen(function* () {
-    const bank = new Bank()
-    assert.strictEqual(yield* booked("in memory", bank, beside("fickle").join(Join.all, done)), "Done")
-    bank.check()
-  })
-)
+  // A child that ends at an exit marked `final` can no longer be compensated.
+  it.effect("a parent's rollback skips a child that ended in a state marked `final` (irreversible)", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const book = Trip.split("Book", {
+        a: Workflow.call(Booking, () => "a"),
+        final: Workflow.call(Booking, () => "final"),
+        other: () => until(100)
+      }).journal({ a: Schema.Any, final: Schema.Any })
+      assert.strictEqual(yield* booked(bank, book.join(Join.all, dropped)), "Dropped")
+      bank.check("final")
+    })
+  )
+})

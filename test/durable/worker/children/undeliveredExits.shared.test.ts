@@ -74,10 +74,6 @@ const forms = {
   "a caught join with an undo": undoneItems
     .join(Join.all, ({ results, to }) => to.Done(findResult(results)))
     .catch(({ to }) => to.Done("caught")),
-  "a join with a compensation": items
-    .join(Join.all, ({ results, to }) => to.Done(findResult(results)))
-    .compensate({ Done: () => Effect.void }, { unfinished: () => Effect.void })
-    .catch(({ to }) => to.Done("caught")),
   "a caught task with an undo": task()
     .undo(() => Effect.void, { grace: 0 })
     .catch(({ to }) => to.Done("caught")),

@@ -2,18 +2,22 @@
 import { describe, expect, it } from "@effect/vitest"
 import { type Duration, Effect, Fiber, Layer, Logger, Schedule, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { CompensationFailed, Join, Workflow } from "sluice"
+import { CompensationFailed, Join } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import type { UndoRunInfo } from "sluice/types"
+import { declare } from "../../../support/bothWays.ts"
 
-class Order extends Workflow.define("Order")
-  .state("Pay", Schema.Void, ["Paid"])
-  .exit("Paid")
-  .failure(Schema.String)
-  .failure(CompensationFailed)
-  .start("Pay") {}
+const defineOrder = (isDurable: boolean) =>
+  declare("Order", isDurable)
+    .state("Pay", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .failure(Schema.String)
+    .failure(CompensationFailed)
+    .start("Pay")
+
+const Order = defineOrder(true)
 
 type Answer = "ok" | "504" | "slow"
 type Keyed = { readonly run: { readonly idempotencyKey: string } }
@@ -52,7 +56,7 @@ const makeBank = (answers: ReadonlyArray<Answer>, failingRefunds = 0) => {
         return Effect.sync(() => void (booked.has(run.workKey) && refunded.add(run.workKey)))
       }),
     fallBack: ({ run }: Keyed) => {
-      calls.push(`catch ${generationOf(run.idempotencyKey)}`)
+      calls.push(run.idempotencyKey.split("/").at(-1)!)
       return "invoiced"
     }
   }
@@ -60,19 +64,20 @@ const makeBank = (answers: ReadonlyArray<Answer>, failingRefunds = 0) => {
 
 type Bank = ReturnType<typeof makeBank>
 
-const items = (bank: Bank) => Order.forEach("Pay", () => ["card"], bank.charge, { name: ({ item }) => item })
+const items = (bank: Bank, Definition = Order) =>
+  Definition.forEach("Pay", () => ["card"], bank.charge, { name: ({ item }) => item })
 type Policy = Parameters<ReturnType<typeof items>["policy"]>[0]
 type Chain = (branch: Parameters<Policy>[0], bank: Bank) => unknown
 
 const undoOptions = { retry: { times: 3, delay: "1 hour" } } as const
 
 /** The casts are sound because the chains change only the type of the error, which these tests never read. */
-const makeOrder = (bank: Bank, chain: Chain, form = "item", options: { onFailure?: "block" } = {}) => {
+const makeOrder = (bank: Bank, chain: Chain, form = "item", isDurable = true) => {
+  const Order = defineOrder(isDurable)
   const policy = <Branch>(branch: Branch) => chain(branch as never, bank) as Branch
   const forms = {
-    item: () => items(bank).policy(policy).undo(bank.refund, undoOptions),
-    "undo first": () => items(bank).undo(bank.refund, undoOptions).policy(policy),
-    compensate: () => items(bank).policy(policy).compensate(bank.refund, { unfinished: true })
+    item: () => items(bank, Order).policy(policy).undo(bank.refund, undoOptions),
+    "undo first": () => items(bank, Order).undo(bank.refund, undoOptions).policy(policy)
   }
   const Pay =
     form === "branch"
@@ -84,7 +89,7 @@ const makeOrder = (bank: Bank, chain: Chain, form = "item", options: { onFailure
       : forms[form as "item"]()
           .journal(Schema.String)
           .join(Join.all, ({ to }) => to.Paid())
-  return Order.implement({ Pay }, options)
+  return Order.implement({ Pay })
 }
 
 type Implemented = ReturnType<typeof makeOrder>
@@ -138,14 +143,14 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
     name: "a catch follows the retries",
     answers: ["504"],
     chain: (branch, bank) => branch.retry(retry).catch(bank.fallBack),
-    calls: "charge 1, charge 1, charge 1, refund 1, catch 2",
+    calls: "charge 1, charge 1, charge 1, refund 1, catch",
     paid: 0
   },
   {
     name: "a catch follows a timeout in the retry delay",
     answers: ["504"],
     chain: (branch, bank) => branch.retry(retry).timeout("20 minutes").catch(bank.fallBack),
-    calls: "charge 1, refund 1, catch 2",
+    calls: "charge 1, refund 1, catch",
     paid: 0
   },
   {
@@ -179,7 +184,7 @@ const scenarios: ReadonlyArray<{ name: string; answers: Array<Answer>; chain: Ch
       branch
         .guard((work) => Effect.timeoutOrElse(work, { duration: "1 second", orElse: () => Effect.fail("late") }))
         .catch(bank.fallBack),
-    calls: "charge 1, refund 1, catch 2",
+    calls: "charge 1, refund 1, catch",
     paid: 0
   },
   {
@@ -200,7 +205,7 @@ describe.each(scenarios)(
       (form) =>
         Effect.gen(function* () {
           const bank = makeBank(answers)
-          yield* Testing.run(makeOrder(bank, chain, form), undefined)
+          yield* Testing.run(makeOrder(bank, chain, form, false), undefined)
           expect([bank.calls.join(", "), bank.effects()]).toEqual([calls, paid])
         }).pipe(quiet)
     )
@@ -213,11 +218,14 @@ describe.each(scenarios)(
           const bank = makeBank(answers, failingRefunds)
           const id = yield* asClient(Durable.start(Order, undefined))
           yield* work(makeOrder(bank, chain), 8)
+          const isBlocked = !paid && !calls.includes("catch")
+          if (isBlocked) {
+            expect((yield* asClient(Durable.get(Order, id))).status).toBe("blocked")
+            yield* Effect.andThen(asClient(Durable.cancel(Order, id)), work(makeOrder(bank, chain), 4))
+          }
           const expected = calls.replace("refund 1", `${"refund 1, ".repeat(failingRefunds)}refund 1`)
           expect([bank.calls.join(", "), bank.effects()]).toEqual([expected, paid])
-          expect((yield* asClient(Durable.get(Order, id))).status).toBe(
-            paid || calls.includes("catch") ? "done" : "failed"
-          )
+          expect((yield* asClient(Durable.get(Order, id))).status).toBe(isBlocked ? "cancelled" : "done")
         }).pipe(inJournal)
     )
   }
@@ -250,7 +258,7 @@ it.effect.each([
   ({ action, last, paid }) =>
     Effect.gen(function* () {
       const bank = makeBank(["504", "504", "504", "ok"])
-      const order = makeOrder(bank, retried, "item", { onFailure: "block" })
+      const order = makeOrder(bank, retried)
       const id = yield* asClient(Durable.start(Order, undefined))
       yield* work(order, 4)
       expect((yield* asClient(Durable.get(Order, id))).status).toBe("blocked")
@@ -292,22 +300,5 @@ it.effect.each(["in memory", "parked"])(
       if (mode === "in memory") yield* Testing.run(order, undefined)
       else yield* Effect.andThen(asClient(Durable.start(Order, undefined)), work(order as never, 2))
       expect([bank.calls, bank.effects()]).toEqual([["charge 1", "refund 1"], 0])
-    }).pipe(inJournal)
-)
-
-// In the table, "item" stands for `.undo`. The first row is a control in which the method stays the same.
-it.effect.each([
-  { before: "compensate", after: "compensate", calls: "charge 1, refund 1, charge 2, refund 2, charge 3" },
-  { before: "compensate", after: "item", calls: "charge 1, refund 1, charge 2, charge 2" },
-  { before: "item", after: "compensate", calls: "charge 1, charge 1, refund 1, charge 2" }
-])(
-  "a waiting run still completes after a deploy switches between `.compensate` and `.undo` (change of method: $before to $after)",
-  ({ after, before, calls }) =>
-    Effect.gen(function* () {
-      const bank = makeBank(["504", "504", "ok"])
-      const id = yield* asClient(Durable.start(Order, undefined))
-      yield* work(makeOrder(bank, retried, before), 1)
-      yield* work(makeOrder(bank, retried, after), 3)
-      expect([bank.calls.join(", "), (yield* asClient(Durable.get(Order, id))).status]).toEqual([calls, "done"])
     }).pipe(inJournal)
 )

@@ -1,6 +1,6 @@
 /** The default timeout of `Workflow.durable`, for each way of starting a run. */
 import { describe, expect, it } from "@effect/vitest"
-import { Context, DateTime, Duration, Effect, Fiber, Layer, Logger, Schema } from "effect"
+import { Context, DateTime, Duration, Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -108,24 +108,6 @@ describe("run timeouts and their defaults", () => {
       expect(yield* deadlineOf(yield* Durable.fork(Hold, "h", { from: 0 }))).toBe(6 * day)
     }).pipe(Effect.provide(live))
   )
-
-  // `Workflow.define` has no default timeout, and the fork does not inherit the one given at the start.
-  it.effect("forking a run logs a warning if the original run has a timeout but the fork gets none", () => {
-    class Loose extends Workflow.define("Loose").state("Wait", Schema.Void, ["Done"]).exit("Done").start("Wait") {}
-    const loose = Loose.implement({ Wait: ({ to }) => to.Done.after("9 days") })
-    const warnings: Array<unknown> = []
-    return Effect.gen(function* () {
-      yield* Durable.start(Loose, undefined, { id: "l", timeout: "5 days" })
-      yield* Durable.fork(Loose, "l", { from: 0, id: "f" })
-      expect(yield* deadlineOf("f", "Loose")).toBeUndefined()
-      expect(warnings).toEqual([expect.stringContaining("has a timeout, but its fork 'f' has none")])
-    }).pipe(
-      Effect.provide(Layer.provideMerge(Durable.layer(loose), MemoryJournal.layer)),
-      Effect.provide(
-        Logger.layer([Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))])
-      )
-    )
-  })
 
   it.effect("the test kit applies the default timeout to both a top-level run and a child workflow", () =>
     Effect.gen(function* () {

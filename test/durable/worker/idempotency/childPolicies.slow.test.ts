@@ -1,15 +1,11 @@
-/**
- * Neither a retry nor a hedge (a guard that races several attempts) makes a child workflow charge twice, wherever the
- * policy is attached.
- */
+/** A hedge (a guard that races several attempts) never makes a child charge twice, wherever it is attached. */
 import { assert, describe, it } from "@effect/vitest"
 import { Cause, Effect, Exit, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { everywhere, keepUp, passing } from "../../../support/processes.ts"
-
-const define = <const Name extends string>(name: Name) => Workflow.define(name).failure(Schema.Unknown)
 
 /** How the child workflow ends: it fails before its final state (`early`), fails in that state, or succeeds. */
 type Way = "early" | "fails" | "succeeds"
@@ -30,15 +26,19 @@ const guards = {
 
 interface Case {
   readonly place: Place
-  readonly policy: keyof typeof guards | "retry"
+  readonly policy: keyof typeof guards
   readonly way: Way
-  /** Whether the order calls the charge through an intermediate workflow that retries it. */
+  /** Whether the order calls the charge through an intermediate workflow. */
   readonly isNested?: boolean
   readonly isFinal?: boolean
   readonly isTolerant?: boolean
 }
 
-const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, policy, way }: Case) => {
+const setUp = (
+  { isFinal = true, isNested = false, isTolerant = false, place, policy, way }: Case,
+  isDurable: boolean
+) => {
+  const define = <const Name extends string>(name: Name) => declare(name, isDurable).failure(Schema.Unknown)
   const Charge = define("Charge")
     .state("Send", Schema.Void, ["Mail"])
     .state("Mail", Schema.Void, ["Done"], { final: isFinal })
@@ -59,14 +59,14 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
     Pay: Middle.task(
       "Pay",
       Workflow.call(Charge, () => undefined, { Done: ({ to }) => to.Done() })
-    ).retry({ times: 1 })
+    )
   })
   // The cast is sound because both child workflows have the same input and the same exit.
   const Child = (isNested ? Middle : Charge) as typeof Charge
   // The cast is sound because, as far as these tests are concerned, no policy changes the type of its work.
   const around = <S>(step: S): S => {
-    const { guard, retry } = step as Record<"guard" | "retry", (given: unknown) => S>
-    return policy === "retry" ? retry.call(step, { times: 1 }) : guard.call(step, guards[policy])
+    const { guard } = step as Record<"guard", (given: unknown) => S>
+    return guard.call(step, guards[policy])
   }
   const rule = (isTolerant ? Join.allSettled : Join.all) as typeof Join.all
   const call = Order.task(
@@ -86,8 +86,8 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
   const order = Order.implement({ Pay }, { policy: (step) => (place === "shared" ? around(step) : step) })
   // A guarded run is never parked, so every crash counts as a recovery.
   const options = { maxRecoveries: 100 }
-  const middles = Layer.provideMerge(Durable.layer(middle, options), Durable.layer(charge, options))
-  const orders = Durable.layer(order, options)
+  const middles = () => Layer.provideMerge(Durable.layer(middle, options), Durable.layer(charge, options))
+  const orders = () => Durable.layer(order, options)
   const memory = new MemoryDatabase()
   const fromOutside = () => Layer.succeed(Durable.Journal, make(memory))
   const run = (layer: Layer.Layer<never, never, Durable.Journal>, dies: boolean) => {
@@ -95,16 +95,16 @@ const setUp = ({ isFinal = true, isNested = false, isTolerant = false, place, po
       yield* keepUp(memory, layer, undefined, everywhere([dies]))
       yield* Durable.start(Order, undefined, { id: "o" })
       yield* Effect.sleep("10 days")
-      return yield* Effect.exit(Durable.wait(Order, "o"))
+      return yield* Effect.exit(Durable.wait(Order, "o", { unlessBlocked: true }))
     }).pipe(Effect.provide(Layer.provideMerge(Durable.client(Order), fromOutside())))
   }
-  const children = Layer.provideMerge(Workflow.layer(middle), Workflow.layer(charge))
-  const clients = Layer.provide(Layer.merge(Durable.client(Middle), Durable.client(Charge)), fromOutside())
+  const children = () => Layer.provideMerge(inMemoryLayer(middle), inMemoryLayer(charge))
+  const clients = () => Layer.provide(Layer.merge(Durable.client(Middle), Durable.client(Charge)), fromOutside())
   const runs = {
-    memory: Effect.provide(Effect.exit(Order.run(undefined)), Layer.provide(Workflow.layer(order), children)),
-    journal: run(Layer.provide(orders, middles), false),
-    deaths: run(Layer.provide(orders, middles), true),
-    clients: run(Layer.provide(Layer.provide(orders, clients), middles), false)
+    memory: () => Effect.provide(Effect.exit(Order.run(undefined)), Layer.provide(inMemoryLayer(order), children())),
+    journal: () => run(Layer.provide(orders(), middles()), false),
+    deaths: () => run(Layer.provide(orders(), middles()), true),
+    clients: () => run(Layer.provide(Layer.provide(orders(), clients()), middles()), false)
   }
   return { keys, runs }
 }
@@ -115,26 +115,28 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
     /** Checks how the order ends, and how many different idempotency keys it has charged under. */
     const check = (testCase: Case, charges: number, end: RegExp) =>
       Effect.gen(function* () {
-        const { keys, runs } = setUp(testCase)
-        const exit = (yield* runs[kind].pipe(Effect.provide(Logger.layer([])), passing))!
+        const { keys, runs } = setUp(testCase, kind !== "memory")
+        const exit = (yield* runs[kind]().pipe(Effect.provide(Logger.layer([])), passing))!
         assert.match(Exit.isSuccess(exit) ? exit.value.payload : Cause.pretty(exit.cause), end)
         assert.strictEqual(keys.size, charges)
       })
 
     describe.each(kind === "memory" || kind === "deaths" ? places : (["state", "item"] as const))(
-      "retried and raced calls (repeated part of the parent: %s)",
+      "raced calls (repeated part of the parent: %s)",
       (place) => {
         it.effect.each([
           ["hedge", "succeeds", false, 1, /^done$/],
           ["hedge", "succeeds", true, 1, /^done$/],
           ["three", "succeeds", false, 1, /^done$/],
-          ["hedge", "fails", false, 1, /down/],
-          ["three", "fails", true, 1, /down/],
-          ["hedge", "early", false, 1, /down/],
-          ["impatient", "succeeds", false, 1, /^done$|has only one child|timed out/],
-          ["retry", "fails", false, 1, /has final steps/],
-          ["retry", "fails", true, 1, /has final steps/],
-          ["retry", "early", false, 1, /down/]
+          // A durable child that fails is blocked, and its parent waits.
+          ...(kind === "memory"
+            ? ([
+                ["hedge", "fails", false, 1, /down/],
+                ["three", "fails", true, 1, /down/],
+                ["hedge", "early", false, 1, /down/]
+              ] as const)
+            : []),
+          ["impatient", "succeeds", false, 1, /^done$|has only one child|timed out/]
         ] as const)(
           "a child's step keeps one idempotency key when the parent repeats the call (parent's policy: %s, child's outcome: %s, called indirectly: %s)",
           ([policy, way, isNested, charges, end]) => check({ place, policy, way, isNested }, charges, end)
@@ -148,13 +150,11 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
     )
 
     // The parent fails with the child's error.
-    it.effect(
-      "a failing child does not duplicate its side effect when the parent races two attempts with `Effect.raceFirst`",
-      () =>
-        kind === "deaths"
-          ? check({ place: "state", policy: "first", way: "fails" }, 1, /down/)
-          : check({ place: "state", policy: "first", way: "early" }, 1, /down/)
-    )
+    if (kind === "memory")
+      it.effect(
+        "a failing child does not duplicate its side effect when the parent races two attempts with `Effect.raceFirst`",
+        () => check({ place: "state", policy: "first", way: "early" }, 1, /down/)
+      )
 
     // No state of the nested child is marked `final`.
     it.effect(
@@ -163,51 +163,44 @@ describe.each(["memory", "journal", "deaths", "clients"] as const)(
     )
 
     // The child's state is marked as irreversible with `final: true`.
-    it.effect.each([
-      ["branch", "retry", false],
-      ["branch", "hedge", false],
-      ["item", "retry", true],
-      ["item", "hedge", true],
-      ["join", "retry", true]
-    ] as const)(
-      "a parent with `Join.allSettled` completes when a retried or raced child fails in an irreversible state (kind of repetition: %s %s)",
-      ([place, policy, isNested]) =>
-        check(
-          { place, policy, way: "fails", isNested, isTolerant: true },
-          1,
-          // After a restart, the first attempt may fail before the second begins. The guard then starts the work again.
-          kind === "deaths" && policy === "hedge" ? /^done$|has final steps/ : /^done$/
-        )
-    )
+    if (kind === "memory")
+      it.effect.each([
+        ["branch", "hedge", false],
+        ["item", "hedge", true]
+      ] as const)(
+        "a parent with `Join.allSettled` completes when a raced child fails in an irreversible state (kind of repetition: %s %s)",
+        ([place, policy, isNested]) => check({ place, policy, way: "fails", isNested, isTolerant: true }, 1, /^done$/)
+      )
   }
 )
 
 // A state is marked as irreversible with `final: true`.
-it.effect("a rollback compensates the one attempt of a hedged task in an irreversible state", () =>
-  Effect.gen(function* () {
-    const Ship = define("Ship")
-      .state("Pay", Schema.Void, ["Send"])
-      .state("Send", Schema.Void, ["Lost"], { final: true })
-      .exit("Lost", Schema.Void, { rollback: true })
-      .start("Pay")
-    const [done, undone]: [Array<string>, Array<string>] = [[], []]
-    const work = (key: string) => Effect.suspend(() => Effect.delay(Effect.succeed(done.push(key)), "1 hour"))
-    const undo = ({ run }: { readonly run: { readonly workKey: string } }) =>
-      Effect.sync(() => undone.push(run.workKey))
-    const ship = Ship.implement({
-      Pay: Ship.task("Pay", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Send()))
-        .compensate({ Send: undo }, { unfinished: undo })
-        .guard(guards.hedge),
-      Send: Ship.task("Send", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Lost()))
-        .compensate({ Lost: undo }, { unfinished: undo })
-        .guard(guards.hedge)
-    })
-    const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
-    for (const layer of [Workflow.layer(ship), Layer.provide(Durable.layer(ship), journal)]) {
+it.effect.each([false, true])(
+  "a rollback compensates the one attempt of a hedged task in an irreversible state (durable: %s)",
+  (isDurable) =>
+    Effect.gen(function* () {
+      const Ship = declare("Ship", isDurable)
+        .state("Pay", Schema.Void, ["Send"])
+        .state("Send", Schema.Void, ["Lost"], { final: true })
+        .exit("Lost", Schema.Void, { rollback: true })
+        .start("Pay")
+      const [done, undone]: [Array<string>, Array<string>] = [[], []]
+      const work = (key: string) => Effect.suspend(() => Effect.delay(Effect.succeed(done.push(key)), "1 hour"))
+      const undo = ({ run }: { readonly run: { readonly workKey: string } }) =>
+        Effect.sync(() => undone.push(run.workKey))
+      const ship = Ship.implement({
+        Pay: Ship.task("Pay", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Send()))
+          .undo(undo)
+          .guard(guards.hedge),
+        Send: Ship.task("Send", ({ run, to }) => Effect.as(work(run.idempotencyKey), to.Lost()))
+          .undo(undo)
+          .guard(guards.hedge)
+      })
+      const journal = Layer.succeed(Durable.Journal, make(new MemoryDatabase()))
+      const layer = isDurable ? Layer.provide(Durable.layer(ship), journal) : inMemoryLayer(ship)
       yield* passing(Effect.provide(Ship.run(undefined), layer))
-      const [, ...sent] = done.splice(0)
+      const [, ...sent] = done
       assert.strictEqual(sent.length, 1)
-      assert.deepStrictEqual(undone.splice(0), sent)
-    }
-  })
+      assert.deepStrictEqual(undone, sent)
+    })
 )

@@ -2,11 +2,11 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { Join, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { assertBlocked, ends, Failure, minute, Office, options, Transfer } from "../office.ts"
 
-class V1 extends Workflow.define("Order")
+class V1 extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Failure)
   .signal("Go")
   .state("Reserve", Schema.Void, ["Fee"])
@@ -16,7 +16,7 @@ class V1 extends Workflow.define("Order")
   .exit("Done")
   .start("Reserve") {}
 
-class V2 extends Workflow.define("Order", { version: 2 })
+class V2 extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .failure(Failure)
   .signal("Go")
   .state("Reserve", Schema.Void, ["Pay"])
@@ -30,9 +30,10 @@ const ship = (office: Office) => Effect.suspend(() => (office.failing.has("ship"
 const first = (office: Office, fee: "task" | "wait" | "delay" = "task") =>
   Durable.layer(
     V1.implement({
-      Reserve: V1.task("Reserve", ({ to }) => (fee === "delay" ? to.Fee.after("90 seconds") : to.Fee())).compensate({
-        Fee: () => Effect.void
-      }),
+      Reserve: V1.task("Reserve", ({ to }) => (fee === "delay" ? to.Fee.after("90 seconds") : to.Fee())).undo(
+        () => Effect.void,
+        { grace: 0 }
+      ),
       Fee:
         fee === "wait"
           ? V1.wait("Fee", { Go: (c) => Effect.as(office.pay("fee", c), c.stay()) }).after("90 seconds", ({ to }) =>
@@ -48,7 +49,7 @@ const first = (office: Office, fee: "task" | "wait" | "delay" = "task") =>
 const second = (office: Office) =>
   Durable.layer(
     V2.implement({
-      Reserve: V2.task("Reserve", ({ to }) => to.Pay()).compensate({ Pay: () => Effect.void }),
+      Reserve: V2.task("Reserve", ({ to }) => to.Pay()).undo(() => Effect.void, { grace: 0 }),
       Pay: V2.task("Pay", (c) => Effect.as(office.pay("seller", c), c.to.Ship())).retry({
         times: 3,
         delay: "1 minute"
@@ -86,7 +87,7 @@ describe("migrations that remove a state", () => {
       office.failing.add("fee")
       yield* office.process(first(office), start)
       const run = yield* office.process(second(office), Effect.andThen(Durable.retry(V2, "o"), later))
-      assertBlocked(run, /state 'Pay' is about to get a new idempotency key, but its work in step 1/)
+      assertBlocked(run, /moved it to state 'Pay', but state 'Fee' may have/)
       office.bank.check("fee")
     })
   )
@@ -124,86 +125,39 @@ describe("migrations that remove a state", () => {
   )
 })
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Failure)
   .state("Pay", Schema.Void, ["Done"])
   .exit("Done", Schema.Void, { final: true })
   .start("Pay") {}
 
-type Where = "durable" | "in memory"
-
-const payout = (office: Office, where: Where, readAt: () => number, isItem = false) => {
+const payout = (office: Office, readAt: () => number) => {
   const input = () => ({ to: "seller", readAt: readAt() })
-  const Pay = isItem
-    ? Payout.forEach("Pay", () => ["seller"], Workflow.call(Transfer, input))
-        .join(Join.all, ({ to }) => to.Done())
-        .retry({ times: 1 })
-    : Payout.task("Pay", Workflow.call(Transfer, input, { Sent: ({ to }) => to.Done() }))
-  const transfer = where === "durable" ? Durable.layer(office.transfer(), options) : Workflow.layer(office.transfer())
+  const Pay = Payout.task("Pay", Workflow.call(Transfer, input, { Sent: ({ to }) => to.Done() }))
+  const transfer = Durable.layer(office.transfer(), options)
   return Layer.provideMerge(Durable.layer(Payout.implement({ Pay }), options), transfer)
 }
 
 const paying = Durable.start(Payout, undefined, { id: "p" })
 const paid = Effect.andThen(minute, Durable.get(Payout, "p"))
 
-it.effect.each([
-  ["in memory", "durable", /has begun in memory, and is durable now/],
-  ["durable", "in memory", /has begun as a durable run, and is in memory now/]
-] as const)(
-  "a parent becomes `blocked` if a deploy changes whether its running child is durable (child started as: %s)",
-  ([before, after, why]) =>
-    Effect.gen(function* () {
-      const office = new Office()
-      const layer = (where: Where) => payout(office, where, () => 0)
-      office.hanging.add("fee seller")
-      yield* office.process(layer(before), paying)
-      const woken = Effect.all([Durable.pause(Payout, "p"), minute, Effect.ignore(Durable.resume(Payout, "p"))])
-      assertBlocked(
-        yield* office.process(layer(after), Effect.andThen(before === "durable" ? woken : minute, paid)),
-        why
-      )
-      const run = yield* office.process(layer(before), Effect.andThen(Durable.retry(Payout, "p"), paid))
-      assert.strictEqual(run.status, "done")
-      office.bank.check("fee seller", "seller")
-    })
-)
-
 describe.each(ends)("restarts during a child workflow (cause: %s)", (end) => {
-  it.effect.each(["durable", "in memory"] as const)(
-    "a child does not repeat its side effects when a restarted parent computes a different input for it (kind of child: %s)",
-    (where) =>
-      Effect.gen(function* () {
-        const office = new Office()
-        let reads = 0
-        const layer = () => payout(office, where, () => reads++)
-        office.hanging.add("seller")
-        yield* office.process(layer(), paying, end)
-        assert.strictEqual((yield* office.process(layer(), paid)).status, where === "durable" ? "done" : "blocked")
-        office.bank.check("fee seller", "seller")
-      })
-  )
-})
-
-// A run is blocked instead.
-it.effect.each(["durable", "in memory"] as const)(
-  "a child workflow does not repeat its side effects if a `forEach` retry changes the child's input (child's storage: %s)",
-  (where) =>
+  it.effect("a child does not repeat its side effects when a restarted parent computes a different input for it ", () =>
     Effect.gen(function* () {
       const office = new Office()
       let reads = 0
-      office.failing.add("seller")
-      yield* office.process(
-        payout(office, where, () => reads++, true),
-        paying
-      )
-      assert.match(office.warnings.join(), /is blocked/)
-      office.bank.check("fee seller")
+      const layer = () => payout(office, () => reads++)
+      office.hanging.add("seller")
+      yield* office.process(layer(), paying, end)
+      assert.strictEqual((yield* office.process(layer(), paid)).status, "done")
+      office.bank.check("fee seller", "seller")
     })
-)
+  )
+})
 
-// The `.compensate` call comes before `.after` in the state's chain of methods.
-describe("deploys that add or remove `.compensate`", () => {
-  class Bill extends Workflow.define("Bill")
+// The `.undo` call comes before `.after` in the state's chain of methods.
+describe("deploys that add or remove `.undo`", () => {
+  class Bill extends Workflow.durable("Bill", { timeout: Infinity })
     .failure(Failure)
     .signal("Go")
     .state("Open", Schema.Void, ["Done"])
@@ -215,7 +169,7 @@ describe("deploys that add or remove `.compensate`", () => {
     const Open = isDeadline
       ? wait.after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
       : wait
-          .compensate({ Done: () => Effect.void })
+          .undo(() => Effect.void, { grace: 0 })
           .after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
     return Durable.layer(Bill.implement({ Open }), options)
   }

@@ -7,23 +7,26 @@ import { Effect, Layer, Logger, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 import { hasLocal, local, shareOf } from "../../../support/shares.ts"
 
-class Order extends Workflow.define("Order")
-  .state("Pay", Schema.Void, ["Ship"])
-  .state("Ship", Schema.Void, ["Shipped", "SoldOut"])
-  .exit("Shipped")
-  .exit("SoldOut", Schema.Void, { rollback: true })
-  .failure(Schema.Unknown)
-  .start("Pay") {}
+const defineOrder = (isDurable: boolean) =>
+  declare("Order", isDurable)
+    .state("Pay", Schema.Void, ["Ship"])
+    .state("Ship", Schema.Void, ["Shipped", "SoldOut"])
+    .exit("Shipped")
+    .exit("SoldOut", Schema.Void, { rollback: true })
+    .failure(Schema.Unknown)
+    .start("Pay")
 
-class Payment extends Workflow.define("Payment")
-  .state("Mail", Schema.Void, ["Charge"])
-  .state("Charge", Schema.Void, ["Paid"])
-  .exit("Paid")
-  .failure(Schema.Unknown)
-  .start("Mail") {}
+const definePayment = (isDurable: boolean) =>
+  declare("Payment", isDurable)
+    .state("Mail", Schema.Void, ["Charge"])
+    .state("Charge", Schema.Void, ["Paid"])
+    .exit("Paid")
+    .failure(Schema.Unknown)
+    .start("Mail")
 
 type Guard = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
@@ -41,7 +44,8 @@ interface Context<Key extends string> {
   readonly run: Readonly<Record<Key, string>>
 }
 
-const setUp = (guard: Guard) => {
+const setUp = (guard: Guard, kind: "memory" | "a journal") => {
+  const [Order, Payment] = [defineOrder(kind !== "memory"), definePayment(kind !== "memory")]
   const ledger = new Map<string, string>()
   const refunded = new Set<string>()
   const requests: Array<string> = []
@@ -59,11 +63,10 @@ const setUp = (guard: Guard) => {
       refunded.add(run.workKey)
       ledger.delete(run.workKey)
     })
-  const unfinished = { unfinished: refund }
   const payment = Payment.implement({
     Mail: (context) => Effect.as(mail(context), context.to.Charge()),
-    Charge: Payment.task("Charge", (context) => Effect.as(charge(context), context.to.Paid())).compensate({
-      Paid: refund
+    Charge: Payment.task("Charge", (context) => Effect.as(charge(context), context.to.Paid())).undo(refund, {
+      grace: 0
     })
   })
   const ship = ({ to }: Workflow.Context<typeof Order, "Pay">) => to.Ship()
@@ -73,37 +76,28 @@ const setUp = (guard: Guard) => {
   const items = Order.forEach("Pay", () => [1], charge).journal(Schema.Void)
   const calling = Order.split("Pay", { pay: Workflow.call(Payment, () => undefined) })
   const handlers = {
-    "a task": task.compensate({ Ship: refund }).guard(guard),
-    "an uninterruptible task": task.compensate({ Ship: refund }, { uninterruptible: true }).guard(guard),
-    "a task with `unfinished`": task.compensate({ Ship: refund }, unfinished).guard(guard),
-    "a split": split.compensate({ charge: refund }).join(Join.all, ship).guard(guard),
-    "a split with `unfinished`": split
-      .compensate({ charge: refund }, unfinished)
-      .join(Join.all, ship)
-      .compensate({}, unfinished)
-      .guard(guard),
+    "a task": task.undo(refund, { grace: 0 }).guard(guard),
+    "an uninterruptible task": task.undo(refund, { grace: Infinity }).guard(guard),
+
+    "a split": split.undo({ charge: refund }, { grace: 0 }).join(Join.all, ship).guard(guard),
+
     "a join that mails": single
-      .compensate({ charge: refund }, unfinished)
+      .undo({ charge: refund }, { grace: 0 })
       .join(Join.all, (context) => Effect.as(mail(context), context.to.Ship()))
       .guard(guard),
     "each branch": split
       .policy({ charge: (branch) => branch.guard(guard), mail: (branch) => branch.guard(guard) })
-      .compensate({ charge: refund })
+      .undo({ charge: refund }, { grace: 0 })
       .join(Join.all, ship),
-    "each branch, with `unfinished`": split
-      .policy({ charge: (branch) => branch.guard(guard), mail: (branch) => branch.guard(guard) })
-      .compensate({ charge: refund }, unfinished)
-      .join(Join.all, ship)
-      .compensate({}, unfinished),
+
     "one of two charges": Order.split("Pay", { charge, other: charge })
       .journal({ charge: Schema.Void, other: Schema.Void })
       .policy({ charge: (branch) => branch.guard(guard) })
-      .compensate({ charge: refund, other: refund }, unfinished)
-      .join(Join.all, ship)
-      .compensate({}, unfinished),
+      .undo({ charge: refund, other: refund }, { grace: 0 })
+      .join(Join.all, ship),
     "an item": items
       .policy((item) => item.guard(guard))
-      .compensate(refund)
+      .undo(refund, { grace: 0 })
       .join(Join.all, ship),
     "a call": Order.task(
       "Pay",
@@ -112,14 +106,14 @@ const setUp = (guard: Guard) => {
     "a split that calls": calling.join(Join.all, ship).guard(guard),
     "a branch that calls": calling.policy({ pay: (branch) => branch.guard(guard) }).join(Join.all, ship)
   }
-  const runHedgedOrder = (place: keyof typeof handlers, kind: "memory" | "a journal", end: "Shipped" | "SoldOut") => {
+  const runHedgedOrder = (place: keyof typeof handlers, end: "Shipped" | "SoldOut") => {
     // The cast is sound because the handlers differ only in whether they need the child workflow.
     const Pay = handlers[place] as (typeof handlers)["a call"]
     const order = Order.implement({ Pay, Ship: ({ to }) => to[end]() })
     const journal = Layer.sync(Durable.Journal, () => make())
     const layer =
       kind === "memory"
-        ? Layer.provide(Workflow.layer(order), Workflow.layer(payment))
+        ? Layer.provide(inMemoryLayer(order), inMemoryLayer(payment))
         : Layer.provide(Layer.provide(Durable.layer(order), Durable.layer(payment)), journal)
     return Effect.map(passing(Effect.provide(Order.run(undefined), layer)), (exit) => {
       assert.strictEqual(exit?._tag, end)
@@ -133,12 +127,12 @@ const setUp = (guard: Guard) => {
 const places = {
   "a task": [],
   "an uninterruptible task": [],
-  "a task with `unfinished`": [],
+
   "a split": ["mail"],
-  "a split with `unfinished`": ["mail"],
+
   "a join that mails": ["mail"],
   "each branch": ["mail"],
-  "each branch, with `unfinished`": ["mail"],
+
   "an item": [],
   "a call": ["mail"],
   "a split that calls": ["mail"],
@@ -152,18 +146,16 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
   describe.each(shareOf(Object.entries(guards)))(
     "side effects of racing attempts (kind of race: %s)",
     (name, guard: Guard) => {
-      // When a state is compensated, its branches get new keys, so the mail would be sent twice.
-      const isRenewed = (place: Place) => /gives/.test(name) && /split with/.test(place)
       // A call has only one child, so a guard that has interrupted it cannot start again.
       const replacesChild = (place: Place) => /gives/.test(name) && /call/.test(place)
-      const around = (Object.keys(places) as Array<Place>).filter((place) => !isRenewed(place) && !replacesChild(place))
+      const around = (Object.keys(places) as Array<Place>).filter((place) => !replacesChild(place))
       // The attempts have the same idempotency key, so the external service applies their request once.
       it.effect.each(around)(
         "overlapping attempts share one side effect, which a rollback compensates (guarded step: %s)",
         (place) =>
           Effect.gen(function* () {
-            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "Shipped")).effects, ["charge", ...places[place]])
-            assert.deepStrictEqual((yield* setUp(guard)(place, kind, "SoldOut")).effects, [...places[place]])
+            assert.deepStrictEqual((yield* setUp(guard, kind)(place, "Shipped")).effects, ["charge", ...places[place]])
+            assert.deepStrictEqual((yield* setUp(guard, kind)(place, "SoldOut")).effects, [...places[place]])
           })
       )
     }
@@ -172,20 +164,20 @@ describe.each(["memory", "a journal"] as const)("racing several attempts of one 
   if (hasLocal)
     it.effect("a branch is not compensated when one of the racing attempts of another branch times out", () =>
       Effect.map(
-        setUp(guards["a hedge that gives its first start up"])("one of two charges", kind, "Shipped"),
+        setUp(guards["a hedge that gives its first start up"], kind)("one of two charges", "Shipped"),
         ({ effects }) => assert.deepStrictEqual(effects, ["charge", "charge"])
       )
     )
 
   // A step with no compensation at all does get a second attempt.
   local.it.effect.each([
-    ["a task with `unfinished`", ["charge"]],
-    ["each branch, with `unfinished`", ["charge", "mail", "mail"]],
+    ["a task", ["charge"]],
+
     ["each branch", ["charge", "mail", "mail"]]
   ] as const)(
     "a guard cannot start a second, overlapping attempt of a step that has a compensation (step: %s)",
     ([place, expected]) =>
-      Effect.map(setUp(guards["a hedge"])(place, kind, "Shipped"), ({ requests }) =>
+      Effect.map(setUp(guards["a hedge"], kind)(place, "Shipped"), ({ requests }) =>
         assert.deepStrictEqual(requests.sort(), [...expected])
       )
   )

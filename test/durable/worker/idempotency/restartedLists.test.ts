@@ -7,7 +7,7 @@ import { abruptly, type Bank, boot, Order, orderOf, playWith, type World } from 
 import { untyped } from "../../../support/loose.ts"
 
 const define = (version: number) =>
-  Workflow.define("Payday", { version: untyped<1>(version) })
+  Workflow.durable("Payday", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
     .state("Wages", Schema.Void, ["Bonus"])
     .state("Bonus", Schema.String, ["Done"])
@@ -98,7 +98,7 @@ it.live.each<[string, (bank: Bank) => readonly [unknown, unknown], string]>([
       withUndo(bank, "c")
     ],
     // The new code cannot undo the old branches, so they are left to an operator.
-    "failed +a +c -c"
+    "blocked +a +c"
   ],
   [
     "no result of the `split` that it has replaced",

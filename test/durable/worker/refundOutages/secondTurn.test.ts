@@ -126,12 +126,8 @@ const [repeated, left] = [
 
 it.live.each<[string, (bank: Bank) => unknown, ReadonlyArray<string>]>([
   ["has other policies too", (bank) => paying(bank).timeout(5000).undo(bank.refund, { retry: once }), repeated],
-  [
-    "retries without a delay",
-    (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund, retry: { times: 1 } }),
-    repeated
-  ],
-  ["has no retry policy", (bank) => paying(bank).compensate({ Pack: bank.refund }, { unfinished: bank.refund }), left],
+  ["retries without a delay", (bank) => paying(bank).undo(bank.refund, { retry: { times: 1, delay: 0 } }), repeated],
+  ["never retries its undo", (bank) => paying(bank).undo(bank.refund, { retry: { times: 0 } }), left],
   ["has a branch that retries its undo", (bank) => payingInBranch(bank, once), repeated],
   ["has a branch that never retries its undo", (bank) => payingInBranch(bank, { times: 0 }), left]
 ])("a failed refund is repeated only if its policy would retry it: its state %s", ([, chargeOf, expected]) =>

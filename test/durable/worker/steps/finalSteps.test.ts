@@ -4,7 +4,6 @@ import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, Down, playWith } from "../../../support/business.ts"
-import { untyped } from "../../../support/loose.ts"
 import { untilSecond } from "../stopping/family.ts"
 
 class Seat extends Workflow.durable("Seat", { timeout: "1 day" })
@@ -17,7 +16,7 @@ class Seat extends Workflow.durable("Seat", { timeout: "1 day" })
   .start("Charge") {}
 
 const defineSale = (final: boolean) =>
-  Workflow.define("Sale")
+  Workflow.durable("Sale", { timeout: Infinity })
     .failure(Schema.Unknown)
     .state("Charge", Schema.Void, ["Ship"])
     .state("Ship", Schema.Void, ["Shipped"], { final })
@@ -26,16 +25,7 @@ const defineSale = (final: boolean) =>
 
 const Sale = defineSale(true)
 
-class Shop extends Workflow.define("Shop")
-  .failure(Schema.Unknown)
-  .signal("Cancel")
-  .state("Sell", Schema.Void, ["Close"])
-  .state("Close", Schema.Void, ["Done", "Cancelled"], { final: true })
-  .exit("Done")
-  .exit("Cancelled", Schema.Void, { rollback: true })
-  .start("Sell") {}
-
-const playFinal = playWith(Layer.mergeAll(Durable.client(Seat), Durable.client(Sale), Durable.client(Shop)))
+const playFinal = playWith(Layer.mergeAll(Durable.client(Seat), Durable.client(Sale)))
 
 /** The delay before `Hold` ends at minute 10. The first handler of `Hold` fails, and is retried two minutes later. */
 const seatsOf = (bank: Bank, deadlineMinute: number) => {
@@ -78,61 +68,17 @@ const saleOf = (bank: Bank, definition = Sale) =>
 
 it.live.each([
   ["is cancelled before the restart", "cancelled"],
-  ["fails after the restart", "failed"]
+  ["fails after the restart, and times out,", "failed"]
 ] as const)("if a deploy makes the current state final, a run that %s undoes only that state's work", ([, status]) =>
   playFinal(function* ({ bank }) {
     bank.losing.add("parcel")
     bank.slow.set("parcel", 5000)
-    yield* Durable.start(Sale, undefined, { id: "s" })
+    yield* Durable.start(Sale, undefined, { id: "s", timeout: "1 minute" })
     yield* Effect.flatMap(boot(Durable.layer(saleOf(bank, defineSale(false)), abruptly)), Effect.delay(3000))
     if (status === "cancelled") yield* Durable.cancel(Sale, "s")
     yield* Effect.andThen(boot(Durable.layer(saleOf(bank))), Effect.sleep("2 minutes"))
     const run = yield* Durable.get(Sale, "s")
     const parcels = status === "failed" ? ["+parcel", "-parcel"] : []
     expect([run.status, bank.statement, bank.timesOf("refund").length]).toEqual([status, ["+a", ...parcels], 1])
-  })
-)
-
-const Close = Shop.task("Close", ({ to }) => Effect.as(Effect.sleep(20_000), to.Done())).on({
-  Cancel: ({ to }) => to.Cancelled()
-})
-
-const shopOf = (Sell: unknown) =>
-  untyped<Workflow.Workflow<typeof Shop, unknown, never>>(Shop.implement(untyped<never>({ Sell, Close })))
-
-const sell = (delayMillis = 0) =>
-  Shop.task(
-    "Sell",
-    Workflow.call(Sale, () => undefined, {
-      Shipped: ({ to }) => (delayMillis === 0 ? to.Close() : to.Close.after(delayMillis))
-    })
-  )
-
-it.live.each([0, 100, 60_000])(
-  "a transition to a final state makes an in-memory child's steps permanent, even if it is delayed by %d ms",
-  (delayMillis) =>
-    playFinal(function* ({ bank }) {
-      yield* boot(Layer.provide(Durable.layer(shopOf(sell(delayMillis))), Workflow.layer(saleOf(bank))))
-      yield* Effect.all([Durable.start(Shop, undefined, { id: "s" }), Effect.sleep(5000), Shop.signal("s", "Cancel")])
-      const { state } = yield* Effect.delay(Durable.get(Shop, "s"), "2 minutes")
-      expect([state, bank.statement]).toEqual(["Cancelled", ["+a", "+parcel"]])
-    })
-)
-
-it.live.each([
-  ["fails with the child's error after a restart", true, /^Down/],
-  ["is rejected in the same process", false, /does not repeat its call/]
-] as const)("a guard's second call of a child that failed past a final state %s", ([, restarts, reason]) =>
-  playFinal(function* ({ bank }) {
-    bank.down.add("parcel")
-    const Sell = sell().guard((work) => Effect.catch(work, () => Effect.delay(work, 10_000)))
-    const workers = Layer.provide(Durable.layer(shopOf(Sell), abruptly), Durable.layer(saleOf(bank), abruptly))
-    const stop = yield* boot(workers)
-    yield* Effect.andThen(Durable.start(Shop, undefined, { id: "s" }), Effect.sleep(5000))
-    bank.down.clear()
-    if (restarts) yield* Effect.andThen(stop, boot(workers))
-    const run = yield* Effect.delay(Durable.get(Shop, "s"), "2 minutes")
-    expect(run).toMatchObject({ status: "failed", reason: expect.stringMatching(reason) })
-    expect([bank.statement, (yield* Durable.list(Sale)).length]).toEqual([["+a"], 1])
   })
 )

@@ -14,7 +14,7 @@ const forms = {
     Shop.task("Pay", ({ run }) => {
       bank.calls.push({ to: "a", key: run.idempotencyKey, at: 5000 })
       return new Promise<ReturnType<typeof done>>(() => {})
-    }).compensate({ Done: bank.refund }, { unfinished: bank.refund })
+    }).undo(bank.refund, { grace: 0 })
 }
 
 /** The first process has the default of 30 seconds, and shuts down at second 5. The next one shuts down at second 10. */

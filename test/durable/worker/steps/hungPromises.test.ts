@@ -7,19 +7,11 @@ import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 
-const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler", "Child"] as const
-const all = [...kinds, "Limited", "Undo", "ChildUndo", "Finalizer", "Left", "Race", "Busy", "Caught"] as const
+const kinds = ["Task", "Firm", "Branch", "FirmBranch", "Items", "Handler"] as const
+const all = [...kinds, "Limited", "Undo", "Finalizer", "Race", "Busy"] as const
 type Kind = (typeof all)[number]
 
-class Payment extends Workflow.define("Payment")
-  .state("Pay", Schema.Boolean, ["Paid", "Undone"])
-  .exit("Paid", Schema.Void, { final: true })
-  .exit("Undone", Schema.Void, { rollback: true })
-  .failure(Rejected)
-  .failure(CompensationFailed)
-  .start("Pay") {}
-
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .signal("Card", Schema.Void)
   .state("Choose", Schema.Literals(all), all)
   .state("Task", Schema.Void, ["Done"])
@@ -28,15 +20,11 @@ class Order extends Workflow.define("Order")
   .state("FirmBranch", Schema.Void, ["Done"])
   .state("Items", Schema.Void, ["Done"])
   .state("Handler", Schema.Void, ["Done"])
-  .state("Child", Schema.Void, ["Done"])
   .state("Limited", Schema.Void, ["Done"])
   .state("Undo", Schema.Void, ["Undone"])
-  .state("ChildUndo", Schema.Void, ["Done"])
   .state("Finalizer", Schema.Void, ["Done"])
-  .state("Left", Schema.Void, ["Done"])
   .state("Race", Schema.Void, ["Done"])
   .state("Busy", Schema.Void, ["Done"])
-  .state("Caught", Schema.Void, ["Done"])
   .exit("Done")
   .exit("Undone", Schema.Void, { rollback: true })
   .failure(Rejected)
@@ -52,7 +40,7 @@ const pass = Effect.fnUntraced(function* (seconds: number) {
 })
 
 /** Builds workflows whose requests hang until `answer` is called. */
-const program = (hasUnfinished = false) => {
+const program = () => {
   const seen = { keys: [] as Array<string>, warnings: [] as Array<string>, refunds: 0 }
   let answer = () => {}
   const answered = new Promise<void>((resolve) => (answer = resolve))
@@ -66,76 +54,46 @@ const program = (hasUnfinished = false) => {
     return seen.keys.length === 2 ? Promise.reject(new Error("The key is in use")) : asked
   }
   const refund = async () => void seen.refunds++
-  const uninterruptible = { uninterruptible: true } as const
-  const [stateOptions, branchOptions] = hasUnfinished
-    ? ([{ unfinished: refund }, { unfinished: true }] as const)
-    : [{}, {}]
-  const payment = Payment.implement({
-    Pay: Payment.task("Pay", async (_) => (_.payload ? _.to.Undone() : ask(_).then(() => _.to.Paid()))).compensate(
-      {
-        Paid: refund,
-        Undone: ask
-      },
-      stateOptions
-    )
-  })
   const order = Order.implement({
     Choose: ({ payload, to }) => to[payload](),
-    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, stateOptions),
-    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).compensate({ Done: refund }, uninterruptible),
+    Task: Order.task("Task", (_) => ask(_).then(() => _.to.Done())).undo(refund, { grace: 0 }),
+    Firm: Order.task("Firm", (_) => ask(_).then(() => _.to.Done())).undo(refund, { grace: Infinity }),
     Branch: Order.split("Branch", { card: ask })
       .journal({ card: Schema.Void })
-      .compensate({ card: refund }, branchOptions)
+      .undo({ card: refund }, { grace: 0 })
       .join(Join.all, ({ to }) => to.Done()),
     FirmBranch: Order.split("FirmBranch", { card: ask })
       .journal({ card: Schema.Void })
-      .compensate({ card: refund }, uninterruptible)
+      .undo({ card: refund }, { grace: Infinity })
       .join(Join.all, ({ to }) => to.Done()),
     Items: Order.forEach("Items", () => ["a", "b"], ask, { concurrency: 2 })
       .journal(Schema.Void)
-      .compensate(refund, branchOptions)
+      .undo(refund, { grace: 0 })
       .join(Join.all, ({ to }) => to.Done()),
-    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).compensate(
-      { Done: refund },
-      stateOptions
-    ),
-    Child: Workflow.call(Payment, () => false, { Paid: ({ to }) => to.Done(), Undone: ({ to }) => to.Done() }),
-    ChildUndo: Workflow.call(Payment, () => true, {
-      Paid: ({ to }) => to.Done(),
-      Undone: ({ to }) => to.Done()
-    }),
+    Handler: Order.wait("Handler", { Card: (_) => ask(_).then(() => _.to.Done()) }).undo(refund, { grace: 0 }),
     Limited: Order.task("Limited", (_) => ask(_).then(() => _.to.Done()))
       .timeout("1 second")
-      .compensate({ Done: refund }, stateOptions)
+      .undo(refund, { grace: 0 })
       .catch(({ to }) => to.Done()),
-    Left: Order.task("Left", (_) => ask(_).then(() => _.to.Done()))
-      .compensate({ Done: refund }, stateOptions)
-      .on({ Card: ({ to }) => to.Done() }),
     Race: Order.split("Race", { cash: () => Effect.sleep(100), card: ask })
       .journal({ cash: Schema.Void, card: Schema.Void })
-      .compensate({ card: refund }, branchOptions)
+      .undo({ card: refund }, { grace: 0 })
       .join(Join.any, ({ to }) => to.Done())
       .catch(({ to }) => to.Done()),
     Busy: Order.task("Busy", (_) => askBusy(_).then(() => _.to.Done()))
-      .compensate({ Done: refund }, stateOptions)
+      .undo(refund, { grace: 0 })
       .retry({ times: 1 }),
-    Caught: Order.task("Caught", (_) => askBusy(_).then(() => _.to.Done()))
-      .catch(async ({ to }) => to.Done())
-      .compensate({ Done: refund }, stateOptions),
-    Undo: Order.task("Undo", ({ to }) => to.Undone()).compensate({ Undone: ask }),
+    Undo: Order.task("Undo", ({ to }) => to.Undone()).undo(ask),
     Finalizer: ({ to }) => Effect.as(Effect.ensuring(Effect.never, Effect.sleep("6 seconds")), to.Done())
   })
   const logger = Logger.layer([
-    Logger.make(
-      ({ logLevel, message }) =>
-        logLevel === "Warn" && !String(message).includes("lives in memory") && seen.warnings.push(String(message))
-    )
+    Logger.make(({ logLevel, message }) => logLevel === "Warn" && seen.warnings.push(String(message)))
   ])
-  return { answer, order, seen, services: Layer.provideMerge(Workflow.layer(payment), logger) }
+  return { answer, ask, order, refund, seen, services: logger }
 }
 
-const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second", hasUnfinished = false) {
-  const { answer, order, seen, services } = program(hasUnfinished)
+const started = Effect.fnUntraced(function* (kind: Kind, timeout?: "1 second") {
+  const { answer, order, seen, services } = program()
   const journal = make(new MemoryDatabase())
   // Another workflow keeps the process registered as an owner. Otherwise, giving up ownership would release every run.
   yield* journal.own(() => {})
@@ -170,8 +128,9 @@ describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) =>
         yield* pass(2)
         expect([(yield* get).stalled, seen.warnings]).toEqual([undefined, []])
         yield* pass(2)
-        expect((yield* get).stalled).toContain(`state '${kind === "Child" ? "Pay" : kind}'`)
-        expect(seen).toMatchObject({ refunds: 0, warnings: [waits] })
+        expect((yield* get).stalled).toContain(`state '${kind}'`)
+        // An infinite grace period interrupts nothing, so no Promise has ignored an interruption.
+        expect(seen).toMatchObject({ refunds: 0, warnings: kind.startsWith("Firm") ? [] : [waits] })
         answer()
         yield* pass(2)
         expect(yield* get).toMatchObject({ status, stalled: undefined })
@@ -189,7 +148,7 @@ describe.each(kinds)("steps with a hung Promise (kind of step: '%s')", (kind) =>
   )
 })
 
-describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
+describe.each([...kinds, "Limited", "Undo"] as const)(
   "shutting down during a hung step (kind of step: '%s')",
   (kind) => {
     // Neither closing the Layer nor `Durable.work` may wait for the hung Promise.
@@ -216,73 +175,20 @@ describe.each([...kinds, "Limited", "Undo", "ChildUndo"] as const)(
 )
 
 describe.each(kinds)("steps left hanging at shutdown (kind of step: '%s')", (kind) => {
-  // Nobody knows whether the step took effect, so the run fails and an operator must resolve it.
-  it.effect.each(["cancelled before", "cancelled after", "timed out", "left twice"] as const)(
-    "a cancelled or timed-out run lists its hung step in `Durable.toUndo` for an operator to check (how the run ends: %s)",
-    (how) =>
-      Effect.gen(function* () {
-        const { asClient, boot, get, seen } = yield* started(kind, how === "timed out" ? "1 second" : undefined)
-        const { cancel, close } = yield* boot
-        if (how === "cancelled before") yield* cancel(true)
-        yield* Effect.andThen(close, pass(2))
-        const keys = [...seen.keys]
-        if (how === "left twice") yield* Effect.andThen((yield* boot).close, pass(2))
-        if (how === "left twice" || how === "cancelled after") yield* asClient(Durable.cancel(Order, "o-1"))
-        yield* boot
-        const { reason, status } = yield* get
-        expect([status, seen.refunds]).toEqual(["failed", 0])
-        expect(reason).toContain(`Check the work '${keys.at(-1)}'`)
-        const toUndo = asClient(Durable.toUndo(Order, "o-1"))
-        expect(yield* toUndo).toHaveLength(keys.length)
-        yield* asClient(Durable.resolve(Order, "o-1", "refunded"))
-        expect(yield* toUndo).toEqual([])
-      })
-  )
-
   it.effect("cancelling a run while a new worker repeats a hung step compensates the step once it succeeds", () =>
     Effect.gen(function* () {
       const { answer, boot, get, seen } = yield* started(kind)
       yield* Effect.andThen((yield* boot).close, pass(2))
       yield* Effect.andThen((yield* boot).cancel(true), pass(1))
       answer()
-      yield* pass(1)
+      // An infinite grace period lasts 30 seconds after a shutdown.
+      yield* pass(kind.startsWith("Firm") ? 30 : 1)
       expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", new Set(seen.keys).size])
     })
   )
 })
 
 describe("restarts and shutdowns with a hung step", () => {
-  // The step hangs, and a shutdown abandons it. Nobody knows whether it took effect, so an operator must check it.
-  it.effect("a restarted run fails if a signal handler leaves the state before a hung step can be repeated", () =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started("Left")
-      yield* Effect.andThen((yield* boot).close, pass(2))
-      yield* asClient(Durable.signal(Order, "o-1", { signal: "Card", payload: undefined }))
-      yield* boot
-      answer()
-      yield* pass(1)
-      expect([(yield* get).status, seen.refunds]).toEqual(["failed", 0])
-    })
-  )
-
-  // A shutdown abandons the step while its Promise is hung.
-  it.effect.each([
-    ["it loses a `Join.any` race", "Race", "failed"],
-    ["it succeeds on a retry", "Busy", "done"],
-    ["it fails and a `catch` handles the error", "Caught", "failed"]
-  ] as const)(
-    "a run completes if its hung step succeeds after a restart, and otherwise fails (result of the repeated step: %s)",
-    ([, kind, status]) =>
-      Effect.gen(function* () {
-        const { answer, boot, get, seen } = yield* started(kind)
-        yield* Effect.andThen((yield* boot).close, pass(2))
-        answer()
-        yield* Effect.andThen(boot, pass(1))
-        expect([(yield* get).status, new Set(seen.keys).size]).toEqual([status, 1])
-        if (status === "failed") expect((yield* get).reason).toContain(`Check the work '${seen.keys[0]}'`)
-      })
-  )
-
   it.effect("restarting a worker clears the `stalled` field of a run that was waiting for a hung Promise", () =>
     Effect.gen(function* () {
       const { boot, get } = yield* started("Limited")
@@ -312,8 +218,13 @@ describe("restarts and shutdowns with a hung step", () => {
     "an in-memory run logs a warning if a timed-out step's Promise is still pending, and compensates the step when the Promise later resolves",
     () =>
       Effect.gen(function* () {
-        const { answer, order, seen, services } = program()
-        const running = yield* Effect.forkChild(Effect.provide(order.run("Limited"), services))
+        const { answer, ask, refund, seen, services } = program()
+        const Sale = Workflow.define("Sale").state("Pay", Schema.Void, ["Done"]).exit("Done").start("Pay")
+        const Pay = Sale.task("Pay", (_) => ask(_).then(() => _.to.Done()))
+          .timeout("1 second")
+          .undo(refund, { grace: 0 })
+          .catch(({ to }) => to.Done())
+        const running = yield* Effect.forkChild(Effect.provide(Sale.implement({ Pay }).run(), services))
         yield* pass(5)
         answer()
         yield* Fiber.join(running)
@@ -322,9 +233,9 @@ describe("restarts and shutdowns with a hung step", () => {
   )
 })
 
-// A process shuts down while the step's Promise is hung. Each step has an `unfinished` compensation.
+// A process shuts down while the step's Promise is hung.
 describe("compensation of hung steps after shutdown", () => {
-  const covered = ["Task", "Branch", "Items", "Handler", "Child"] as const
+  const covered = ["Task", "Branch", "Items", "Handler"] as const
   const checks = ({ warnings }: { warnings: Array<string> }) =>
     warnings.flatMap((text) => /Check the work '(.*?)'/.exec(text)?.[1] ?? [])
 
@@ -332,7 +243,7 @@ describe("compensation of hung steps after shutdown", () => {
     "`Durable.toUndo` lists a cancelled run's hung step until an operator calls `Durable.resolve` (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
-        const { asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        const { asClient, boot, get, seen } = yield* started(kind)
         const { cancel, close } = yield* boot
         yield* Effect.all([cancel(true), close, pass(2), boot])
         expect([(yield* get).status, seen.refunds]).toEqual(["cancelled", seen.keys.length])
@@ -349,7 +260,7 @@ describe("compensation of hung steps after shutdown", () => {
     "a hung step needs no manual compensation if a new worker repeats the step successfully (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
-        const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        const { answer, asClient, boot, get, seen } = yield* started(kind)
         yield* Effect.andThen((yield* boot).close, pass(2))
         yield* Effect.andThen((yield* boot).cancel(true), pass(1))
         answer()
@@ -368,7 +279,7 @@ describe("compensation of hung steps after shutdown", () => {
     "`Durable.toUndo` lists a hung attempt of a step after the run completes without that attempt (kind of step: %s)",
     (kind) =>
       Effect.gen(function* () {
-        const { answer, asClient, boot, get, seen } = yield* started(kind, undefined, true)
+        const { answer, asClient, boot, get, seen } = yield* started(kind)
         yield* Effect.andThen((yield* boot).close, pass(2))
         answer()
         yield* Effect.andThen(boot, pass(1))
@@ -377,17 +288,5 @@ describe("compensation of hung steps after shutdown", () => {
           expect.objectContaining({ kind: "unfinished" })
         )
       })
-  )
-
-  // The step hangs, the run is cancelled, and the process shuts down. The next process compensates the step.
-  it.effect("a compensated step gets a new idempotency key when its run is retried", () =>
-    Effect.gen(function* () {
-      const { answer, asClient, boot, get, seen } = yield* started("Task", undefined, true)
-      const { cancel, close } = yield* boot
-      yield* Effect.all([cancel(true), close, pass(2), boot])
-      answer()
-      yield* Effect.andThen(asClient(Durable.retry(Order, "o-1")), pass(2))
-      expect([(yield* get).status, new Set(seen.keys).size]).toEqual(["done", 2])
-    })
   )
 })

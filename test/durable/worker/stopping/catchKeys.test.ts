@@ -77,10 +77,6 @@ const sales = (bank: Bank) => {
       .policy((item) => item.retry(everySecond(1)).catch(voucher))
       .undo(refund)
       .join(Join.all, done),
-    "item with `unfinished`": items
-      .policy((item) => item.catch(voucher))
-      .compensate(refund, { unfinished: refund })
-      .join(Join.all, done),
     branch: Sale.split("Charge", { card: pay })
       .journal({ card: Schema.String })
       .policy({ card: (branch) => branch.catch(voucher) })

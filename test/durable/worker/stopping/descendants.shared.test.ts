@@ -16,7 +16,6 @@ import {
   everySecond,
   Order,
   orderOf,
-  orders,
   play,
   shipOf
 } from "../../../support/business.ts"
@@ -281,26 +280,12 @@ local.describe("children that must go on", () => {
       })
   )
 
-  const Outcome = Schema.Union([
-    Schema.TaggedStruct("Shipped", { payload: Schema.Void }),
-    Schema.TaggedStruct("Declined", { payload: Schema.Void })
-  ])
-  const uninterruptibleCalls = {
-    compensation: Batch.implement({
-      All: orders
-        .compensate(() => Effect.void, { uninterruptible: true })
-        .journal(Outcome)
-        .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Done() : to.Cancelled()))
-    }),
-    guard: Batch.implement({ All: allOrders.guard(Effect.uninterruptible) })
-  }
-
-  it.live.each(Struct.keys(uninterruptibleCalls).flatMap((by) => ["cancelled", "failed"].map((end) => ({ by, end }))))(
-    "an uninterruptible call finishes before its parent rolls back (protected by: $by, parent ends as: $end)",
-    ({ by, end }) =>
+  it.live.each(["cancelled", "failed"])(
+    "an uninterruptible call finishes before its parent rolls back (parent ends as: %s)",
+    (end) =>
       play(function* ({ bank }) {
         bank.slow.set("a", 5000)
-        yield* boot(Durable.layer(uninterruptibleCalls[by]))
+        yield* boot(Durable.layer(Batch.implement({ All: allOrders.guard(Effect.uninterruptible) })))
         yield* Durable.start(Batch, ["a"], { id: "b", timeout: end === "failed" ? 1000 : undefined })
         // A copy of the journal has workers of its own, so the child has to read its parent as another process would.
         const workers = Durable.layer(orderOf(bank))
@@ -313,68 +298,6 @@ local.describe("children that must go on", () => {
         yield* boot(workers)
         expect(shippedElsewhere).toBe(true)
         expect([(yield* batchAfter("5 minutes")).status, bank.statement]).toEqual([end, ["+a", "+parcel", "-a"]])
-      })
-  )
-
-  it.live("a child continues once its parent has timed out and chosen not to roll back", () =>
-    play(function* ({ bank }) {
-      class Plain extends Workflow.define("Batch")
-        .failure(Schema.Unknown)
-        .state("All", Schema.Array(Schema.String), ["Done"])
-        .exit("Done")
-        .start("All") {}
-      const All = Plain.task(
-        "All",
-        Workflow.call(Order, () => "a", { Shipped: ({ to }) => to.Done(), Declined: ({ to }) => to.Done() })
-      )
-      const parents = Durable.layer(Plain.implement({ All }, { rollback: () => false }))
-      bank.slow.set("a", 5000)
-      yield* boot(Durable.layer(orderOf(bank)))
-      yield* Durable.start(Batch, [], { id: "b", timeout: 2000 })
-      yield* Effect.delay(yield* boot(parents), 1000)
-      yield* Effect.delay(boot(parents), "1 minute")
-      expect([(yield* batchAfter("2 minutes")).status, bank.statement]).toEqual(["failed", ["+a", "+parcel"]])
-    })
-  )
-})
-
-local.describe("an order that ships through an in-memory child with nothing to undo", () => {
-  class Parcel extends Workflow.define("Parcel")
-    .state("Pack", Schema.Void, ["Send"])
-    .state("Send", Schema.Void, ["Sent"])
-    .exit("Sent")
-    .start("Pack") {}
-
-  class Purchase extends Workflow.define("Purchase").state("Ship", Schema.Void, ["Done"]).exit("Done").start("Ship") {}
-
-  class Basket extends Workflow.define("Basket").state("Buy", Schema.Void, ["Done"]).exit("Done").start("Buy") {}
-
-  it.live.each([false, true])(
-    "the parcel is sent unless the order's parent is cancelled (cancelled: %s)",
-    (isCancelled) =>
-      play(function* () {
-        let isSent = false
-        const parcel = Parcel.implement({
-          Pack: ({ to }) => Effect.as(Effect.sleep(12_000), to.Send()),
-          Send: ({ to }) => {
-            isSent = true
-            return to.Sent()
-          }
-        })
-        const purchase = Purchase.implement({
-          Ship: Workflow.call(Parcel, () => undefined, { Sent: ({ to }) => to.Done() })
-        })
-        const basket = Basket.implement({
-          Buy: Workflow.call(Purchase, () => undefined, { Done: ({ to }) => to.Done() })
-        })
-        yield* boot(Layer.provide(Durable.layer(purchase, abruptly), Workflow.layer(parcel)))
-        const stopBaskets = yield* boot(Layer.provide(Durable.layer(basket, abruptly), Durable.client(Purchase)))
-        const client = yield* Layer.build(Durable.client(Basket))
-        yield* Effect.provide(Durable.start(Basket, undefined, { id: "b" }), client)
-        yield* Effect.delay(stopBaskets, 1000)
-        if (isCancelled) yield* Effect.provide(Durable.cancel(Basket, "b"), client)
-        yield* Effect.sleep("1 minute")
-        expect(isSent).toBe(!isCancelled)
       })
   )
 })

@@ -25,23 +25,6 @@ it.live.each([{ Declined: undefined }, { Shipped: undefined }])(
     })
 )
 
-it.live("an order that was refunded by hand can be placed again after `resolve`", () =>
-  play(function* ({ bank }) {
-    yield* blockInCharge(bank)
-    bank.down.add("refund")
-    yield* Effect.andThen(Durable.cancel(Order, "o"), Effect.sleep("1 minute"))
-    bank.down.clear()
-    bank.losing.clear()
-    yield* bank.refund({ run: { workKey: bank.calls[0]!.key, idempotencyKey: "by hand" } })
-    yield* Durable.resolve(Order, "o", "refunded by hand")
-    yield* Durable.retry(Order, "o", { visit: 0 })
-    expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual([
-      "done",
-      ["+ada", "-ada", "+ada", "+parcel"]
-    ])
-  })
-)
-
 it.live.each([
   { act: "cancel", status: "cancelled", statement: [] },
   { act: "retry", status: "done", statement: ["+ada", "+parcel"] }
@@ -63,7 +46,7 @@ it.live.each([
 )
 
 describe("a till that counts signals", () => {
-  class Till extends Workflow.define("Till")
+  class Till extends Workflow.durable("Till", { timeout: Infinity })
     .signal("Pay")
     .signal("Note")
     .state("Open", Schema.Int, ["Open", "Closed"])
@@ -89,21 +72,14 @@ describe("a till that counts signals", () => {
       expect(yield* Effect.provide(counting, tills)).toMatchObject({ payload: 2 })
     })
   )
-
-  it.live("a fork by the CLI's client inherits the timeout of `Workflow.durable`, but not of `Workflow.define`", () =>
-    play(function* ({ bank }) {
-      const journal = yield* Durable.Journal
-      yield* blockInCharge(bank)
-      yield* Effect.provide(
-        Effect.andThen(Durable.start(Till, 0, { id: "o", timeout: 5000 }), Effect.sleep(1000)),
-        tills
-      )
-      const timeoutOfFork = Effect.fnUntraced(function* (workflow: string) {
-        yield* fork(yield* makeClientForRun(journal, (yield* journal.find(workflow, "o"))!), "o", 0, "fork")
-        const { deadline, startedAt } = (yield* journal.find(workflow, "fork"))!
-        return deadline && deadline - startedAt
-      })
-      expect(yield* Effect.forEach(["Order", "Till"], timeoutOfFork)).toEqual([7 * 86_400_000, undefined])
-    })
-  )
 })
+
+it.live("a fork by the CLI's client inherits the workflow's timeout", () =>
+  play(function* ({ bank }) {
+    const journal = yield* Durable.Journal
+    yield* blockInCharge(bank)
+    yield* fork(yield* makeClientForRun(journal, (yield* journal.find("Order", "o"))!), "o", 0, "fork")
+    const { deadline, startedAt } = (yield* journal.find("Order", "fork"))!
+    expect(deadline! - startedAt).toBe(7 * 86_400_000)
+  })
+)

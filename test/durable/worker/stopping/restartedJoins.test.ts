@@ -1,7 +1,7 @@
 /** After a shutdown, a join repeats the branches that it may need, and no others. */
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
-import { Join, Workflow } from "sluice"
+import { Effect, Schema } from "effect"
+import { Join } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, Batch, batchAfter, boot, play } from "../../../support/business.ts"
 
@@ -29,32 +29,4 @@ it.live("a branch that missed `within` is not booked again after `work` has wait
       1
     ])
   })
-)
-
-it.live(
-  "in-memory children with nothing to undo all race again, so a winner that has become slow holds nobody up",
-  () =>
-    play(function* () {
-      class Ask extends Workflow.define("Ask").state("Ask", Schema.String, ["Done"]).exit("Done").start("Ask") {}
-      class Race extends Workflow.define("Race")
-        .state("Race", Schema.Void, ["Won"])
-        .exit("Won", Schema.String)
-        .start("Race") {}
-      let quick = "near"
-      const ask = Ask.implement({
-        Ask: ({ payload, to }) => Effect.as(payload === quick ? Effect.sleep(10) : Effect.never, to.Done())
-      })
-      const race = Race.implement({
-        Race: Race.split("Race", { near: Workflow.call(Ask, () => "near"), far: Workflow.call(Ask, () => "far") })
-          .join(Join.any, ({ results, to }) => Effect.as(Effect.sleep(2000), to.Won(results.branch)))
-          .orDie()
-      })
-      const workers = Layer.provide(Durable.layer(race, abruptly), Workflow.layer(ask))
-      yield* Effect.provide(Durable.start(Race, undefined, { id: "r" }), Durable.client(Race))
-      yield* Effect.delay(yield* boot(workers), 1000)
-      quick = "far"
-      yield* boot(workers)
-      const run = yield* Effect.provide(Effect.delay(Durable.get(Race, "r"), "1 minute"), Durable.client(Race))
-      expect(run).toMatchObject({ state: "Won", payload: "far" })
-    })
 )

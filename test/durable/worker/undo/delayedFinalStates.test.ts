@@ -4,37 +4,41 @@
  */
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed } from "sluice"
 import * as Durable from "sluice/durable"
 import { make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { passing } from "../../../support/processes.ts"
 import { Bank } from "../../Bank.ts"
 import { durableHosts, serve } from "../../hosts.ts"
 
-class Order extends Workflow.define("Order")
-  .failure(CompensationFailed)
-  .signal("Cancel", Schema.Int)
-  .signal("Note")
-  .fallback(["Cancelled"])
-  .state("Charge", Schema.Void, ["Settle"])
-  .state("Settle", Schema.Void, ["Settled"], { final: true })
-  .exit("Settled")
-  .exit("Cancelled", Schema.Void, { rollback: true })
-  .start("Charge") {}
+const defineOrder = (isDurable: boolean) =>
+  declare("Order", isDurable)
+    .failure(CompensationFailed)
+    .signal("Cancel", Schema.Int)
+    .signal("Note")
+    .fallback(["Cancelled"])
+    .state("Charge", Schema.Void, ["Settle"])
+    .state("Settle", Schema.Void, ["Settled"], { final: true })
+    .exit("Settled")
+    .exit("Cancelled", Schema.Void, { rollback: true })
+    .start("Charge")
+
+class Order extends defineOrder(true) {}
 
 /**
- * The payload of `Cancel` is the number of hours that its handler takes. The final state's own payment is undone unless
- * that state completes.
+ * The payload of `Cancel` is the number of hours that its handler takes. The final state's own payment can still be
+ * undone.
  */
-const orderOf = (bank: Bank) =>
-  Order.implement(
+const orderOf = (bank: Bank, Definition: ReturnType<typeof defineOrder> = Order) =>
+  Definition.implement(
     {
-      Charge: Order.task("Charge", (context) =>
+      Charge: Definition.task("Charge", (context) =>
         Effect.as(bank.pay("charge", context), context.to.Settle.after("14 days"))
-      ).compensate({ Settle: bank.refund }),
-      Settle: Order.task("Settle", (context) =>
+      ).undo(bank.refund, { grace: 0 }),
+      Settle: Definition.task("Settle", (context) =>
         Effect.as(Effect.andThen(bank.pay("fee", context), Effect.sleep("5 days")), context.to.Settled())
-      ).compensate({}, { unfinished: bank.refund })
+      ).undo(bank.refund, { grace: 0 })
     },
     {
       policy: (step) =>
@@ -47,35 +51,38 @@ const orderOf = (bank: Bank) =>
 
 const id = "o"
 const after = <A, E, R>(days: number, effect: Effect.Effect<A, E, R>) => Effect.delay(effect, `${days} days`)
-const cancel = (hours = 0) => Order.signal(id, "Cancel", hours)
+const cancel = (hours = 0, Definition: ReturnType<typeof defineOrder> = Order) => Definition.signal(id, "Cancel", hours)
 
-const cases = [
-  ["during the delay", after(1, cancel()), []],
+const casesOf = (Definition: ReturnType<typeof defineOrder>) =>
   [
-    "during the delay, after another signal's handler called `stay`",
-    Effect.andThen(after(1, Order.signal(id, "Note")), after(1, cancel())),
-    []
-  ],
-  ["during the delay, with a handler that finishes afterwards", after(13, cancel(48)), []],
-  ["after the delay", after(15, cancel()), ["charge"]]
-] as const
+    ["during the delay", after(1, cancel(0, Definition)), []],
+    [
+      "during the delay, after another signal's handler called `stay`",
+      Effect.andThen(after(1, Definition.signal(id, "Note")), after(1, cancel(0, Definition))),
+      []
+    ],
+    ["during the delay, with a handler that finishes afterwards", after(13, cancel(48, Definition)), []],
+    ["after the delay", after(15, cancel(0, Definition)), ["charge"]]
+  ] as const
 
 describe.each(["memory", ...durableHosts] as const)(
   "delayed transitions to `final` (irreversible) states (execution mode: %s)",
   (host) => {
+    const Definition = host === "memory" ? defineOrder(false) : Order
+
     // After the delay, the rollback compensates just the work of the `final` state itself.
-    it.effect.each(cases)(
+    it.effect.each(casesOf(Definition))(
       "a signal can roll back earlier steps until the delay ends (time of the signal: %s)",
       ([, act, kept]) =>
         Effect.gen(function* () {
           const bank = new Bank()
           const scenario = Effect.gen(function* () {
-            const order = orderOf(bank)
+            const order = orderOf(bank, Definition)
             const live =
               host === "memory"
-                ? Workflow.layer(order)
+                ? inMemoryLayer(order)
                 : Layer.provide(Durable.client(Order), yield* serve(host, Durable.layer(order)))
-            return yield* Effect.provide(Effect.all([Order.run(undefined, { id }), act], { concurrency: 2 }), live)
+            return yield* Effect.provide(Effect.all([Definition.run(undefined, { id }), act], { concurrency: 2 }), live)
           })
           assert.strictEqual((yield* passing(scenario))?.[0]._tag, "Cancelled")
           bank.check(...kept)
@@ -124,7 +131,7 @@ describe.each([
         {
           Charge: Order.task("Charge", (context) =>
             Effect.as(bank.pay("charge", context), context.to.Settle.after("14 days"))
-          ).compensate({ Settle: bank.refund }),
+          ).undo(bank.refund, { grace: 0 }),
           Settle: Order.wait("Settle", { Cancel: ({ to }) => to.Settled(), Note: ({ to }) => to.Settled() })
         },
         { policy: (step) => step.catch(({ to }) => to.Cancelled()) }

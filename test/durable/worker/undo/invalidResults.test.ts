@@ -6,10 +6,13 @@ import { Cause, DateTime, Effect, Exit, Layer, Schema, Stream } from "effect"
 import { InvalidPayload, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { z } from "zod"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { untyped } from "../../../support/loose.ts"
+import type { Context } from "../../Bank.ts"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
 import {
   Approve,
+  blockAndCancel,
   cancelled,
   define,
   ended,
@@ -17,18 +20,19 @@ import {
   Order,
   openShop,
   payOrder,
+  promptly,
   Receipt,
-  type Shop,
-  start
+  type Shop
 } from "./shop.ts"
 
 class Child extends define("Child").start("Pay") {}
 
 const child = (shop: Shop, receipt: typeof Receipt.Type) =>
   Child.implement({
-    Pay: Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).compensate({
-      Approve: (c) => shop.refund(c, () => c.payload)
-    }),
+    Pay: Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).undo(
+      (c) => shop.refund(c, () => c.result?.payload),
+      promptly
+    ),
     Approve: ({ to }) => to.Done()
   })
 
@@ -41,28 +45,29 @@ const onward = { cents: 1 }
 const kinds = {
   "a task": (shop, receipt) =>
     layerOf(
-      Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).compensate({
-        Approve: (c) => shop.refund(c, () => c.payload)
-      })
+      Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))).undo(
+        (c) => shop.refund(c, () => c.result?.payload),
+        promptly
+      )
     ),
   "a timer handler": (shop, receipt) =>
     layerOf(
       Order.task("Pay", () => Effect.never)
         .after(1, (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
-        .compensate({ Approve: (c) => shop.refund(c, () => c.payload) })
+        .undo((c) => shop.refund(c, () => c.result?.payload), promptly)
     ),
   "a branch": (shop, receipt) =>
     layerOf(
       split(shop, receipt)
         .journal({ card: Receipt })
-        .compensate({ card: (c) => shop.refund(c, () => c.value) })
+        .undo({ card: (c) => shop.refund(c, () => c.result) }, promptly)
         .join(Join.all, ({ to }) => to.Approve(onward))
     ),
-  "a branch with `unfinished` and Zod": (shop, receipt) =>
+  "a branch with Zod": (shop, receipt) =>
     layerOf(
       split(shop, receipt)
         .journal({ card: z.object({ cents: z.int() }) })
-        .compensate({ card: (c) => shop.refund(c, () => c.value) }, { unfinished: true })
+        .undo({ card: (c) => shop.refund(c, () => c.result) }, promptly)
         .join(Join.allSettled, ({ to }) => to.Approve(onward))
     ),
   "an async item": (shop, receipt) =>
@@ -73,7 +78,7 @@ const kinds = {
         async (c) => Effect.runSync(Effect.as(shop.bank.pay("card", c), receipt))
       )
         .journal(Receipt)
-        .compensate((c) => shop.refund(c, () => c.value))
+        .undo((c) => shop.refund(c, () => c.result), promptly)
         .join(Join.all, ({ to }) => to.Approve(onward))
     ),
   "a durable child": (shop, receipt) =>
@@ -92,11 +97,11 @@ const invalidReceipts = {
 
 describe.each(Object.entries(kinds))("step results that fail schema validation (kind of step: %s)", (_, kind) => {
   it.live.each(Object.entries(invalidReceipts))(
-    "the run fails and passes the invalid result to the step's compensation (the result violates: %s)",
+    "a blocked run that is cancelled passes the invalid result to the step's compensation (the result violates: %s)",
     ([, receipt]) =>
       Effect.gen(function* () {
         const shop = yield* openShop()
-        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 0])
+        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), blockAndCancel), ["cancelled", 0])
         assert.deepStrictEqual(shop.seen, [receipt])
         shop.bank.check()
       })
@@ -109,7 +114,7 @@ describe.each(Object.entries(kinds))("step results that fail schema validation (
       Effect.gen(function* () {
         const shop = yield* openShop(name === "a rule" ? memoryJournal : sqliteJournal)
         shop.bank.isDown = true
-        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), Effect.andThen(start, ended)), ["failed", 1])
+        assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), blockAndCancel), ["failed", 1])
         shop.bank.isDown = false
         const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
         assert.deepStrictEqual(yield* shop.process(kind(shop, receipt), again), ["failed", 0])
@@ -126,41 +131,42 @@ it.live.each([0.5, 1e9])(
       const shop = yield* openShop()
       const Pay = Order.task("Pay", (c) =>
         Effect.as(Effect.andThen(shop.bank.pay("card", c), c.store.set("total", total)), c.to.Approve({ cents: 1 }))
-      ).compensate({ Approve: (c) => shop.refund(c) })
+      ).undo((c) => shop.refund(c), promptly)
       const layer = Durable.layer(Order.implement({ Pay, Approve }), { payloadLimit: total > 1 ? 8 : 100 })
-      assert.deepStrictEqual(yield* shop.process(layer, Effect.andThen(start, ended)), ["failed", 0])
+      assert.deepStrictEqual(yield* shop.process(layer, blockAndCancel), ["cancelled", 0])
       assert.deepStrictEqual(shop.seen, ["refund"])
     })
 )
 
-// This holds for both durable and in-memory runs.
-it.live("a branch or `forEach` item is compensated if the workflow's `check` option finds its result invalid", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const receipt = invalidReceipts["a rule"]
-    const branch = split(shop, receipt)
-      .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
-    const item = Order.forEach(
-      "Pay",
-      () => [1],
-      (c) => Effect.as(shop.bank.pay("card", c), receipt)
-    )
-      .journal(Receipt)
-      .compensate((c) => shop.refund(c))
-    const orders = [
-      Order.implement({ Pay: branch.join(Join.all, ({ to }) => to.Approve(onward)), Approve }, { check: true }),
-      Order.implement({ Pay: item.join(Join.all, ({ to }) => to.Approve(onward)), Approve }, { check: true })
-    ] as const
-    const exits = [
-      yield* Effect.exit(orders[0].run(1)),
-      yield* Effect.exit(orders[1].run(1)),
-      yield* Effect.exit(shop.process(Durable.layer(orders[0]), Order.run(1)))
-    ]
-    for (const exit of exits) assert.instanceOf(Exit.isFailure(exit) && Cause.squash(exit.cause), InvalidPayload)
-    assert.lengthOf(shop.seen, 3)
-    shop.bank.check()
-  })
+it.live.each([false, true])(
+  "a branch or `forEach` item is compensated if the workflow's `check` option finds its result invalid (durable: %s)",
+  (isDurable) =>
+    Effect.gen(function* () {
+      const Checked = isDurable ? Order : define("Order", false).start("Pay")
+      for (const form of ["branch", "item"]) {
+        const shop = yield* openShop()
+        const pay = (c: Context) => Effect.as(shop.bank.pay("card", c), invalidReceipts["a rule"])
+        const branch = Checked.split("Pay", { card: pay })
+          .journal({ card: Receipt })
+          .undo({ card: (c) => shop.refund(c) }, promptly)
+          .join(Join.all, ({ to }) => to.Approve(onward))
+        const item = Checked.forEach("Pay", () => [1], pay)
+          .journal(Receipt)
+          .undo((c) => shop.refund(c), promptly)
+          .join(Join.all, ({ to }) => to.Approve(onward))
+        const order = Checked.implement(
+          { Pay: form === "item" ? item : untyped<typeof item>(branch), Approve: ({ to }) => to.Done() },
+          { check: true }
+        )
+        if (isDurable) yield* shop.process(Durable.layer(order), blockAndCancel)
+        else {
+          const exit = yield* Effect.exit(Effect.provide(Checked.run(1), inMemoryLayer(order)))
+          assert.instanceOf(Exit.isFailure(exit) && Cause.squash(exit.cause), InvalidPayload)
+        }
+        assert.lengthOf(shop.seen, 1)
+        shop.bank.check()
+      }
+    })
 )
 
 // A compensation that does not read the result still works.
@@ -169,37 +175,16 @@ it.live("a compensation fails after a restart if it reads a step result that cou
     const shop = yield* openShop()
     const receipt = untyped<typeof Receipt.Type>({ cents: new WeakMap() })
     shop.bank.isDown = true
-    yield* shop.process(kinds["a branch"](shop, receipt), Effect.andThen(start, ended))
+    yield* shop.process(kinds["a branch"](shop, receipt), blockAndCancel)
     shop.bank.isDown = false
     const again = Effect.andThen(Durable.undoAgain(Order, "o"), ended)
     assert.deepStrictEqual(yield* shop.process(kinds["a branch"](shop, receipt), again), ["failed", 1])
     const byKey = split(shop, receipt)
       .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
+      .undo({ card: (c) => shop.refund(c) }, promptly)
       .join(Join.all, ({ to }) => to.Approve(onward))
     assert.deepStrictEqual(yield* shop.process(layerOf(byKey), again), ["failed", 0])
     shop.bank.check()
-  })
-)
-
-// The run fails without a rollback, so the first payment is still in place when the operator retries.
-it.live("retrying a run does not duplicate the side effect of a branch whose result failed schema validation", () =>
-  Effect.gen(function* () {
-    const shop = yield* openShop()
-    const Pay = split(shop, invalidReceipts["a rule"])
-      .journal({ card: Receipt })
-      .compensate({ card: (c) => shop.refund(c) })
-      .join(Join.all, ({ to }) => to.Approve(onward))
-    const keeping = layerOf(Pay, { rollback: () => false })
-    assert.deepStrictEqual(yield* shop.process(keeping, Effect.andThen(start, ended)), ["failed", 1])
-    const mended = kinds["a branch"](shop, onward)
-    yield* shop.process(
-      mended,
-      Effect.andThen(Durable.retry(Order, "o"), Durable.wait(Order, "o", { until: "Approve" }))
-    )
-    shop.bank.check("card")
-    assert.deepStrictEqual(yield* shop.process(mended, cancelled), ["cancelled", 0])
-    assert.deepStrictEqual(shop.seen, [onward])
   })
 )
 
@@ -215,7 +200,7 @@ describe("compensation of streamed `forEach` items", () => {
         { name: () => "row" }
       )
         .journal(Schema.Void)
-        .compensate((c) => shop.refund(c, () => read(c.item)))
+        .undo((c) => shop.refund(c, () => read(c.item)), promptly)
         .join(Join.all, ({ to }) => to.Approve(onward))
       yield* shop.process(layerOf(Pay), payOrder)
       return [...(yield* shop.process(layerOf(Pay), cancelled)), ...shop.seen]
@@ -234,18 +219,6 @@ describe("compensation of streamed `forEach` items", () => {
       Effect.map(
         undoing<object>(make, (item) => item),
         (result) => assert.deepStrictEqual(result, ["cancelled", 0, make()])
-      )
-  )
-
-  it.live.each([{ id: "a" }, { due: new Date(7) }])(
-    "a compensation can read a property that was added to an item during processing (original item: %o)",
-    (row) =>
-      Effect.map(
-        undoing<object & { note?: string }>(
-          () => ({ ...row }),
-          (item) => [item.note, { ...item }]
-        ),
-        (result) => assert.deepStrictEqual(result, ["cancelled", 0, ["sent", row]])
       )
   )
 })

@@ -62,11 +62,7 @@ const joins = {
       .policy({ insurance: (work) => work.retry({ times: 1 }) })
       .join(Join.allSettled, leaveSlowly)
       .on({ Cancel: giveUp })
-      .after("1 hour", giveUp),
-  "children with an undo": (bank: Bank) =>
-    eachSale().journal(Schema.Unknown).undo(bank.refund).join(Join.all, leaveSlowly).on({ Cancel: giveUp }),
-  "children in a state with a compensation": (bank: Bank) =>
-    eachSale().join(Join.all, leaveSlowly).compensate({}, { unfinished: bank.refund }).on({ Cancel: giveUp })
+      .after("1 hour", giveUp)
 }
 
 /** The parent has no process from the first second to the 20th. */
@@ -85,9 +81,7 @@ it.live.each<[keyof typeof joins, ReadonlyArray<number>, number, ReadonlyArray<s
   ["a failing function", [5], 500, []],
   ["an unfinished branch", [5], 25, []],
   ["a finished branch", [5], 25, ["15s"]],
-  ["a failed branch", [5], 25, ["15s"]],
-  ["children with an undo", [5], 25, ["15s"]],
-  ["children in a state with a compensation", [5], 25, ["15s"]]
+  ["a failed branch", [5], 25, ["15s"]]
 ])(
   "a join of %s that ship at the seconds %j, and is cancelled at %d, warns of %j",
   ([form, shipsAt, cancelsAt, lateness]) =>

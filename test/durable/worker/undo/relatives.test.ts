@@ -1,4 +1,4 @@
-/** A rollback asks what has become of the run's forks and retried children, and undoes exactly what is still its own. */
+/** A rollback asks what has become of the run's forks, and undoes exactly what is still its own. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -6,14 +6,14 @@ import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
 import { counting, countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
 
-class Parcel extends Workflow.define("Parcel")
+class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Check", Schema.String, ["Pay", "Sent"])
   .state("Pay", Schema.String, ["Sent"])
   .exit("Sent")
   .start("Check") {}
 
-class Delivery extends Workflow.define("Delivery")
+class Delivery extends Workflow.durable("Delivery", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Finish")
   .state("Fee", Schema.Void, ["Send"])
@@ -24,20 +24,17 @@ class Delivery extends Workflow.define("Delivery")
 
 const playDelivery = playWith(Layer.merge(Durable.client(Delivery), Durable.client(Parcel)))
 
-/** The parcels "a" and "free" fail until an operator retries them. Only "free" has nothing to undo. */
+/** The parcel "free" has nothing to undo. */
 const workersOf = (bank: Bank) => {
   const parcel = Parcel.implement({
-    Check: ({ payload, to }) =>
-      bank.down.has("check") && payload !== "b"
-        ? Effect.fail("down")
-        : Effect.succeed(payload === "free" ? to.Sent() : to.Pay(payload)),
+    Check: ({ payload, to }) => (payload === "free" ? to.Sent() : to.Pay(payload)),
     Pay: Parcel.task("Pay", ({ payload, run, to }) => Effect.as(bank.pay(payload, run), to.Sent())).undo(bank.refund)
   })
   const delivery = Delivery.implement({
     Fee: Delivery.task("Fee", ({ run, to }) => Effect.as(bank.pay("fee", run), to.Send())).undo(bank.refund),
     Send: Delivery.forEach(
       "Send",
-      () => ["a", "b", "free"],
+      () => ["b", "free"],
       Workflow.call(Parcel, ({ item }) => item)
     ).join(Join.allSettled, ({ to }) => to.Wait()),
     Wait: Delivery.wait("Wait", { Finish: ({ to }) => to.Done() })
@@ -47,56 +44,22 @@ const workersOf = (bank: Bank) => {
 
 type Act = Effect.Effect<unknown, unknown, Delivery | Parcel>
 
-const parcelOf = (name: string) =>
-  Effect.map(Durable.list(Parcel), (runs) => runs.find(({ id }) => id.endsWith(name))!.id)
-const retry = (name: string): Act => Effect.flatMap(parcelOf(name), (id) => Durable.retry(Parcel, id))
-const cancelParcel = (name: string): Act => Effect.flatMap(parcelOf(name), (id) => Durable.cancel(Parcel, id))
 const fork = (from: number): Act => Durable.fork(Delivery, "d", { from, id: "f" })
 const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
 
 it.live.each<[string, ReadonlyArray<Act>, string, string]>([
-  ["no relative", [cancel], "cancelled -b -fee", "8 commit, 3 deletion, 3 find, 1 inbox, 2 row, 3 toUndo, 3 visits"],
-  [
-    "a retried child",
-    [retry(".a"), cancel],
-    "cancelled -a -b -fee",
-    "1 cellsAt, 13 commit, 5 deletion, 7 find, 1 inbox, 4 row, 7 toUndo, 7 visits"
-  ],
-  [
-    "a retried child with nothing to undo",
-    [retry(".free"), cancel],
-    "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 5 toUndo, 3 visits"
-  ],
-  [
-    "a retried child that has not begun",
-    [Effect.andThen(retry(".a"), cancel)],
-    "cancelled -b -fee",
-    "1 cellsAt, 12 commit, 4 deletion, 8 find, 3 inbox, 3 row, 5 toUndo, 6 visits"
-  ],
-  [
-    "a retried child that was cancelled",
-    [Effect.andThen(retry(".a"), cancelParcel(".a")), cancel],
-    "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 3 visits"
-  ],
+  ["no relative", [cancel], "cancelled -b -fee", "9 commit, 4 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 4 visits"],
   [
     "an unfinished fork",
     [fork(2), cancel],
     "cancelled -b -fee",
-    "8 commit, 3 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 3 visits"
+    "9 commit, 4 deletion, 5 find, 1 inbox, 2 row, 5 toUndo, 4 visits"
   ],
   [
     "a finished fork that began after the children",
     [fork(2), finishFork, cancel],
     "failed Send Fee",
-    "3 commit, 2 find, 1 inbox, 1 row, 4 toUndo, 2 visits"
-  ],
-  [
-    "a finished fork and a retried child",
-    [retry(".a"), fork(2), finishFork, cancel],
-    "failed Send Send Fee",
-    "1 cellsAt, 4 commit, 5 find, 1 inbox, 2 row, 6 toUndo, 5 visits"
+    "4 commit, 1 deletion, 4 find, 1 inbox, 1 row, 6 toUndo, 3 visits"
   ],
   [
     "a finished fork, which an operator overrules",
@@ -107,13 +70,12 @@ it.live.each<[string, ReadonlyArray<Act>, string, string]>([
 ])("a rollback with %s refunds what no fork needs, with a fixed number of calls", ([, acts, ...expected]) =>
   playDelivery(function* ({ bank }) {
     const calls = new Tally()
-    bank.down.add("check")
+
     yield* Durable.start(Delivery, undefined, { id: "d" })
     for (const act of [Effect.void, ...acts]) {
       calls.take()
       yield* act
       yield* Effect.scoped(Effect.andThen(boot(Layer.provide(workersOf(bank), counting(calls))), Effect.sleep(5000)))
-      bank.down.clear()
     }
     const { status } = yield* Durable.get(Delivery, "d")
     const left = (yield* Durable.toUndo(Delivery, "d")).map(({ state }) => state)

@@ -5,12 +5,12 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, boot, playWith } from "../../../support/business.ts"
 
-class Trip extends Workflow.define("Trip")
+class Trip extends Workflow.durable("Trip", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Flight", Schema.Void, ["Hotel"])
   .state("Hotel", Schema.Void, ["Confirm"])
-  .state("Confirm", Schema.Void, ["Done"])
-  .exit("Done")
+  .state("Confirm", Schema.Void, ["SoldOut"])
+  .exit("SoldOut", Schema.Void, { rollback: true })
   .start("Flight") {}
 
 const playTrip = playWith(Durable.client(Trip))
@@ -18,7 +18,7 @@ const playTrip = playWith(Durable.client(Trip))
 const [flight, hotel, confirm] = [
   Trip.task("Flight", ({ to }) => to.Hotel()),
   Trip.task("Hotel", ({ to }) => to.Confirm()),
-  Trip.task("Confirm", ({ to }) => Effect.as(Effect.fail("sold out"), to.Done()))
+  Trip.task("Confirm", ({ to }) => to.SoldOut())
 ]
 
 const leftToUndo = Effect.map(Durable.toUndo(Trip, "t"), (steps) => steps.map(({ state }) => state))
@@ -28,11 +28,8 @@ it.live("a compensation that has failed for good is not called again when its ru
     const calls: Array<string> = []
     const refund = (name: string) => () => (calls.push(name) < 3 ? Effect.fail("down") : Effect.void)
     const trip = Trip.implement({
-      Flight: flight.compensate(
-        { Hotel: refund("flight") },
-        { retry: { times: 1, delay: 600_000, maxDelay: 600_000 } }
-      ),
-      Hotel: hotel.compensate({ Confirm: refund("hotel") }),
+      Flight: flight.undo(refund("flight"), { retry: { times: 1, delay: 600_000, maxDelay: 600_000 } }),
+      Hotel: hotel.undo(refund("hotel"), { retry: { times: 0 } }),
       Confirm: confirm
     })
     const workers = Durable.layer(trip, abruptly)
@@ -54,6 +51,7 @@ it.live(
       const Flight = Trip.task("Flight", ({ run, to }) => Effect.as(bank.pay("flight", run), to.Hotel()))
         .undo(bank.refund)
         .retry({ times: 1, delay: 600_000, maxDelay: 600_000 })
+        .catch(({ to }) => to.Hotel())
       yield* boot(Durable.layer(Trip.implement({ Flight, Hotel: hotel, Confirm: confirm })))
       yield* Effect.exit(Trip.run(undefined, { id: "t", compensationTimeout: 10_000 }))
       expect([bank.statement, yield* leftToUndo]).toEqual([["+flight", "-flight", "+flight", "-flight"], []])

@@ -8,7 +8,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
-import { Approve, cancelled, Down, define, ended, Order, openShop, payOrder, type Shop } from "./shop.ts"
+import { Approve, cancelled, Down, define, ended, Order, openShop, payOrder, promptly, type Shop } from "./shop.ts"
 
 class Batch extends define("Batch").start("Pay") {}
 
@@ -19,7 +19,7 @@ const options = { keep: { done: "1 hour", failed: "1 hour", cancelled: "1 hour" 
 const orders = (shop: Shop) => {
   const Pay = Order.task("Pay", (c) =>
     c.payload > 0 ? Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)) : Effect.fail(new Down())
-  ).compensate({ Approve: (c) => shop.refund(c) })
+  ).undo((c) => c.result && shop.refund(c), promptly)
   return Durable.layer(Order.implement({ Pay, Approve }), options)
 }
 
@@ -43,7 +43,7 @@ describe.each([
       shop.bank.isDown = true
       const operating = Effect.gen(function* () {
         assert.deepStrictEqual(yield* Effect.andThen(payOrder, cancelled), ["failed", 1])
-        yield* Effect.andThen(Durable.start(Order, 0, { id: "unpaid" }), Effect.exit(Durable.wait(Order, "unpaid")))
+        yield* Durable.start(Order, 0, { id: "unpaid", timeout: "1 minute" })
         assert.deepStrictEqual(yield* Effect.andThen(advanceFiveHours, ids), ["o"])
         yield* retryRefund(shop, "o")
         assert.deepStrictEqual(yield* Effect.andThen(advanceFiveHours, ids), [])

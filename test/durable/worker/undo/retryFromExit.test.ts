@@ -7,11 +7,11 @@ import { Effect, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { memoryJournal, sqliteJournal } from "../../kinds.ts"
-import { Down, layerOf, Order, openShop, type Shop, start } from "./shop.ts"
+import { Down, layerOf, Order, openShop, promptly, type Shop, start } from "./shop.ts"
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .state("Reserve", Schema.Void, ["Pay"])
-  .state("Pay", Schema.Int, ["Sold", "Settled", "Declined", "Pay"])
+  .state("Pay", Schema.Int, ["Sold", "Settled", "Declined"])
   .exit("Sold", Schema.String)
   .exit("Settled", Schema.String, { final: true })
   .exit("Declined", Schema.String, { rollback: true })
@@ -19,21 +19,18 @@ class Sale extends Workflow.define("Sale")
   .failure(Down)
   .start("Reserve") {}
 
-/**
- * The payment takes effect but then fails. A retry makes a new reservation and reaches `Pay` with a different payload.
- * Because `Pay` is in a loop, the run is then blocked.
- */
+/** The payment takes effect but then fails, which blocks the run. */
 const sale = (shop: Shop) => {
-  let holds = 0
   return Durable.layer(
     Sale.implement({
-      Reserve: Sale.task("Reserve", (c) => Effect.as(shop.bank.pay("hold", c), c.to.Pay(++holds))).compensate({
-        Pay: (c) => shop.refund(c)
-      }),
+      Reserve: Sale.task("Reserve", (c) => Effect.as(shop.bank.pay("hold", c), c.to.Pay(1))).undo(
+        (c) => shop.refund(c),
+        promptly
+      ),
       Pay: (c) =>
         Effect.as(
           Effect.andThen(shop.bank.pay("card", c), Effect.fail(new Down())),
-          [c.to.Sold(""), c.to.Settled(""), c.to.Declined(""), c.to.Pay(0)][0]!
+          [c.to.Sold(""), c.to.Settled(""), c.to.Declined("")][0]!
         )
     })
   )
@@ -41,14 +38,6 @@ const sale = (shop: Shop) => {
 
 const until = <A, E, R>(effect: Effect.Effect<A, E, R>, isReady: (value: A) => boolean) =>
   Effect.repeat(effect, { until: isReady, schedule: Schedule.spaced(1), times: 5000 })
-
-const failed = Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.exit(Durable.wait(Sale, "s")))
-
-const blocked = (id: string) =>
-  Effect.andThen(
-    Durable.retry(Sale, id),
-    until(Durable.get(Sale, id), ({ status }) => status === "blocked")
-  )
 
 // The operator passes an exit state as the `from` option of `Durable.retry`.
 describe.each([
@@ -66,8 +55,8 @@ describe.each([
       Effect.gen(function* () {
         const shop = yield* openShop(journal)
         const operating = Effect.gen(function* () {
-          yield* failed
-          assert.strictEqual((yield* blocked("s")).status, "blocked")
+          yield* Durable.start(Sale, undefined, { id: "s" })
+          yield* until(Durable.get(Sale, "s"), ({ status }) => status === "blocked")
           yield* Durable.retry(Sale, "s", { from })
           const { _tag, payload } = yield* Durable.wait(Sale, "s")
           assert.deepStrictEqual<unknown>({ [_tag]: payload }, from)
@@ -77,16 +66,6 @@ describe.each([
         yield* shop.process(sale(shop), operating)
         shop.bank.check("card", ...kept)
       })
-  )
-
-  it.live("an operator cannot move a failed run to an end state while a step still needs compensation", () =>
-    Effect.gen(function* () {
-      const shop = yield* openShop(journal)
-      shop.bank.isDown = true
-      const retrying = Effect.flip(Durable.retry(Sale, "s", { from: { Sold: "by hand" } }))
-      const { message } = yield* shop.process(sale(shop), Effect.andThen(failed, retrying))
-      assert.include(message, "needs a run without steps to undo")
-    })
   )
 
   const next = <A>({ to }: { readonly to: { readonly Approve: (payload: { cents: number }) => A } }) =>
@@ -103,8 +82,7 @@ describe.each([
     Effect.gen(function* () {
       const shop = yield* openShop(journal)
       const operating = Effect.gen(function* () {
-        yield* Effect.andThen(start, Effect.exit(Durable.wait(Order, "o")))
-        yield* Durable.retry(Order, "o")
+        yield* start
         const { stalled } = yield* until(Durable.get(Order, "o"), ({ stalled }) => stalled !== undefined)
         const [blockedChild] = yield* Durable.list(Sale, { status: "blocked" })
         assert.strictEqual(

@@ -4,9 +4,10 @@
  */
 import { assert } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema, type Scope } from "effect"
-import { CompensationFailed, Workflow } from "sluice"
+import { CompensationFailed, type Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { isEnded } from "../../../../src/core/base/status.ts"
+import { declare } from "../../../support/bothWays.ts"
 import { type LooseDefinition, untyped } from "../../../support/loose.ts"
 import { Bank } from "../../Bank.ts"
 import { memoryJournal, type Open } from "../../kinds.ts"
@@ -15,8 +16,8 @@ export class Down extends Schema.TaggedError<Down>()("Down", {}) {}
 
 export const Receipt = Schema.Struct({ cents: Schema.Int })
 
-export const define = <const Name extends string>(name: Name) =>
-  Workflow.define(name)
+export const define = <const Name extends string>(name: Name, isDurable = true) =>
+  declare(name, isDurable)
     .signal("Approval")
     .store({ total: Schema.Int })
     .state("Pay", Schema.Int, ["Approve"])
@@ -86,3 +87,15 @@ export const start = Durable.start(Order, 100, { id: "o" })
 export const payOrder = Effect.andThen(start, Durable.wait(Order, "o", { until: "Approve" }))
 
 export const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
+
+/** Starts the order, and waits until a failure has blocked it or its child. */
+export const blockOrder = Effect.gen(function* () {
+  yield* start
+  const { message } = yield* Effect.flip(Durable.wait(Order, "o", { unlessBlocked: true }))
+  assert.include(message, "is blocked")
+})
+
+export const blockAndCancel = Effect.andThen(blockOrder, cancelled)
+
+/** Options for an undo that starts immediately and is not retried, because these tests run in real time. */
+export const promptly = { grace: 0, retry: { times: 0 } } as const

@@ -5,7 +5,7 @@ import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { beside, upUntilStop } from "../beside.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(CompensationFailed)
   .signal("Leave", Schema.Void)
   .state("Pay", Schema.Void, ["Unpaid"])
@@ -29,7 +29,7 @@ const handlers = (charges: Set<string>) => {
       (context) => (context.item === 3 ? Effect.delay(last, 1000) : charge(context))
     )
       .journal(Schema.Void)
-      .compensate(refund)
+      .undo(refund, { grace: 0 })
       .join(Join.all, ({ to }) => to.Unpaid())
   return {
     "a catch of a join": Order.implement({ Pay: items(Effect.fail("declined")).catch(({ to }) => to.Unpaid()) }),
@@ -37,7 +37,7 @@ const handlers = (charges: Set<string>) => {
     "a transition by .after": Order.implement({ Pay: items(Effect.never).after(1000, ({ to }) => to.Unpaid()) }),
     "a catch of unfinished work": Order.implement({
       Pay: Order.task("Pay", declined)
-        .compensate({}, { unfinished: refund })
+        .undo(refund, { grace: 0 })
         .catch(({ to }) => to.Unpaid())
     }),
     "the join of a race": Order.implement({
@@ -46,7 +46,7 @@ const handlers = (charges: Set<string>) => {
         quick: () => Effect.sleep(1000)
       })
         .journal({ slow: Schema.Void })
-        .compensate({ slow: refund }, { unfinished: refund })
+        .undo({ slow: refund }, { grace: 0 })
         .join(Join.any, ({ to }) => to.Unpaid())
         .catch(Effect.die)
     })

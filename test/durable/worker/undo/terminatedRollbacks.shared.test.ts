@@ -12,15 +12,14 @@ import { local, shareOf } from "../../../support/shares.ts"
 import { Bank } from "../../Bank.ts"
 import { durableHosts, serve } from "../../hosts.ts"
 
-class Card extends Workflow.define("Card")
+class Card extends Workflow.durable("Card", { timeout: Infinity })
   .failure(CompensationFailed)
-  .failure(Schema.String)
-  .state("Charge", Schema.String, ["Clear"])
-  .state("Clear", Schema.String, ["Paid"])
+  .state("Charge", Schema.Void, ["Clear"])
+  .state("Clear", Schema.Void, ["Paid"])
   .exit("Paid")
   .start("Charge") {}
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Pay", Schema.Void, ["Ship", "Returned"])
   .state("Ship", Schema.Void, ["Returned"])
@@ -31,16 +30,17 @@ type Pay = Handler<typeof Order, "Pay", "Ship" | "Returned", unknown, ServiceOf<
 
 const next = ({ payload, to }: Pick<Workflow.Context<typeof Order, "Pay">, "payload" | "to">) =>
   payload === undefined ? to.Ship() : to.Returned()
-const forEver = { retry: { schedule: Schedule.spaced("25 minutes") } }
+const forEver = { grace: 0, retry: { schedule: Schedule.spaced("25 minutes") } }
 const refund = (bank: Bank) => (context: Parameters<Bank["refund"]>[0]) =>
   bank.isDown ? Effect.fail("down") : bank.refund(context)
 
 const cardOf = (bank: Bank) =>
   Card.implement({
-    Charge: Card.task("Charge", (context) =>
-      Effect.as(bank.pay("card", context), context.to.Clear(context.payload))
-    ).compensate({ Clear: refund(bank) }, forEver),
-    Clear: ({ payload, to }) => (payload === "declined" ? Effect.fail("declined") : Effect.succeed(to.Paid()))
+    Charge: Card.task("Charge", (context) => Effect.as(bank.pay("card", context), context.to.Clear())).undo(
+      refund(bank),
+      forEver
+    ),
+    Clear: ({ to }) => to.Paid()
   })
 
 const task = (bank: Bank, target: "Ship" | "Returned") =>
@@ -51,33 +51,31 @@ const split = (bank: Bank, other: Effect.Effect<void, string>) =>
     other: () => Effect.delay(other, "1 second")
   })
     .journal({ card: Schema.Void })
-    .compensate({ card: refund(bank) }, { ...forEver, unfinished: true })
-const call = (input: string) =>
-  Order.task(
-    "Pay",
-    Workflow.call(Card, () => input, { Paid: next })
-  )
+    .undo({ card: refund(bank) }, forEver)
+const call = Order.task(
+  "Pay",
+  Workflow.call(Card, () => undefined, { Paid: next })
+)
 
-const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay, child?: "in memory"]> = [
-  ["a failed run", (bank) => task(bank, "Ship").compensate({ Ship: refund(bank) }, forEver)],
-  ["a run at a rollback exit", (bank) => task(bank, "Returned").compensate({ Returned: refund(bank) }, forEver)],
+const cases: ReadonlyArray<readonly [what: string, pay: (bank: Bank) => Pay]> = [
+  ["an earlier state", (bank) => task(bank, "Ship").undo(refund(bank), forEver)],
+  ["the state before a rollback exit", (bank) => task(bank, "Returned").undo(refund(bank), forEver)],
   [
     "a Promise that never settles",
     (bank) =>
-      task(bank, "Ship").compensate({
-        Ship: (context) => (bank.isDown ? new Promise<void>(() => {}) : Effect.runPromise(bank.refund(context)))
-      })
+      task(bank, "Ship").undo((context) =>
+        bank.isDown ? new Promise<void>(() => {}) : Effect.runPromise(bank.refund(context))
+      )
   ],
   ["a branch that lost a race", (bank) => split(bank, Effect.void).join(Join.any, next)],
-  ["a failed attempt", (bank) => split(bank, Effect.fail("busy")).join(Join.all, next).retry({ times: 1 })],
-  ["a child that its parent undoes", () => call("fine")],
-  ["a failed in-memory child", () => call("declined"), "in memory"]
+  ["a failed join", (bank) => split(bank, Effect.fail("busy")).join(Join.all, next).catch(next)],
+  ["a child that its parent undoes", () => call]
 ]
 
 const orderOf = (Pay: Pay) =>
   Order.implement({
     Pay,
-    Ship: ({ payload, to }) => (payload === undefined ? Effect.fail("lost") : Effect.succeed(to.Returned()))
+    Ship: ({ to }) => to.Returned()
   })
 
 const hour = Effect.sleep("1 hour")
@@ -97,11 +95,9 @@ const owes = Effect.fnUntraced(function* (bank: Bank, id: string) {
 })
 
 describe.each(durableHosts)("terminating a run during a compensation (worker setup: %s)", (host) => {
-  const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>, child?: string) =>
+  const operating = <A, E>(bank: Bank, pay: Pay, test: Effect.Effect<A, E, Order | Card>) =>
     Effect.gen(function* () {
-      const card: Layer.Layer<Card, never, Durable.Journal> =
-        child === undefined ? Durable.layer(cardOf(bank)) : Workflow.layer(cardOf(bank))
-      const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), card))
+      const journal = yield* serve(host, Layer.provide(Durable.layer(orderOf(pay)), Durable.layer(cardOf(bank))))
       return yield* Effect.provide(
         test,
         Layer.provide(Layer.merge(Durable.client(Order), Durable.client(Card)), journal)
@@ -110,7 +106,7 @@ describe.each(durableHosts)("terminating a run during a compensation (worker set
 
   it.effect.each(shareOf(cases))(
     "an operator can later finish the compensation by calling `Durable.undoAgain` (work being compensated: %s)",
-    ([, pay, child]) =>
+    ([, pay]) =>
       Effect.gen(function* () {
         const bank = new Bank()
         const test = Effect.gen(function* () {
@@ -119,30 +115,28 @@ describe.each(durableHosts)("terminating a run during a compensation (worker set
           assert.isEmpty(yield* Durable.list(Card, { status: "undoing" }))
           return yield* owes(bank, id)
         })
-        assert.deepStrictEqual(yield* operating(bank, pay(bank), test, child), [])
+        assert.deepStrictEqual(yield* operating(bank, pay(bank), test), [])
       })
   )
 
   // The operator terminates the child, and then calls `Durable.undoAgain` on the parent.
-  local.it.effect.each(["fine", "declined"])(
-    "an operator can finish a terminated child's compensation by resuming the parent's rollback (child's input: %s)",
-    (input) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const test = Effect.gen(function* () {
-          const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
-          const [child] = yield* Durable.list(Card, { status: "undoing" })
-          yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
-          return yield* owes(bank, id)
-        })
-        assert.deepStrictEqual(yield* operating(bank, call(input), test), [])
+  local.it.effect("an operator can finish a terminated child's compensation by resuming the parent's rollback", () =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const test = Effect.gen(function* () {
+        const id = yield* Effect.tap(Durable.start(Order, undefined), hour)
+        const [child] = yield* Durable.list(Card, { status: "undoing" })
+        yield* Effect.andThen(Durable.cancel(Card, child!.id, { compensate: false }), hour)
+        return yield* owes(bank, id)
       })
+      assert.deepStrictEqual(yield* operating(bank, call, test), [])
+    })
   )
 })
 
 // Each run has a compensation that is stuck when the operator terminates the run.
 describe("terminating runs without a permanent worker", () => {
-  class Newer extends Workflow.define("Order", { version: 2 })
+  class Newer extends Workflow.durable("Order", { version: 2, timeout: Infinity })
     .state("Wait", Schema.Void, ["Done"])
     .exit("Done")
     .start("Wait") {}
@@ -166,7 +160,7 @@ describe("terminating runs without a permanent worker", () => {
       return yield* Effect.provide(Effect.andThen(hour, owes(bank, id)), Layer.provide(process, journal))
     }).pipe(passing)
 
-  it.effect.each(shareOf(cases.filter(([, , child]) => child === undefined)))(
+  it.effect.each(shareOf(cases))(
     "a terminated run can still be compensated after a worker comes back online (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {
@@ -176,7 +170,7 @@ describe("terminating runs without a permanent worker", () => {
   )
 
   // There is no permanent worker. `Durable.work` is called every ten minutes instead.
-  it.effect.each(shareOf(cases.filter(([what, , child]) => child === undefined && !what.includes("Promise"))))(
+  it.effect.each(shareOf(cases.filter(([what]) => !what.includes("Promise"))))(
     "a periodically started worker can compensate a terminated run (work being compensated: %s)",
     ([, pay]) =>
       Effect.gen(function* () {

@@ -27,7 +27,7 @@ type Act = Effect.Effect<unknown, unknown, Sale | Durable.Journal>
 
 interface Case {
   readonly retry?: object
-  readonly grandchild?: "durable" | "inMemory"
+  readonly hasGrandchild?: boolean
   readonly chargesIn?: "a branch"
   readonly isDefect?: boolean
   readonly failsByItself?: boolean
@@ -57,7 +57,7 @@ it.live.each<[string, Case, string, number]>([
   ["is repeated if it has only `times` and delays", {}, "done +a -a", 4],
   ["is repeated if it has only `times`", { retry: { times: 1 } }, "done +a -a", 3],
   ["is repeated for a branch", { chargesIn: "a branch" }, "done +a -a", 4],
-  ["is repeated for a grandchild", { grandchild: "durable" }, "done +a -a", 4],
+  ["is repeated for a grandchild", { hasGrandchild: true }, "done +a -a", 4],
   ["is repeated only once", { isDownForGood: true }, "blocked +a", 6],
   ["is not repeated if it has no retries", { retry: noRetries }, "blocked +a", 1],
   ["is not repeated if `while` has rejected the error", { retry: { times: 2, while: declines } }, "blocked +a", 1],
@@ -66,28 +66,26 @@ it.live.each<[string, Case, string, number]>([
   ["is not repeated if the child had begun it before the timeout", { failsByItself: true }, "blocked +a", 3],
   ["is not repeated after a defect", { isDefect: true }, "blocked +a", 1],
   ["is not repeated for a branch without retries", { chargesIn: "a branch", retry: noRetries }, "blocked +a", 1],
-  ["is not repeated for a grandchild without retries", { grandchild: "durable", retry: noRetries }, "blocked +a", 1],
-  ["is not repeated for one in memory without retries", { grandchild: "inMemory", retry: noRetries }, "blocked +a", 1],
+  ["is not repeated for a grandchild without retries", { hasGrandchild: true, retry: noRetries }, "blocked +a", 1],
+
   ["is not repeated if an operator has ended it", { at: [10.5, terminate] }, "blocked +a", 1],
   ["does not block the parent once an operator has repeated it", { at: [40, undoAgain] }, "done +a -a", 4]
 ])("an early refund that has failed %s", ([, options, outcome, refundCalls]) =>
   playCart(function* ({ bank }) {
-    const { at, grandchild, isDownForGood } = options
+    const { at, hasGrandchild, isDownForGood } = options
     const sale = saleOf(bank, options)
     const agent = Agent.implement({
       Order: Workflow.call(Sale, () => undefined, { Done: ({ to }) => to.Done(), Declined: ({ to }) => to.Done() })
     })
     const Buy = Cart.split("Buy", {
-      sale: Workflow.call(grandchild ? untyped<typeof Sale>(Agent) : Sale, () => undefined),
+      sale: Workflow.call(hasGrandchild ? untyped<typeof Sale>(Agent) : Sale, () => undefined),
       packing: () => Effect.sleep(60_000)
     })
       .policy({ sale: (call) => call.timeout(9000) })
       .join(Join.allSettled, done)
     const parents = Durable.group().add(agent).add(Cart.implement({ Buy }))
     bank.down.add("refund")
-    const inMemory = () =>
-      Layer.provide(parents.layer(abruptly), untyped<Layer.Layer<Sale>>(Workflow.layer(untyped<never>(sale))))
-    yield* grandchild === "inMemory" ? boot(inMemory()) : boot(parents.add(sale).layer(abruptly))
+    yield* boot(parents.add(sale).layer(abruptly))
     yield* Effect.forkScoped(Effect.map(untilSecond(30), () => isDownForGood || bank.down.clear()))
     yield* Durable.start(Cart, [], { id: "c" })
     if (at) yield* Effect.flatMap(Effect.andThen(untilSecond(at[0]), Durable.list(Sale)), ([run]) => at[1](run!.id))

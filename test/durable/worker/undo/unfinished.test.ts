@@ -3,14 +3,15 @@
  * result.
  */
 import { assert, describe, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Layer, Schedule, Schema } from "effect"
+import { Effect, Exit, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Join, StateTimeout, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
+import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
 import { short } from "../../../support/keys.ts"
 import { passing } from "../../../support/processes.ts"
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: Infinity })
   .failure(Schema.Union([CompensationFailed, Schema.Literal("sold out")]))
   .state("Charge", Schema.String, ["Ship"])
   .state("Ship", Schema.String, ["Shipped"])
@@ -21,7 +22,7 @@ const charging = (log: Array<string>, end: Effect.Effect<void>) =>
   Order.task("Charge", ({ payload, run, to }) => {
     log.push(`charge ${payload} as ${short(run.idempotencyKey)}`)
     return Effect.as(end, to.Ship(payload))
-  }).compensate({}, { unfinished: ({ payload, workKey }) => void log.push(`undo ${payload} of ${short(workKey)}`) })
+  }).undo(({ payload, run }) => void log.push(`undo ${payload} of ${short(run.workKey)}`), { grace: 0 })
 
 const ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) => to.Shipped(payload)
 
@@ -58,10 +59,10 @@ describe("cancelling runs after a shutdown", () => {
       const log: Array<string> = []
       const Charge = Order.split("Charge", { card: () => "paid", cash: () => Effect.never })
         .journal({ card: Schema.String, cash: Schema.Void })
-        .compensate(
-          { card: ({ value }) => void log.push(`undo ${value}`), cash: () => {} },
-          { unfinished: ({ workKey }) => void log.push(`undo what came of ${short(workKey)}`) }
-        )
+        .undo({
+          card: ({ result }) => void log.push(`undo ${result}`),
+          cash: ({ run }) => void log.push(`undo what came of ${short(run.workKey)}`)
+        })
         .join(Join.all, ({ results, to }) => to.Ship(results.card))
       yield* cancelled(Order.implement({ Charge, Ship: ship }))
       assert.deepStrictEqual(log, ["undo what came of o-1/0/1.cash", "undo paid"])
@@ -76,7 +77,7 @@ it.effect.each<
   ["strings that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
   ["arrays", [["card:a"], ["card:b"]], {}]
 ])(
-  "a `forEach` compensates all of its interrupted items when it fails after a restart (kind of items: %s)",
+  "a `forEach` compensates all of its interrupted items if it fails after a restart and is cancelled (kind of items: %s)",
   ([, items, options]) =>
     Effect.gen(function* () {
       const log: Array<string> = []
@@ -89,34 +90,25 @@ it.effect.each<
             () => charge,
             options
           )
-            .compensate(() => {}, { unfinished: ({ item }) => void log.push(`undo ${item}`) })
+            .undo(({ item }) => void log.push(`undo ${item}`))
             .journal(Schema.String)
             .join(Join.all, ({ payload, to }) => to.Ship(payload)),
           Ship: ship
         })
-      const error = yield* passing(
+      yield* passing(
         Effect.gen(function* () {
           yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order(Effect.never)))
-          const failure = Effect.flip(Durable.wait(Order, "o-1"))
+          const failure = Effect.all([
+            Effect.flip(Durable.wait(Order, "o-1", { unlessBlocked: true })),
+            Durable.cancel(Order, "o-1"),
+            ending
+          ])
           return yield* Effect.provide(failure, process(memory, order(Effect.fail("sold out"))))
         })
       )
-      assert.strictEqual(error, "sold out")
+
       assert.deepStrictEqual(log.sort(), ["undo card:a", "undo card:b"])
     })
-)
-
-it.effect("a compensation meant for unfinished work is not called for a completed step", () =>
-  Effect.gen(function* () {
-    const log: Array<string> = []
-    const order = Order.implement({
-      Charge: charging(log, Effect.sleep("1 second")),
-      Ship: ({ payload, to }) => (payload === "" ? Effect.succeed(to.Shipped("")) : Effect.fail("sold out" as const))
-    })
-    const exit = yield* passing(Effect.provide(Effect.andThen(start, ending), process(new MemoryDatabase(), order)))
-    assert.isTrue(exit !== undefined && Exit.hasFails(exit))
-    assert.deepStrictEqual(log, ["charge card as o-1/0"])
-  })
 )
 
 // The shutdown interrupts the first attempt. The attempt fails after the restart, and a retry then succeeds.
@@ -132,34 +124,32 @@ it.effect("an interrupted task is compensated just once when it resumes after a 
           to.Ship(payload)
         )
       )
-        .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+        .undo(({ run }) => void log.push(short(run.idempotencyKey)))
         .retry({ times: 1 })
-      const Ship = ({ payload, to }: Workflow.Context<typeof Order, "Ship">) =>
-        payload === "" ? Effect.succeed(to.Shipped(payload)) : Effect.die("no address")
-      return Order.implement({ Charge, Ship }, { rollback: Cause.hasDies })
+      return Order.implement({ Charge, Ship: ship })
     }
     yield* Effect.provide(Effect.andThen(start, Effect.sleep("1 second")), process(memory, order([Effect.never])))
     yield* Effect.provide(ending, process(memory, order([Effect.fail("sold out"), Effect.void])))
-    assert.deepStrictEqual(log, ["o-1/0/undo/0"])
+    assert.deepStrictEqual(log, ["o-1/0/refund"])
   }).pipe(passing)
 )
 
-it.effect("a failed attempt is undone before its retry, regardless of the workflow's `rollback` option", () =>
+it.effect("each failed attempt is undone before its delayed retry", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     let count = 0
     const Charge = Order.task("Charge", ({ payload, to }) =>
       Effect.suspend(() => (++count < 3 ? Effect.fail("sold out" as const) : Effect.succeed(to.Ship(payload))))
     )
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+      .undo(({ run }) => void log.push(short(run.idempotencyKey)))
       .retry({ times: 2, schedule: Schedule.spaced("1 hour") })
-    const order = Order.implement({ Charge, Ship: ship }, { rollback: () => count === 2 })
+    const order = Order.implement({ Charge, Ship: ship })
     yield* Effect.provide(Effect.andThen(start, ending), process(new MemoryDatabase(), order))
-    assert.deepStrictEqual(log, ["o-1/0/undo/0", "o-1/0/undo/2"])
+    assert.deepStrictEqual(log, ["o-1/0/refund", "o-1/0.2/refund"])
   }).pipe(passing)
 )
 
-class Invoice extends Workflow.define("Invoice")
+class Invoice extends Workflow.durable("Invoice", { timeout: Infinity })
   .failure(Schema.Union([CompensationFailed, StateTimeout]))
   .signal("Paid", Schema.Void)
   .state("Send", Schema.Void, ["Settled"])
@@ -172,7 +162,7 @@ it.effect("a step is compensated each time its wait for a signal times out or is
   Effect.gen(function* () {
     const log: Array<string> = []
     const Send = Invoice.wait("Send", { Paid: ({ to }) => to.Settled() })
-      .compensate({}, { unfinished: ({ run }) => void log.push(short(run.idempotencyKey)) })
+      .undo(({ run }) => void log.push(short(run.idempotencyKey)))
       .timeout("1 hour")
       .retry({ times: 1 })
     const live = Layer.provide(
@@ -182,22 +172,22 @@ it.effect("a step is compensated each time its wait for a signal times out or is
     yield* Effect.gen(function* () {
       yield* Durable.start(Invoice, undefined, { id: "i" })
       yield* Effect.sleep("90 minutes")
-      assert.deepStrictEqual(log, ["i/0/undo/0"])
+      assert.deepStrictEqual(log, ["i/0/refund"])
       yield* Durable.cancel(Invoice, "i")
       yield* Effect.exit(Durable.wait(Invoice, "i"))
-      assert.deepStrictEqual(log, ["i/0/undo/0", "i/0/undo/2"])
+      assert.deepStrictEqual(log, ["i/0/refund", "i/0.2/refund"])
     }).pipe(Effect.provide(live))
   }).pipe(passing)
 )
 
-class Purchase extends Workflow.define("Purchase")
-  .failure(Schema.Union([CompensationFailed, Schema.Literal("declined")]))
-  .state("Pay", Schema.Void, ["Return"])
-  .state("Return", Schema.Void, ["Returned"])
-  .exit("Returned", Schema.Void, { rollback: true })
-  .start("Pay") {}
+describe.each([false, true])("tasks with several unsuccessful attempts (durable: %s)", (isDurable) => {
+  class Purchase extends declare("Purchase", isDurable)
+    .failure(Schema.Union([CompensationFailed, Schema.Literal("declined")]))
+    .state("Pay", Schema.Void, ["Return"])
+    .state("Return", Schema.Void, ["Returned"])
+    .exit("Returned", Schema.Void, { rollback: true })
+    .start("Pay") {}
 
-describe("tasks with several unsuccessful attempts", () => {
   /** A task whose first two attempts end with `end`, and whose third attempt succeeds. */
   const paying = (log: Array<string>, end: Effect.Effect<void, "declined">) => {
     let count = 0
@@ -205,55 +195,38 @@ describe("tasks with several unsuccessful attempts", () => {
       const nth = ++count
       log.push(`pay ${nth}`)
       return Effect.as(nth < 3 ? end : Effect.void, to.Return())
-    }).compensate(
-      {},
-      {
-        unfinished: ({ run, workKey }) => {
-          // Each compensation must have its own idempotency key, or an external service would ignore the second.
-          assert.notInclude(log, short(run.idempotencyKey))
-          log.push(short(run.idempotencyKey), `undo ${short(workKey)}`)
-        }
-      }
-    )
+    }).undo(({ result, run }) => {
+      if (result !== undefined) return
+      // Each compensation must have its own idempotency key, or an external service would ignore the second.
+      assert.notInclude(log, short(run.idempotencyKey))
+      log.push(short(run.idempotencyKey), `undo ${short(run.workKey)}`)
+    })
   }
   type Paying = ReturnType<typeof paying>
-  type Implemented = Workflow.Workflow<typeof Purchase, CompensationFailed | "declined", never>
   const hourly = { times: 2, schedule: Schedule.spaced("1 hour") }
-  const kept = { rollback: () => false }
 
-  it.effect.each<[what: string, end: Effect.Effect<void, "declined">, around: (pay: Paying) => Paying, object]>([
-    ["immediate retries", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), {}],
-    ["hourly retries", Effect.fail("declined"), (pay) => pay.retry(hourly), {}],
-    ["immediate retries with rollback turned off", Effect.fail("declined"), (pay) => pay.retry({ times: 2 }), kept],
-    ["hourly retries with rollback turned off", Effect.fail("declined"), (pay) => pay.retry(hourly), kept],
-    [
-      "a guard that races three copies of the task",
-      Effect.never,
-      (pay) =>
-        pay.guard((work) => Effect.raceAll([work, Effect.delay(work, "1 second"), Effect.delay(work, "2 seconds")])),
-      {}
-    ]
+  it.effect.each<[what: string, end: Effect.Effect<void, "declined">, around: (pay: Paying) => Paying]>([
+    ["immediate retries", Effect.fail("declined"), (pay) => pay.retry({ times: 2 })],
+    ["hourly retries", Effect.fail("declined"), (pay) => pay.retry(hourly)]
   ])(
     "each unsuccessful attempt is compensated under its own idempotency key (source of the attempts: %s)",
-    ([, end, around, options]) =>
+    ([, end, around]) =>
       Effect.gen(function* () {
         const journal = Layer.sync(Durable.Journal, () => make())
-        const runs = [
-          (purchase: Implemented) => purchase.run(undefined, { id: "p" }),
-          (purchase: Implemented) =>
-            Effect.provide(Purchase.run(undefined, { id: "p" }), Layer.provide(Durable.layer(purchase), journal))
-        ]
-        for (const run of runs) {
-          const log: Array<string> = []
-          const Return = Purchase.task("Return", ({ to }) => to.Returned())
-          const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return }, options)
-          assert.strictEqual((yield* passing(run(purchase)))?._tag, "Returned")
-          const undone = log
-            .filter((line) => line.startsWith("undo"))
-            .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
-            .sort()
-          assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
-        }
+
+        const log: Array<string> = []
+        const Return = Purchase.task("Return", ({ to }) => to.Returned())
+        const purchase = Purchase.implement({ Pay: around(paying(log, end)), Return })
+        const layer = isDurable ? Layer.provide(Durable.layer(purchase), journal) : inMemoryLayer(purchase)
+        assert.strictEqual(
+          (yield* passing(Effect.provide(Purchase.run(undefined, { id: "p" }), layer)))?._tag,
+          "Returned"
+        )
+        const undone = log
+          .filter((line) => line.startsWith("undo"))
+          .map((line) => line.replace(/p\/[0-9a-f]{8}/, "p"))
+          .sort()
+        assert.deepStrictEqual(undone, ["undo p/0", "undo p/0.2"])
       })
   )
 })

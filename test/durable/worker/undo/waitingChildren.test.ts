@@ -18,7 +18,7 @@ class Agent extends Workflow.durable("Agent", { timeout: "2 days" })
   .exit("Done")
   .start("Order") {}
 
-class Fair extends Workflow.define("Fair")
+class Fair extends Workflow.durable("Fair", { timeout: Infinity })
   .failure(Schema.Unknown)
   .state("Sell", Schema.Void, ["Done"])
   .exit("Done")
@@ -30,7 +30,7 @@ interface Options {
   readonly through?: "agents" | undefined
   readonly refund?: (account: string) => Effect.Effect<void, string>
   readonly shipsAt?: (account: string) => number
-  readonly rollback?: () => boolean
+
   readonly compensationTimeout?: number
   /** Calls of `Durable.work` execute the runs, and a failed refund is retried. */
   readonly isServerless?: boolean
@@ -39,7 +39,7 @@ interface Options {
 /** Three sales are charged, and would ship in the tenth second. The fair is cancelled in the fifth. */
 const cancelFair = (bank: Bank, options: Options) =>
   Effect.gen(function* () {
-    const { compensationTimeout, isServerless, refund, rollback, shipsAt, through } = options
+    const { compensationTimeout, isServerless, refund, shipsAt, through } = options
     const sale = Sale.implement({
       Charge: Sale.task("Charge", ({ payload, run, to }) =>
         Effect.as(bank.pay(payload, run), to.Ship.after(shipsAt?.(payload) ?? 10_000, payload))
@@ -57,7 +57,7 @@ const cancelFair = (bank: Bank, options: Options) =>
       () => ["a", "b", "c"],
       Workflow.call(Child, ({ item }) => item)
     ).join(Join.all, ({ to }) => to.Done())
-    const workers = Durable.group().add(sale).add(agent).add(Fair.implement({ Sell }, { rollback })).layer(abruptly)
+    const workers = Durable.group().add(sale).add(agent).add(Fair.implement({ Sell })).layer(abruptly)
     yield* Durable.start(Fair, undefined, { id: "f", compensationTimeout })
     yield* isServerless
       ? Effect.forkScoped(Effect.forever(Effect.tap(Durable.work(workers), Effect.sleep(4000))))
@@ -149,66 +149,4 @@ it.live.each([undefined, "agents"] as const)(
       yield* Effect.andThen(Durable.undoAgain(Fair, "f"), Effect.sleep(20_000))
       expect(bank.statement.slice(3)).toEqual(["-c", "-b", "-a"])
     })
-)
-
-it.live.each([
-  ["ends its children without a refund", 10_000, all, ""],
-  ["leaves its finished children alone", 1000, "cancelled done done", "+parcel a +parcel b"]
-] as const)("a cancelled run that does not roll back %s", ([, early, statuses, statement]) =>
-  playFair(function* ({ bank }) {
-    const options = { rollback: () => false, shipsAt: (account: string) => (account === "c" ? 10_000 : early) }
-    expect(yield* cancelFair(bank, options)).toEqual(["cancelled", statuses, statement])
-  })
-)
-
-it.live("a cancelled run that does not roll back lets a child finish the refund that it has begun", () =>
-  playFair(function* ({ bank }) {
-    bank.slow.set("refund", 20_000)
-    const cancelOne = Effect.flatMap(Effect.delay(Durable.list(Sale), 2000), (sales) =>
-      Durable.cancel(Sale, sales.find(({ id }) => id.endsWith(".b"))!.id)
-    )
-    const [outcome] = yield* Effect.all([cancelFair(bank, { rollback: () => false }), cancelOne], { concurrency: 2 })
-    expect(outcome).toEqual(["cancelled", all, "-b"])
-  })
-)
-
-class Stall extends Workflow.define("Stall")
-  .failure(Schema.Unknown)
-  .state("Rent", Schema.Void, ["Use"])
-  .state("Use", Schema.Void, ["Done"])
-  .exit("Done")
-  .start("Rent") {}
-
-const stallOf = (bank: Bank) => {
-  const Rent = Stall.task("Rent", ({ run, to }) => Effect.as(bank.pay("rent", run), to.Use())).undo(bank.refund)
-  return Stall.implement({ Rent, Use: ({ to }) => Effect.as(Effect.never, to.Done()) }, { rollback: () => false })
-}
-
-it.live("a child that its parent cancels is refunded, even if its own `rollback` option says no", () =>
-  playFair(function* ({ bank }) {
-    const fair = Fair.implement({ Sell: Workflow.call(Stall, () => undefined, { Done: ({ to }) => to.Done() }) })
-    yield* boot(Durable.group().add(stallOf(bank)).add(fair).layer(abruptly))
-    yield* Effect.all([
-      Durable.start(Fair, undefined, { id: "f" }),
-      untilSecond(5),
-      Durable.cancel(Fair, "f"),
-      untilSecond(10)
-    ])
-    expect([(yield* Durable.get(Fair, "f")).status, bank.statement]).toEqual(["cancelled", ["+rent", "-rent"]])
-  })
-)
-
-it.live("a terminated run lists its steps in `toUndo`, even if its `rollback` option says no", () =>
-  playWith(Durable.client(Stall))(function* ({ bank }) {
-    yield* Effect.all([
-      boot(Durable.layer(stallOf(bank))),
-      Durable.start(Stall, undefined, { id: "s" }),
-      untilSecond(5)
-    ])
-    yield* Effect.andThen(Durable.cancel(Stall, "s", { compensate: false }), untilSecond(10))
-    expect([(yield* Durable.toUndo(Stall, "s")).map(({ state }) => state), bank.statement]).toEqual([
-      ["Rent"],
-      ["+rent"]
-    ])
-  })
 )

@@ -3,7 +3,7 @@
  * says so.
  */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Schedule, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { addedCompensationsNoteName } from "../../../../../src/durable/journal/storedNames.ts"
@@ -11,6 +11,7 @@ import type { Context } from "../../../Bank.ts"
 import { memoryJournal, sqliteJournal } from "../../../kinds.ts"
 import {
   Approve,
+  blockOrder,
   cancelled,
   Down,
   define,
@@ -19,8 +20,8 @@ import {
   Order,
   openShop,
   payOrder,
-  type Shop,
-  start
+  promptly,
+  type Shop
 } from "../shop.ts"
 
 class Child extends define("Child").start("Pay") {}
@@ -29,9 +30,9 @@ const receipt = { cents: 5 }
 
 const task = (shop: Shop) => Order.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
 
-const refunding = (shop: Shop) => ({
-  Approve: (c: Parameters<Shop["refund"]>[0] & { readonly payload: unknown }) => shop.refund(c, () => c.payload)
-})
+const refunding =
+  (shop: Shop) => (c: Parameters<Shop["refund"]>[0] & { readonly result: { readonly payload: unknown } | undefined }) =>
+    c.result && shop.refund(c, () => c.result?.payload)
 
 const failing = () => Order.task("Pay", ({ to }) => Effect.as(Effect.fail(new Down()), to.Approve(receipt)))
 
@@ -45,7 +46,7 @@ const join = <A>({ to }: { readonly to: { readonly Approve: (payload: typeof rec
 
 const withChild = (shop: Shop, hasRefund: boolean) => {
   const Pay = Child.task("Pay", (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
-  const refunded = Child.implement({ Pay: Pay.compensate(refunding(shop)), Approve: ({ to }) => to.Done() })
+  const refunded = Child.implement({ Pay: Pay.undo(refunding(shop), promptly), Approve: ({ to }) => to.Done() })
   return Layer.provide(
     Durable.layer(
       Order.implement({ Pay: Workflow.call(Child, () => 1, { Done: ({ to }) => to.Approve(receipt) }), Approve })
@@ -62,12 +63,12 @@ const refundOfCard = (shop: Shop) => ({ card: (c: Parameters<Shop["refund"]>[0])
 
 /** Pairs of deploys, each followed by the values that the added compensations receive. */
 const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<unknown>]>> = {
-  "a task": [(shop) => both(task(shop), task(shop).compensate(refunding(shop))), receipt],
+  "a task": [(shop) => both(task(shop), task(shop).undo(refunding(shop), promptly)), receipt],
   "a task with a catch": [
     (shop) =>
       both(
         task(shop).timeout("1 hour").catch(join),
-        task(shop).timeout("1 hour").compensate(refunding(shop)).catch(join)
+        task(shop).timeout("1 hour").undo(refunding(shop), promptly).catch(join)
       ),
     receipt
   ],
@@ -76,7 +77,7 @@ const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<u
       const wait = Order.wait("Pay", { Approval: join }).after(1, (c) =>
         Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
       )
-      return both(wait, wait.compensate(refunding(shop)))
+      return both(wait, wait.undo(refunding(shop), promptly))
     },
     receipt
   ],
@@ -84,7 +85,7 @@ const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<u
     (shop) =>
       both(
         split(shop).join(Join.all, join),
-        split(shop).journal({ card: Schema.Void }).compensate(refundOfCard(shop)).join(Join.all, join)
+        split(shop).journal({ card: Schema.Void }).undo(refundOfCard(shop), promptly).join(Join.all, join)
       ),
     "refund"
   ],
@@ -93,7 +94,7 @@ const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<u
       const stored = items(shop).journal(Schema.Void)
       return both(
         stored.join(Join.all, join),
-        stored.compensate((c) => shop.refund(c, () => c.item)).join(Join.all, join)
+        stored.undo((c) => shop.refund(c, () => c.item), promptly).join(Join.all, join)
       )
     },
     "b",
@@ -101,12 +102,6 @@ const undone: Readonly<Record<string, readonly [Deploy, ...seen: ReadonlyArray<u
   ],
   "a child": [(shop) => [withChild(shop, false), withChild(shop, true)], receipt]
 }
-
-const atApprovalAgain = Effect.repeat(Durable.get(Order, "o"), {
-  until: ({ state, status }) => status === "waiting" && state === "Approve",
-  schedule: Schedule.spaced(1),
-  times: 5000
-})
 
 describe.each([
   ["memory", memoryJournal],
@@ -124,13 +119,8 @@ describe.each([
           assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
           assert.deepStrictEqual(shop.seen, seen)
           shop.bank.check()
-          yield* Effect.andThen(Durable.retry(Order, "o"), atApprovalAgain)
-          shop.bank.check(...seen.map(() => "card"))
-          assert.deepStrictEqual(yield* cancelled, ["cancelled", 0])
         })
         yield* shop.process(after, operating)
-        assert.strictEqual(shop.seen.length, 2 * seen.length)
-        shop.bank.check()
       })
   )
 })
@@ -155,16 +145,16 @@ it.live(
 )
 
 // A `catch`, a timer or an operator moved the run past the task.
-it.live("a newly deployed compensation does not apply to a task that never completed", () =>
+it.live("a newly deployed compensation gets no result for a task that never completed", () =>
   Effect.gen(function* () {
     const hanging = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Approve(receipt)))
-    const moved = Effect.all([start, ended, Durable.retry(Order, "o", { from: { Approve: receipt } })])
+    const moved = Effect.all([blockOrder, Durable.retry(Order, "o", { from: { Approve: receipt } })])
     const shops = [yield* openShop(), yield* openShop(), yield* openShop()] as const
     yield* shops[0].process(layerOf(failing().catch(join)), payOrder)
     yield* shops[1].process(layerOf(hanging.after(1, join)), payOrder)
     yield* shops[2].process(layerOf(failing()), moved)
     for (const shop of shops) {
-      const Pay = failing().compensate(refunding(shop)).catch(join).after(1, join)
+      const Pay = failing().undo(refunding(shop), promptly).catch(join).after(1, join)
       assert.deepStrictEqual(yield* shop.process(layerOf(Pay), cancelled), ["cancelled", 0])
       assert.deepStrictEqual(shop.seen, [])
     }
@@ -187,7 +177,7 @@ describe("adding compensations to already executed steps", () => {
       yield* shop.process(layerOf(items(shop).join(Join.all, join)), payOrder)
       const Pay = items(shop)
         .journal(Schema.Void)
-        .compensate((c) => shop.refund(c))
+        .undo((c) => shop.refund(c), promptly)
         .join(Join.all, join)
       yield* shop.process(layerOf(Pay), asking)
     })
@@ -201,7 +191,7 @@ describe("adding compensations to already executed steps", () => {
         Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt))
       )
       yield* shop.process(layerOf(Pay), payOrder)
-      yield* shop.process(layerOf(Pay.compensate(refunding(shop))), asking)
+      yield* shop.process(layerOf(Pay.undo(refunding(shop), promptly)), asking)
     })
   )
 

@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { Failure, minute, Office, options } from "../../office.ts"
 
 const subscription = (final: boolean) =>
-  Workflow.define("Subscription")
+  Workflow.durable("Subscription", { timeout: Infinity })
     .failure(Failure)
     .signal("Withdraw")
     .state("Charge", Schema.Int, ["Confirm"])
@@ -37,8 +37,8 @@ const layerOf = (office: Office, { active, charge, final, refunds, trial }: Code
   const renew = S.task("Active", ({ payload, to }) => to.Charge.after("3 seconds", payload + 1))
   const handlers = S.implement({
     Charge: {
-      task: refunds ? task.compensate({ Confirm: office.bank.refund }) : task,
-      items: (refunds ? items.compensate(office.bank.refund) : items).join(Join.all, (c) => c.to.Confirm(c.payload))
+      task: refunds ? task.undo(office.bank.refund) : task,
+      items: (refunds ? items.undo(office.bank.refund) : items).join(Join.all, (c) => c.to.Confirm(c.payload))
     }[charge],
     Confirm: S.task("Confirm", ({ payload, to }) =>
       payload === 4 ? Effect.never : Effect.succeed(to.Active.after(trial ?? "1 second", payload))
@@ -93,38 +93,4 @@ it.effect.each(["signal", "cancellation"])(
       yield* office.process(layerOf(office, { ...code, refunds: true }), ending)
       office.bank.check()
     })
-)
-
-// The deploy removes the transition that the step took, and its compensation. The state still has a compensation for
-// its other transition.
-it.effect("a rollback fails rather than use the wrong compensation when a deploy has removed the right one", () =>
-  Effect.gen(function* () {
-    const office = new Office()
-    const calls: Array<string> = []
-    const base = Workflow.define("Order")
-      .failure(Failure)
-      .state("Paid", Schema.Void, ["Held"])
-      .state("Held", Schema.Void, ["Done"])
-      .exit("Done")
-    const Before = base.state("Pay", Schema.Void, ["Paid", "Held"]).start("Pay")
-    const After = base.state("Pay", Schema.Void, ["Paid"]).start("Pay")
-    const Paid = () => void calls.push("refund")
-    const before = Before.implement({
-      Pay: Before.task("Pay", ({ attempt, to }) => (attempt === 1 ? to.Held() : to.Paid())).compensate({
-        Paid,
-        Held: () => void calls.push("release")
-      }),
-      Paid: ({ to }) => to.Held(),
-      Held: ({ to }) => to.Done.after("1 day")
-    })
-    const after = After.implement({
-      Pay: After.task("Pay", ({ to }) => to.Paid()).compensate({ Paid }),
-      Paid: ({ to }) => to.Held(),
-      Held: ({ to }) => to.Done.after("1 day")
-    })
-    yield* office.process(Durable.layer(before, options), Durable.start(Before, undefined, { id: "o" }))
-    const cancelling = Effect.all([Durable.cancel(After, "o"), minute, Durable.get(After, "o")])
-    const [, , run] = yield* office.process(Durable.layer(after, options), cancelling)
-    expect([run.status, calls]).toEqual(["failed", []])
-  })
 )

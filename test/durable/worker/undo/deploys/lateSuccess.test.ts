@@ -9,7 +9,7 @@ import * as Durable from "sluice/durable"
 import { MemoryDatabase, make } from "../../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { passing } from "../../../../support/processes.ts"
 
-class Old extends Workflow.define("Order")
+class Old extends Workflow.durable("Order", { timeout: Infinity })
   .state("Pay", Schema.Void, ["Ship"])
   .state("Ship", Schema.Int, ["Done"])
   .exit("Done", Schema.Void)
@@ -18,7 +18,7 @@ class Old extends Workflow.define("Order")
   .failure(CompensationFailed)
   .start("Pay") {}
 
-class Order extends Workflow.define("Order", { version: 2 })
+class Order extends Workflow.durable("Order", { version: 2, timeout: Infinity })
   .state("Pay", Schema.Void, ["Ship"])
   .state("Ship", Schema.Struct({ cents: Schema.Int }), ["Done"])
   .exit("Done", Schema.Void)
@@ -27,26 +27,28 @@ class Order extends Workflow.define("Order", { version: 2 })
   .failure(CompensationFailed)
   .start("Pay") {}
 
-// The step succeeds while the old worker is shutting down. The next worker migrates the run, and the step times out.
+// The step succeeds while the old worker is shutting down. The next worker migrates the run, the step times out,
+// and the run is cancelled.
 it.effect(
   "a compensation receives the migrated result of a step that succeeded while the old workflow version was shutting down",
   () =>
     Effect.gen(function* () {
       const refunds: Array<unknown> = []
-      const refund = ({ payload }: { readonly payload: unknown }) => void refunds.push(payload)
+      const refund = ({ result }: { readonly result: { readonly payload: unknown } | undefined }) =>
+        void refunds.push(result?.payload)
       const old = Old.implement({
         Ship: ({ to }) => to.Done(),
         Pay: Old.task("Pay", async ({ abortSignal, to }) => {
           await new Promise((resolve) => abortSignal.addEventListener("abort", resolve))
           return to.Ship(500)
         })
-          .compensate({ Ship: refund })
+          .undo(refund, { grace: 0 })
           .timeout("1 minute")
       })
       const order = Order.implement({
         Ship: ({ to }) => to.Done(),
         Pay: Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Ship({ cents: 0 })))
-          .compensate({ Ship: refund })
+          .undo(refund, { grace: 0 })
           .timeout("1 minute")
       })
       const migrations = [
@@ -60,7 +62,10 @@ it.effect(
       const start = Effect.andThen(Durable.start(Old, undefined, { id: "o-1" }), Effect.sleep("1 second"))
       yield* Effect.provide(start, Layer.provide(Durable.layer(old, { shutdownTimeout: 0 }), journal))
       const next = Layer.provide(Durable.layer(order, { migrations }), journal)
-      const error = yield* Effect.provide(Effect.flip(Durable.wait(Order, "o-1")), next)
-      assert.deepStrictEqual([error._tag, refunds], ["StateTimeout", [{ cents: 500 }]])
+      yield* Effect.provide(
+        Effect.all([Effect.sleep("2 minutes"), Durable.cancel(Order, "o-1"), Effect.sleep("1 minute")]),
+        next
+      )
+      assert.deepStrictEqual(refunds, [{ cents: 500 }])
     }).pipe(passing)
 )

@@ -8,7 +8,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Failure, minute, Office, options } from "../../office.ts"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
   .failure(Failure)
   .signal("Go")
   .state("Pay", Schema.Array(Schema.String), ["Wait"])
@@ -44,7 +44,7 @@ it.effect.each([
         const Pay = hasRefund
           ? each
               .journal(Schema.String)
-              .compensate(office.bank.refund)
+              .undo(office.bank.refund)
               .join(Join.all, ({ to }) => to.Wait())
               .catch(({ to }) => to.Wait())
           : each.join(Join.all, ({ to }) => to.Wait()).catch(({ to }) => to.Wait())

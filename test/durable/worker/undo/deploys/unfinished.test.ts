@@ -1,5 +1,5 @@
 /**
- * Branches and items that started before a deploy added `unfinished` are undone if possible. Otherwise the run fails
+ * Branches and items that started before a deploy added `.undo` are undone if possible. Otherwise the run fails
  * and needs an operator.
  */
 import { assert, describe, it } from "@effect/vitest"
@@ -10,17 +10,16 @@ import { untyped } from "../../../../support/loose.ts"
 import type { Context } from "../../../Bank.ts"
 import { ends, Failure, minute, Office, options } from "../../office.ts"
 
-class Sale extends Workflow.define("Sale")
+class Sale extends Workflow.durable("Sale", { timeout: Infinity })
   .failure(Failure)
-  .state("Reserve", Schema.Void, ["Pay"])
   .state("Pay", Schema.Void, ["Ship"])
   .state("Ship", Schema.Void, ["Done"])
   .exit("Done")
-  .start("Reserve") {}
+  .start("Pay") {}
 
 const kinds = ["branches", "items"] as const
 
-const sale = (office: Office, kind: (typeof kinds)[number], unfinished: boolean) => {
+const sale = (office: Office, kind: (typeof kinds)[number], hasUndo: boolean) => {
   const { refund } = office.bank
   const unless = (state: string) => (office.failing.has(state) ? Effect.fail("down") : Effect.void)
   const pay = (name: string) => (c: Context) => office.pay(name, c)
@@ -33,12 +32,13 @@ const sale = (office: Office, kind: (typeof kinds)[number], unfinished: boolean)
   ).journal(Schema.String)
   const paying =
     kind === "items"
-      ? each.compensate(refund, unfinished ? { unfinished: refund } : {})
-      : split.compensate({ A: refund, B: refund }, unfinished ? { unfinished } : {})
+      ? hasUndo
+        ? each.undo(refund, { grace: 0 })
+        : each
+      : hasUndo
+        ? split.undo({ A: refund, B: refund }, { grace: 0 })
+        : split
   const workflow = Sale.implement({
-    Reserve: Sale.task("Reserve", ({ to }) => Effect.as(unless("Reserve"), to.Pay())).compensate({
-      Pay: () => Effect.void
-    }),
     Pay: untyped<typeof each>(paying).join(Join.all, ({ to }) => to.Ship()),
     Ship: Sale.task("Ship", ({ to }) => Effect.as(unless("Ship"), to.Done()))
   })
@@ -54,21 +54,20 @@ const owed = Effect.gen(function* () {
   return [(yield* Durable.get(Sale, "s")).status, ...steps.map(({ state }) => state)]
 })
 
-const retried = minute.pipe(Effect.andThen(Durable.retry(Sale, "s")), Effect.andThen(owed))
+const cancelledLater = minute.pipe(Effect.andThen(Durable.cancel(Sale, "s")), Effect.andThen(owed))
 
-// The `unfinished` compensation undoes work that started but gave no result.
 describe.each(kinds)("adding a compensation for unfinished work (kind of work: %s)", (kind) => {
   /** Ends the first process while payment B is in flight. */
-  const cutOff = (office: Office, end: (typeof ends)[number], unfinished = false) => {
+  const cutOff = (office: Office, end: (typeof ends)[number], hasUndo = false) => {
     office.hanging.add("B")
-    return office.process(sale(office, kind, unfinished), start, end)
+    return office.process(sale(office, kind, hasUndo), start, end)
   }
   const cancel = (office: Office) => office.process(Durable.client(Sale), Durable.cancel(Sale, "s"))
 
   /** Lets the payment of B fail after it has taken effect. */
-  const failed = (office: Office, unfinished = false) => {
+  const failed = (office: Office, hasUndo = false) => {
     office.failing.add("B")
-    return office.process(sale(office, kind, unfinished), start)
+    return office.process(sale(office, kind, hasUndo), start)
   }
 
   it.effect.each(ends)(
@@ -82,45 +81,31 @@ describe.each(kinds)("adding a compensation for unfinished work (kind of work: %
       })
   )
 
-  // The rollback starts when the resumed work (B) or the next state (Ship) fails.
+  // The run is cancelled after the resumed work (B) or the next state (Ship) has failed.
   it.effect.each(["B", "Ship"])(
-    "a rollback compensates a step that was interrupted before the deploy and resumed afterwards (failure that starts the rollback: %s)",
+    "a rollback compensates a step that was interrupted before the deploy and resumed afterwards (failing work: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
         yield* cutOff(office, "crash")
         office.failing.add(failing)
-        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), owed), ["failed"])
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), cancelledLater), ["cancelled"])
         office.bank.check()
       })
   )
 
-  // The work failed before the deploy, and the retried run fails before it reaches that work.
-  it.effect(
-    "a failed step needs manual compensation if the run is retried after the deploy but never reaches that step",
-    () =>
-      Effect.gen(function* () {
-        const office = new Office()
-        yield* failed(office)
-        office.failing.add("Reserve")
-        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed", "Pay"])
-        office.bank.check("B")
-      })
-  )
-
-  // The rollback starts when the retried work (B) or the next state (Ship) fails.
+  // The run is cancelled after the retried work (B) or the next state (Ship) has failed.
   it.effect.each(["B", "Ship"])(
-    "a rollback compensates a step that failed before the deploy and was retried afterwards (failure that starts the rollback: %s)",
+    "a rollback compensates a step that failed before the deploy and was retried afterwards (failing work: %s)",
     (failing) =>
       Effect.gen(function* () {
         const office = new Office()
         yield* failed(office)
         office.failing.clear()
-        for (const state of [failing, "Reserve"]) {
-          office.failing.add(state)
-          assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["failed"])
-          office.bank.check()
-        }
+        office.failing.add(failing)
+        const retried = Effect.andThen(Durable.retry(Sale, "s"), cancelledLater)
+        assert.deepStrictEqual(yield* office.process(sale(office, kind, true), retried), ["cancelled"])
+        office.bank.check()
       })
   )
 
@@ -130,8 +115,7 @@ describe.each(kinds)("adding a compensation for unfinished work (kind of work: %
       yield* Effect.andThen(cutOff(cancelled, "crash", true), cancel(cancelled))
       assert.deepStrictEqual(yield* cancelled.process(sale(cancelled, kind, true), owed), ["cancelled"])
       yield* failed(behind, true)
-      behind.failing.add("Reserve")
-      assert.deepStrictEqual(yield* behind.process(sale(behind, kind, true), retried), ["failed"])
+      assert.deepStrictEqual(yield* behind.process(sale(behind, kind, true), cancelledLater), ["cancelled"])
       for (const { bank } of [cancelled, behind]) bank.check()
     })
   )
