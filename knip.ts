@@ -58,7 +58,7 @@ export default {
         "test/durable/formats/lockOut/{object,process,tab}.ts",
         "test/durable/worker/{shutdown/blockingWorker,queues/limits/program}.ts",
         "test/durable/torture/worker.ts",
-        "test/simulator/beside/player.ts",
+        "test/simulator/planted/player.ts",
         "test/environments/{library,shop,underJest}.ts",
         "test/operate/memory/operator.ts",
         "test/install/leave.ts"

@@ -7,7 +7,7 @@ import * as Durable from "sluice/durable"
 import type { ServiceOf } from "sluice/types"
 import { type Catalog, catalogFor } from "./Catalog.ts"
 import { isInCalls, workInCalls } from "./calls.ts"
-import type { Scenario } from "./cells.ts"
+import type { Cell } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
 import type { Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
@@ -32,7 +32,7 @@ const tags = () => ({ account: "Ada" })
 
 export class DurableService implements Service {
   private readonly world: World
-  private readonly scenario: Scenario
+  private readonly scenario: Cell
   private readonly circumstance: Circumstance
   private readonly journal: SharedJournal
   private readonly catalog: Catalog
@@ -42,14 +42,14 @@ export class DurableService implements Service {
   private process: Process | undefined
   private id = "order"
 
-  constructor(world: World, scenario: Scenario, journal: Journal) {
+  constructor(world: World, scenario: Cell, journal: Journal) {
     this.world = world
     this.scenario = scenario
     this.circumstance = circumstances[scenario.circumstance]
     const { needsReplica }: Disturbance = disturbances[scenario.disturbance]
     const replica = needsReplica && new Replica(memories.get(journal)!, world.time)
     this.journal = new SharedJournal(journal, world, replica)
-    this.catalog = catalogFor(journal, scenario.form)
+    this.catalog = catalogFor(journal)
     this.isInCalls = isInCalls(journal)
     this.Order = this.catalog.order(1, this.circumstance.isQueued === true)
   }
@@ -84,12 +84,9 @@ export class DurableService implements Service {
   }
 
   readonly ended: Effect.Effect<void> = Effect.gen({ self: this }, function* () {
-    const { blocks, fails, isRetried }: Disturbance = disturbances[this.scenario.disturbance]
-    if (blocks || (fails && this.scenario.form)) yield* this.unblock
-    const wait = this.operate(Effect.exit(Durable.wait(this.Order, this.id)))
-    if (Exit.isSuccess(yield* wait) || !isRetried || this.scenario.form) return
-    yield* Effect.delay(this.retry, "3 seconds")
-    yield* wait
+    const { fails }: Disturbance = disturbances[this.scenario.disturbance]
+    if (fails) yield* this.unblock
+    yield* this.operate(Effect.exit(Durable.wait(this.Order, this.id)))
   })
 
   readonly read = Effect.gen({ self: this }, function* () {
@@ -127,29 +124,7 @@ export class DurableService implements Service {
   }
 
   /**
-   * Retries the failed run. With a queue, the run has to wait again, and a start with newer input arrives in the
-   * meantime.
-   */
-  private readonly retry = Effect.gen({ self: this }, function* () {
-    const { Order, circumstance, id, world } = this
-    const { seq, state } = yield* this.operate(Durable.get(Order, id))
-    world.facts.retried = { at: world.time.now, isRewound: state !== "Pay" }
-    if (circumstance.isQueued) yield* this.begin("ahead again", { Hold: world.time.now + 3 })
-    // If the state's work and a signal handler changed the same store key, a plain retry is rejected, and the operator
-    // must name the step to return to.
-    const byVisit = () => {
-      world.facts.retried!.namesVisit = true
-      return Durable.retry(Order, id, { visit: seq - 1 })
-    }
-    yield* this.operate(Effect.catchTag(Durable.retry(Order, id), "RunNotReady", byVisit))
-    if (!circumstance.isQueued) return
-    const newer = yield* Effect.delay(this.operate(Durable.start(Order, 1)), "1 second")
-    if (newer === id) world.facts.isReplaced = true
-    else yield* this.operate(Durable.cancel(Order, newer))
-  })
-
-  /**
-   * Waits until the run ends or is blocked. If it is blocked, retries it. A disturbance with `blocks` skips the signal
+   * Waits until the run ends or is blocked. If it is blocked, retries it. A disturbance with `skipsSignal` skips the signal
    * whose handler has failed.
    */
   private readonly unblock = Effect.gen({ self: this }, function* () {
@@ -158,8 +133,8 @@ export class DurableService implements Service {
     const { reason = "", status } = yield* Effect.delay(this.operate(Durable.get(Order, id)), "3 seconds")
     if (status !== "blocked") return
     const at = world.time.now
-    world.facts.retried = { at, isRewound: false }
-    const skipSignal = "blocks" in disturbances[this.scenario.disturbance] && reason.includes("at signal")
+    world.facts.retriedAt = at
+    const skipSignal = "skipsSignal" in disturbances[this.scenario.disturbance] && reason.includes("at signal")
     if (skipSignal) world.facts.skipped = { id: world.calls.at(-1)!.id, at }
     yield* this.operate(Durable.retry(Order, id, { skipSignal }))
   })
@@ -186,10 +161,10 @@ export class DurableService implements Service {
       const { catalog, circumstance, journal, scenario, world } = this
       const Order = catalog.order(version, circumstance.isQueued === true)
       const death = new AbortController()
-      const { callee, inMemory, order } = implement(world, scenario, Order, catalog.callee, death.signal)
+      const { callee, order } = implement(world, scenario, Order, catalog.callee, death.signal)
       const options = { shutdownTimeout: "500 millis" } as const
       const layer = Durable.layer(order, { ...options, tags, migrations: migrationsTo(this.Order, Order) }).pipe(
-        Layer.provide(Layer.merge(Durable.layer(callee, options), inMemory)),
+        Layer.provide(Durable.layer(callee, options)),
         Layer.provide(Layer.succeed(Durable.Journal, journal.connect(true)))
       )
       const process: Process = { Order, scope: Scope.makeUnsafe(), death }

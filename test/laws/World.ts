@@ -63,15 +63,10 @@ export class World {
     gap?: Gap
     /** The period whose journal writes were lost in a failover. */
     forgotten?: Gap
-    /**
-     * When `Durable.retry` was called, whether the run went back to an earlier step, and whether the operator had to
-     * name that step.
-     */
-    retried?: { readonly at: number; readonly isRewound: boolean; namesVisit?: boolean }
+    /** When an operator retried the blocked run. */
+    retriedAt?: number
     /** Which signal an operator skipped, and when. */
     skipped?: { readonly id: string; readonly at: number }
-    /** Whether a later start has replaced the input of the run. */
-    isReplaced?: boolean
   } = {}
   /** The handlers and work that are executing in the current process. */
   readonly executing = new Set<string>()

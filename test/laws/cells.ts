@@ -1,6 +1,6 @@
 /**
- * The test matrix. Each `Cell` is one test case: a combination of journal, place, circumstance, disturbance, ending and
- * form. This file lists the combinations, rules out impossible ones, and samples the rest.
+ * The test matrix. Each `Cell` is one test case: a combination of journal, place, circumstance, disturbance and
+ * ending. This file lists the combinations, rules out impossible ones, and samples the rest.
  */
 import { hash } from "node:crypto"
 import { Record } from "effect"
@@ -9,16 +9,12 @@ import { type Disturbance, disturbances } from "./disturbances.ts"
 import type { journals } from "./journals.ts"
 import { kinds, type Place, places } from "./places.ts"
 
-export interface Scenario {
+export interface Cell {
   readonly place: keyof typeof places
   readonly circumstance: keyof typeof circumstances
   readonly disturbance: keyof typeof disturbances
   readonly ending: "exit" | "rollback"
-  /** If set, the workflows use `Workflow.durable` and `.undo`, instead of `Workflow.define` and `.compensate`. */
-  readonly form?: "durable"
-}
-
-export interface Cell extends Scenario {
+  /** With a journal, the workflows use `Workflow.durable`, and otherwise `Workflow.define`. */
   readonly journal: keyof typeof journals
 }
 
@@ -28,10 +24,7 @@ export const cellsIn = (journal: Cell["journal"]): ReadonlyArray<Cell> =>
   [...placesOfKinds].flatMap((place) =>
     Record.keys(circumstances).flatMap((circumstance) =>
       Record.keys(disturbances).flatMap((disturbance) =>
-        (["exit", "rollback"] as const).flatMap((ending): ReadonlyArray<Cell> => {
-          const cell = { journal, place, circumstance, disturbance, ending }
-          return [cell, { ...cell, form: "durable" }]
-        })
+        (["exit", "rollback"] as const).map((ending) => ({ journal, place, circumstance, disturbance, ending }))
       )
     )
   )
@@ -53,14 +46,7 @@ export const whyImpossible = (cell: Cell): string | undefined => {
   if (isWait && cell.circumstance === "works") return "a wait has no work beside its functions"
   if (!isWait && cell.circumstance === "has a backlog for a wait and .on")
     return "only a wait has functions for signals beside those of `.on`"
-  return cell.form && whyNotDurable(cell)
-}
-
-const whyNotDurable = ({ disturbance, journal, place }: Cell): string | undefined => {
-  const { isCertain }: Disturbance = disturbances[disturbance]
-  if (journal === "none") return "`Workflow.durable` needs a journal"
-  if (place.startsWith("callee in memory")) return "`Workflow.durable` has only durable children"
-  return isCertain && "`.undo` always covers unfinished work"
+  return undefined
 }
 
 export const isPossible = (cell: Cell): boolean => whyImpossible(cell) === undefined
@@ -74,13 +60,13 @@ export const shuffled = <A>(items: ReadonlyArray<A>, seed: string): ReadonlyArra
 
 /**
  * Returns what a test case covers: its place, and each pair of its values. To keep samples small, all Promise-based
- * places count as one value in the pairs. Each form needs all the pairs.
+ * places count as one value in the pairs.
  */
-export const pairsOf = ({ form, ...cell }: Cell): ReadonlyArray<string> => {
+export const pairsOf = (cell: Cell): ReadonlyArray<string> => {
   const { abort }: Place = places[cell.place]
   const values = Object.entries(abort === undefined ? cell : { ...cell, place: "Promise" })
   const pairs = values.flatMap((one, n) => values.slice(n + 1).map((other) => `${one} ${other}`))
-  return [cell.place, ...pairs].map((pair) => `${form} ${pair}`)
+  return [cell.place, ...pairs]
 }
 
 /** Returns a small subset of the test cases that still covers every pair of values. */

@@ -16,15 +16,8 @@ export interface Disturbance {
   readonly policy?: "retry" | "timeout" | "catch"
   /** Whether branches and compensations also retry, with a delay long enough for the run to be parked. */
   readonly isPatient?: true
-  /** Whether an operator retries the run when it has failed. */
-  readonly isRetried?: boolean
-  /** Whether a failure blocks the run. An operator then skips the signal whose handler has failed, or else retries the run. */
-  readonly blocks?: true
-  /**
-   * Whether a failure guarantees that the external service did nothing. If so, the states have no `unfinished`
-   * compensation.
-   */
-  readonly isCertain?: true
+  /** Whether an operator skips the signal whose handler has blocked the run. Any other blocked run is retried. */
+  readonly skipsSignal?: true
   /** Whether a call to the external service fails or hangs. */
   readonly fails?: boolean
   readonly cancels?: boolean
@@ -43,12 +36,8 @@ export const disturbances = {
   "failure and patient retries": { ...failure, policy: "retry", isPatient: true },
   "failure and catch": { ...failure, policy: "catch" },
   timeout: { ...failure, policy: "timeout", strike: () => Effect.delay(Effect.fail(new Down()), "500 seconds") },
-  "failure and Durable.retry": { ...failure, needsJournal: true, isRetried: true },
-  "refusal and Durable.retry": {
-    ...{ ...failure, needsJournal: true, isRetried: true, isCertain: true },
-    at: /^before (?!write)/
-  },
-  "failure, block and skipSignal": { ...failure, needsJournal: true, blocks: true },
+  "failure and Durable.retry": { ...failure, needsJournal: true },
+  "failure, block and skipSignal": { ...failure, needsJournal: true, skipsSignal: true },
   pause: { ...everywhere, strike: (service) => service.pause(outageSeconds) },
   cancel: { at: /./, cancels: true, strike: (service) => service.cancel },
   death: { ...everywhere, strike: (service) => service.kill(1) },

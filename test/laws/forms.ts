@@ -1,6 +1,6 @@
-/** Declares a handler's compensations and retries in the way that the form of its workflow allows. */
+/** Declares a handler's undos and retries, in the way that a durable or an in-memory workflow allows. */
 import { Record, Schedule } from "effect"
-import type { Scenario } from "./cells.ts"
+import type { Cell } from "./cells.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 
 /** A loosely typed handler, so that the same policies can be applied to every place. */
@@ -10,20 +10,16 @@ export interface Step {
   timeout(millis: number): Step
   catchTag(tag: string, then: unknown): Step
   retry(options: object): Step
-  compensate(compensations: object, options: object): Step
   undo(undo: object, options: object): Step
   policy(policies: object): Step
-}
-
-interface UndoOptions {
-  readonly retry: object
-  readonly timeout: string
 }
 
 /** The delay is long enough for a durable run to be parked between attempts. */
 const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 
-export const formOf = ({ disturbance, form }: Scenario) => {
+export const patientRetry = { ...retry, times: 1 }
+
+export const formOf = ({ disturbance, journal }: Cell) => {
   const { isPatient, policy }: Disturbance = disturbances[disturbance]
 
   /** Adds the policies that the disturbance needs. */
@@ -33,22 +29,19 @@ export const formOf = ({ disturbance, form }: Scenario) => {
   }
 
   /** `.undo` keeps its default grace period, and its default retries unless the disturbance has its own. */
-  const undo = (step: Step, refund: object, { retry, timeout }: UndoOptions) =>
-    step.undo(refund, isPatient ? { retry, timeout } : { timeout })
+  const undo = (step: Step, refund: object) =>
+    step.undo(refund, { timeout: "10 seconds", ...(isPatient && { retry: patientRetry }) })
 
   // The casts are safe because these policies change neither a handler's state nor the results of its branches.
   return {
     guarded,
-    undoable: <H>(handler: H, target: string, refund: object, options: UndoOptions) =>
-      (form
-        ? undo(handler as Step, refund, options)
-        : (handler as Step).compensate({ [target]: refund }, options)) as H,
+    undoable: <H>(handler: H, refund: object) => undo(handler as Step, refund) as H,
     /** `Workflow.durable` rejects a `.retry` after the join of such branches, so there each branch gets the policies. */
-    undoableBranches: <B>(branches: B, refunds: object, options: UndoOptions) => {
-      if (form === undefined) return (branches as Step).compensate(refunds, options) as B
+    undoableBranches: <B>(branches: B, refunds: object) => {
+      if (journal === "none") return undo(branches as Step, refunds) as B
       const guard = (branch: Step) => guarded(branch)
       const policies = typeof refunds === "function" ? guard : Record.map({ ...refunds }, () => guard)
-      return undo((branches as Step).policy(policies), refunds, options) as B
+      return undo((branches as Step).policy(policies), refunds) as B
     }
   }
 }

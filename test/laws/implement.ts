@@ -2,11 +2,11 @@
  * Builds the workflows for a test case: takes the handler of its place, and wraps it in the policies that the other
  * axes need.
  */
-import { Effect, Layer } from "effect"
-import { Workflow } from "sluice"
-import type { Scenario } from "./cells.ts"
+import { Effect } from "effect"
+import type { Workflow } from "sluice"
+import type { Cell } from "./cells.ts"
 import { deadline } from "./circumstances.ts"
-import { type Callee, CardCheck, Mail, type Order } from "./definitions.ts"
+import type { Callee, Order } from "./definitions.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
 import type { Step } from "./forms.ts"
 import { makeParts } from "./parts.ts"
@@ -14,15 +14,15 @@ import { type Place, places } from "./places.ts"
 import type { World } from "./World.ts"
 
 /** `death` is aborted when the process dies. */
-export const implement = (world: World, scenario: Scenario, Order: Order, Callee: Callee, death: AbortSignal) => {
+export const implement = (world: World, scenario: Cell, Order: Order, Callee: Callee, death: AbortSignal) => {
   const place: Place = places[scenario.place]
-  const { blocks, policy }: Disturbance = disturbances[scenario.disturbance]
+  const { policy }: Disturbance = disturbances[scenario.disturbance]
   const isWork = place.endedBy === "work"
   // Handling a backlog of signals takes until after the deadline, unless the state has work that must finish before
   // then.
   const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
   const { charge, due, guarded, isSent, undoable } = parts
-  const { expire, others, own, refund, undo } = place.abort === undefined ? parts : parts.promised
+  const { expire, others, own, refund } = place.abort === undefined ? parts : parts.promised
   world.time.hasPromises = place.abort !== undefined
 
   const listening = (step: Step) => {
@@ -33,9 +33,8 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
 
   // Every handler has the methods of `Step`.
   let step = place.handler(parts) as Step
-  if (!(scenario.form && place.hasUndoableBranches)) step = guarded(step, isWork ? 40 : 400)
-  if (place.needsCompensate) step = step.compensate({ Ship: refund }, undo)
-  else if (!place.refundsItself) step = undoable(step, "Ship", refund, undo)
+  if (scenario.journal === "none" || !place.hasUndoableBranches) step = guarded(step, isWork ? 40 : 400)
+  if (!place.refundsItself && place.charges !== 0) step = undoable(step, refund)
   step = listening(step)
   if (!place.isWait && place.endedBy !== "deadline") step = step.after(deadline * 1000, expire)
   const failure = place.abort === undefined ? "Down" : "Rejected"
@@ -51,35 +50,19 @@ export const implement = (world: World, scenario: Scenario, Order: Order, Callee
     Effect.map(world.time.sleepUntil(seconds), () => {
       world.facts.opened = world.time.now
     })
-  const order = Order.implement(
-    {
-      Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
-      Hold: ({ payload, to }) =>
-        Effect.as(world.facts.retried ? world.time.sleepUntil(payload) : openAt(payload), to.Shipped()),
-      // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
-      Pay: step as never,
-      Ship: guarded(Ship as unknown as Step) as unknown as typeof Ship
-    },
-    blocks && { onFailure: "block" }
-  )
+  const order = Order.implement({
+    Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
+    Hold: ({ payload, to }) => Effect.as(openAt(payload), to.Shipped()),
+    // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
+    Pay: step as never,
+    Ship: guarded(Ship as unknown as Step) as unknown as typeof Ship
+  })
   const callee = Callee.implement({
     Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
     Charge: undoable(
       Callee.task("Charge", (context) => Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())),
-      "Charged",
-      parts.refund,
-      parts.undo
+      parts.refund
     )
   })
-  const mail = Mail.implement({
-    Send: ({ payload, run, to }) =>
-      Effect.as(world.ask("notice", `mail ${payload}`, run.idempotencyKey, 1), payload === 1 ? to.Send(2) : to.Sent())
-  })
-  const check = CardCheck.implement({
-    Reserve: CardCheck.task("Reserve", (context) =>
-      Effect.as(charge(context, "reservation"), context.to.Verify())
-    ).compensate({ Verify: parts.refund }, parts.undo),
-    Verify: ({ run, to }) => Effect.as(world.ask("notice", "verification", run.idempotencyKey, 1), to.Checked())
-  })
-  return { order, callee, inMemory: Layer.merge(Workflow.layer(mail), Workflow.layer(check)) }
+  return { order, callee }
 }

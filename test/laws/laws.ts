@@ -20,7 +20,7 @@ const never = Number.POSITIVE_INFINITY
 /** Derives the facts that the laws need from the record of a test execution. */
 const deriveFacts = (play: Play) => {
   const { scenario, world } = play
-  const { gap, opened = never, retried, skipped, struck = never } = world.facts
+  const { gap, opened = never, retriedAt, skipped, struck = never } = world.facts
   const place: Place = places[scenario.place]
   const circumstance: Circumstance = circumstances[scenario.circumstance]
   const disturbance: Disturbance = disturbances[struck === never ? "none" : scenario.disturbance]
@@ -30,7 +30,7 @@ const deriveFacts = (play: Play) => {
   // began.
   const isHeldUp = gap !== undefined && gap.from <= opened + 0.1 && gap.to > opened
   const earliest = (isHeldUp && isPause && gap.from < opened ? gap.to : opened) + deadline
-  const isBegunAgain = retried !== undefined || (disturbance.policy !== undefined && hasOwnDeadline(play))
+  const isBegunAgain = retriedAt !== undefined || (disturbance.policy !== undefined && hasOwnDeadline(play))
   let begun = isHeldUp ? gap.to : opened
   // A join or a wait counts as the state's work, which only starts after `.on` has handled the signals that had already
   // arrived.
@@ -51,25 +51,15 @@ const deriveFacts = (play: Play) => {
   const owed = world.sent.filter(
     (sent) => !isVote(sent) && sent.id !== skipped?.id && /^(accepted|reply)/.test(sent.told?.what ?? "")
   )
-  /**
-   * Whether the store should contain a signal's change. A retry that rewinds the run keeps the changes of handlers that
-   * called `stay`, unless the operator names the step.
-   */
-  const isBookable = ({ id }: Sent) =>
-    !retried?.isRewound || calledAt(id) > retried.at || (id !== "card" && !retried.namesVisit)
   const hasPaid = play.end.result === "Shipped" || play.end.result === "SoldOut"
   const vote = world.sent.findLast(isVote)
-  // Without `unfinished`, an interrupted charge has no compensation, so leave it out.
-  const ledger = world.ledger.filter(
-    ({ isAnswered, kind }) => isAnswered || kind !== "charge" || !disturbance.isCertain
-  )
   const { forgotten } = world.facts
   /** Whether a failover has lost the journal writes made at this time. */
   const isForgotten = (time: number) => forgotten !== undefined && forgotten.from <= time && time <= forgotten.to
   return {
     isForgotten,
     ...{ ...play, place, circumstance, disturbance, earliest, latest },
-    ...{ calledAt, expiredAt, owed, isBookable, hasPaid, vote, ledger }
+    ...{ calledAt, expiredAt, owed, hasPaid, vote, ledger: world.ledger }
   }
 }
 
@@ -84,7 +74,7 @@ type Law = (play: ReturnType<typeof deriveFacts>) => Iterable<string>
 const isRefunded = (ledger: ReadonlyArray<Entry>, key: string) =>
   ledger.some(({ kind, piece }) => kind === "refund" && piece === key)
 
-const once: Law = function* ({ isForgotten, ledger, world: { facts } }) {
+const once: Law = function* ({ isForgotten, ledger }) {
   for (const [n, { key, kind, piece }] of ledger.entries()) {
     const before = ledger.slice(0, n)
     const other = before.find((entry) => entry.key === key && entry.piece !== piece)
@@ -94,12 +84,8 @@ const once: Law = function* ({ isForgotten, ledger, world: { facts } }) {
     if (kind === "charge" && isRefunded(known, key)) yield `a charge has a key that was undone: '${piece}'`
     const last = before.findLast((entry) => entry.piece === piece)
     if (last === undefined || last.key === key || kind === "refund") continue
-    // An operator who names a visit repeats its work on purpose.
-    const isWanted = kind === "notice" && facts.retried?.namesVisit === true
-    if (!isRefunded(before, last.key) && !isWanted)
-      yield `repeated work has a new key, although it was not undone: '${piece}'`
+    if (!isRefunded(before, last.key)) yield `repeated work has a new key, although it was not undone: '${piece}'`
   }
-  if (facts.isReplaced) yield "`latest` has given a new input to a run that had begun"
 }
 
 const undo: Law = function* ({ end, ledger, place }) {
@@ -114,11 +100,11 @@ const undo: Law = function* ({ end, ledger, place }) {
  * The one exception to Order, which docs/reference/guarantees.md states. A handler under `.undo` keeps its grace period
  * when a failover takes its run away, and the next owner does not wait for it.
  */
-const outlivesFailover = ({ scenario, world }: Play, id: string, at: number): boolean => {
+const outlivesFailover = ({ world }: Play, id: string, at: number): boolean => {
   const lostAt = world.facts.forgotten?.to ?? never
   const wasRunning = (call: Call) =>
     call.id === id && call.began <= lostAt + noticeSeconds && (call.ended ?? never) >= at
-  return scenario.form === "durable" && at > lostAt && world.calls.some(wasRunning)
+  return at > lostAt && world.calls.some(wasRunning)
 }
 
 const order: Law = function* (play) {
@@ -145,7 +131,7 @@ const order: Law = function* (play) {
 }
 
 const oneWrite: Law = function* (play) {
-  const { circumstance, disturbance, end, hasJournal, hasPaid, isBookable, place, world } = play
+  const { circumstance, disturbance, end, hasJournal, hasPaid, place, world } = play
   const signals = end.booked.filter((entry) => !isWork(entry))
   const hasReturned = (id: string) => world.calls.some((call) => call.id === id && call.hasReturned)
   const twice = signals.find((id, n) => signals.indexOf(id) !== n)
@@ -154,7 +140,7 @@ const oneWrite: Law = function* (play) {
     if (!hasReturned(id)) yield `the store has a change by a function that never returned: '${id}'`
   if (hasPaid || end.result === "Expired")
     for (const sent of play.owed)
-      if (hasReturned(sent.id) && isBookable(sent) && !signals.includes(sent.id))
+      if (hasReturned(sent.id) && !signals.includes(sent.id))
         yield `a signal was taken, and its change of the store is lost: '${sent.id}'`
 
   if (hasJournal && world.peeks.length > 0) yield `a function sees unwritten changes of the work: '${world.peeks[0]}'`
@@ -165,7 +151,7 @@ const oneWrite: Law = function* (play) {
   if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
 }
 
-const truth: Law = function* ({ disturbance, end, isBookable, isForgotten, place, vote, world }) {
+const truth: Law = function* ({ disturbance, end, isForgotten, place, vote, world }) {
   for (const sent of world.sent) {
     const { id, told } = sent
     const count = end.booked.filter((entry) => entry === id).length
@@ -175,7 +161,7 @@ const truth: Law = function* ({ disturbance, end, isBookable, isForgotten, place
       if (count > 0 && !isForgotten(told.at)) yield `a sender that got ${told.what} was obeyed: '${id}'`
     } else if (isRequest(sent)) {
       if (told.what !== `reply ${id}`) yield `a sender gets the reply of another: '${id}'`
-      if (count !== 1 && isBookable(sent)) yield `a sender that got a reply was obeyed ${count} times: '${id}'`
+      if (count !== 1) yield `a sender that got a reply was obeyed ${count} times: '${id}'`
       const returned = world.calls.findLast((call) => call.id === id && call.began <= told.at)?.ended ?? never
       if (told.at > returned + slack) yield `the reply of \`stay\` is late: '${id}'`
     }
@@ -208,12 +194,11 @@ const limits: Law = function* ({ circumstance, disturbance, earliest, expiredAt,
 
 const hasEnded = (result: string) => ["Shipped", "SoldOut", "Expired", "failed", "cancelled"].includes(result)
 
-const progress: Law = function* ({ disturbance, end: { reason, result }, scenario, world }) {
+const progress: Law = function* ({ disturbance, end: { reason, result }, hasJournal, scenario, world }) {
   // Every state has a deadline and every version has handlers, so every run must end.
   if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
-  // Retry policies do not cover `.on` and `.after` handlers, so an injected failure there may fail the run.
-  const blocks = disturbance.blocks || scenario.form === "durable"
-  const mayFail = disturbance.fails && !disturbance.isRetried && !blocks && /Down/.test(reason ?? "")
+  // Retry policies do not cover `.on` and `.after` handlers, so an injected failure there may fail a run in memory.
+  const mayFail = disturbance.fails && !hasJournal && /Down/.test(reason ?? "")
   if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
   if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"
   if (world.facts.struck === undefined && result !== (scenario.ending === "exit" ? "Shipped" : "SoldOut"))

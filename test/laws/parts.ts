@@ -1,12 +1,12 @@
 /** The building blocks from which places.ts assembles the handlers under test. */
-import { Effect, Schedule } from "effect"
+import { Effect } from "effect"
 import type { Workflow } from "sluice"
 import { type Abort, makeAsyncParts } from "./asyncParts.ts"
-import type { Scenario } from "./cells.ts"
+import type { Cell } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances } from "./circumstances.ts"
 import type { Callee, Order } from "./definitions.ts"
 import { disturbances } from "./disturbances.ts"
-import { formOf } from "./forms.ts"
+import { formOf, patientRetry } from "./forms.ts"
 import type { Down, World } from "./World.ts"
 
 type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
@@ -22,7 +22,7 @@ interface Options {
 
 export const makeParts = (
   world: World,
-  scenario: Scenario,
+  scenario: Cell,
   Order: Order,
   Callee: Callee,
   { abort, death, perSignal }: Options
@@ -35,11 +35,11 @@ export const makeParts = (
   const readAndBook = ({ store }: Context, entry: string) =>
     Effect.tap(store.get("booked"), (booked) => store.set("booked", [...booked, entry]))
   const charge = ({ run }: Pick<Context, "run">, piece = "order") => world.ask("charge", piece, run.idempotencyKey, 2)
+  /** A request of a join or a catch, which no `.undo` can follow. */
+  const confirm = ({ run }: Pick<Context, "run">) => world.ask("notice", "confirmation", run.idempotencyKey, 2)
   const refund = ({ run }: { readonly run: { readonly idempotencyKey: string; readonly workKey: string } }) =>
     world.ask("refund", run.workKey, run.idempotencyKey, 1)
   const isPatient = "isPatient" in disturbances[scenario.disturbance]
-  const patiently = { times: 1, schedule: Schedule.spaced("6 seconds") }
-  const undoing = { retry: isPatient ? patiently : { times: 1 }, timeout: "10 seconds" } as const
 
   /**
    * Runs a state's own work. It changes the store first, so that the change stays uncommitted for as long as possible.
@@ -71,19 +71,13 @@ export const makeParts = (
   const chargesAt = beginningOf(circumstance) + 20
   const losesRun = scenario.disturbance === "failover"
   const promised = makeAsyncParts(world, { abort, chargesAt, death, losesRun, secondsFor, works })
-  const isCertain = "isCertain" in disturbances[scenario.disturbance]
-  // A cancellation waits for a Promise that has a compensation, and undoes it if it succeeds late. This must work
-  // without `unfinished`.
-  const isAwaited = abort === "ignored" && scenario.disturbance === "cancel"
 
   return {
-    ...{ Order, Callee, world, charge, work, pay, refund, isSent },
+    ...{ Order, Callee, world, charge, confirm, work, pay, refund, isSent },
     ...formOf(scenario),
-    promised: { ...promised, undo: isCertain || isAwaited ? undoing : { ...undoing, unfinished: promised.refund } },
+    promised,
     /** The retry options for a branch. */
-    again: isPatient ? patiently : { times: 0 },
-    /** The options for every `.compensate`. */
-    undo: isCertain ? undoing : { ...undoing, unfinished: refund },
+    again: isPatient ? patientRetry : { times: 0 },
     /**
      * Signal handlers: `own` for the signals that a wait handles itself, and `others` for the signals that always go to
      * `.on`.

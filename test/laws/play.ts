@@ -1,6 +1,6 @@
 /** Executes a test case once, injecting its disturbance at one chosen point. */
 import { Cause, Effect, Exit } from "effect"
-import type { Scenario } from "./cells.ts"
+import type { Cell } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances, isRequest, type Sending } from "./circumstances.ts"
 import { DurableService } from "./DurableService.ts"
 import { type Disturbance, disturbances } from "./disturbances.ts"
@@ -10,7 +10,7 @@ import { type End, type Service, startInMemory } from "./services.ts"
 import { type Sent, World } from "./World.ts"
 
 export interface Play {
-  readonly scenario: Scenario
+  readonly scenario: Cell
   readonly hasJournal: boolean
   readonly world: World
   readonly end: End
@@ -19,7 +19,7 @@ export interface Play {
 /** How long to wait for the run to end. */
 const maxRunSeconds = 2000
 
-const scriptOf = (scenario: Scenario): ReadonlyArray<Sending> => {
+const scriptOf = (scenario: Cell): ReadonlyArray<Sending> => {
   const circumstance: Circumstance = circumstances[scenario.circumstance]
   const { signals = [] }: Place = places[scenario.place]
   const own = signals.map((sending, n) => (circumstance.isEarly ? { ...sending, at: n - 5 } : sending))
@@ -39,11 +39,11 @@ const send = (world: World, service: Service, sending: Sending) =>
     sent.told = { at: world.time.now, what }
   })
 
-const direct = (world: World, scenario: Scenario, journal: Journal | undefined, moment: string | undefined) =>
+const direct = (world: World, scenario: Cell, journal: Journal | undefined, moment: string | undefined) =>
   Effect.gen(function* () {
     const { facts, time } = world
     const service = yield* journal ? new DurableService(world, scenario, journal).start : startInMemory(world, scenario)
-    const { isRetried, strike }: Disturbance = disturbances[scenario.disturbance]
+    const { strike }: Disturbance = disturbances[scenario.disturbance]
     world.disturb = (reached) => {
       if (reached !== moment) return Effect.void
       facts.struck = time.now
@@ -53,13 +53,6 @@ const direct = (world: World, scenario: Scenario, journal: Journal | undefined, 
       Effect.andThen(time.sleepUntil(sending.at), Effect.forkScoped(send(world, service, sending)))
     )
     yield* Effect.forkScoped(script)
-    // A run that is rewound to an earlier step has already consumed its signals, so resend the last one.
-    const { signals = [] }: Place = places[scenario.place]
-    const again = Effect.andThen(
-      Effect.repeat(Effect.sleep("10 seconds"), { until: () => facts.retried?.isRewound === true }),
-      Effect.forEach(signals.slice(-1), (last) => send(world, service, { ...last, id: `${last.id} again` }))
-    )
-    if (isRetried) yield* Effect.forkScoped(again)
     yield* Effect.timeoutOption(service.ended, maxRunSeconds * 1000)
     // Leave time for senders to learn that the run has ended, and for a killed process to be replaced.
     yield* Effect.andThen(time.sleepUntil(facts.gap?.from ?? 0), Effect.sleep("5 seconds"))
@@ -67,7 +60,7 @@ const direct = (world: World, scenario: Scenario, journal: Journal | undefined, 
     return yield* service.read
   }).pipe(Effect.scoped)
 
-export const playCell = async (scenario: Scenario, journal: Journal | undefined, moment?: string): Promise<Play> => {
+export const playCell = async (scenario: Cell, journal: Journal | undefined, moment?: string): Promise<Play> => {
   const world = new World()
   const exit = await world.time.run(direct(world, scenario, journal, moment))
   const broken = (reason: string): End => ({ result: "broken", reason, booked: [] })

@@ -4,8 +4,8 @@
  */
 import { Cause, Effect, Exit, Layer, type Scope } from "effect"
 import { type NotWaiting, type RunNotFound, Workflow } from "sluice"
-import { firstCatalog } from "./Catalog.ts"
-import type { Scenario } from "./cells.ts"
+import { inMemoryCatalog } from "./Catalog.ts"
+import type { Cell } from "./cells.ts"
 import type { Sending } from "./circumstances.ts"
 import { implement } from "./implement.ts"
 import type { World } from "./World.ts"
@@ -33,16 +33,16 @@ export interface Service {
   readonly failOver: Effect.Effect<void>
 }
 
-export const startInMemory = (world: World, scenario: Scenario): Effect.Effect<Service, never, Scope.Scope> =>
+export const startInMemory = (world: World, scenario: Cell): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { callee, inMemory, order } = implement(
+    const { callee, order } = implement(
       world,
       scenario,
-      firstCatalog.order(1, false),
-      firstCatalog.callee,
+      inMemoryCatalog.order(1, false),
+      inMemoryCatalog.callee,
       new AbortController().signal
     )
-    const services = yield* Layer.build(Layer.merge(Workflow.layer(callee), inMemory))
+    const services = yield* Layer.build(Workflow.layer(callee))
     const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
     return {

@@ -105,7 +105,7 @@ export class Auditor {
       const { world } = this.business
       const all: Array<Statement> = []
       for (const step of allSteps(world.life.steps).filter(({ child }) => child)) {
-        const definition = this.cachedDefinition(step, () => defineChild(world, this.cluster.release, step))
+        const definition = this.cachedDefinition(step, () => defineChild(world, step))
         for (const run of yield* this.ask(definition, Durable.list(definition, { limit: 10_000 })))
           if (run.input?.path.startsWith(`${id}/`)) all.push(yield* this.statement(definition, run))
       }

@@ -122,7 +122,7 @@ export class Cluster {
    */
   private releaseToDeploy(next: Release): Release {
     const { world } = this.business
-    if (!world.life.forward) return next
+    if (world.life.unchecked) return next
     const moduleOf = (release: Release) => application(new Program(this.business, release, new Process(clientSlot)))
     const [objection] = objectionsTo(moduleOf(this.release), moduleOf(next))
     world.log(objection === undefined ? "the check passes" : `the check objects: ${objection}`)

@@ -114,14 +114,13 @@ export class Operator {
         return this.cancel(order, act)
       case "cancelChild":
         return this.cancelChild(order)
-      case "retryChild":
       case "undoChild":
       case "resolveChild":
         return this.repairChild(order, act)
       case "retryNow":
         return this.retryNow(order, callOptions)
-      case "suspend":
-        return this.suspend(order)
+      case "terminate":
+        return this.terminate(order)
       case "pause":
         return Effect.andThen(steer("pause"), Effect.delay(this.resume(order), "20 seconds"))
       case "undoAgain":
@@ -130,8 +129,8 @@ export class Operator {
         return Effect.flatMap(this.parts.auditor.report(order), (report) => {
           if (report === undefined) return Effect.void
           if (act.act === "skipSignal") return this.skipSignal(order, report, callOptions)
-          if (business.world.life.forward && act.act === "retry") return this.unblock(order, report, callOptions)
-          return act.act === "resolve" ? this.resolve(order, report) : this.retryOrFork(order, report, act)
+          if (act.act === "retry") return this.unblock(order, report, callOptions)
+          return act.act === "resolve" ? this.resolve(order, report) : this.moveOrFork(order, report, act)
         })
     }
   }
@@ -142,11 +141,11 @@ export class Operator {
 
   private start(order: Order, callOptions: CallOptions) {
     const { business, cluster } = this.parts
-    const { callerMutates, durable, runTimeout, startAt, undoTimeout } = business.world.life
+    const { callerMutates, noJournal, runTimeout, startAt, undoTimeout } = business.world.life
     const options = {
       id: order.id,
       // With `Workflow.durable`, the definition already has this timeout as its default.
-      timeout: durable === true ? undefined : runTimeout,
+      timeout: noJournal && runTimeout,
       compensationTimeout: undoTimeout && 3000,
       at: startAt && new Date(plannedStart)
     }
@@ -230,26 +229,15 @@ export class Operator {
     )
   }
 
-  /**
-   * Cancels a run without compensation, and retries it once it has ended. Runs with `onFailure: "block"` stay
-   * cancelled.
-   */
-  private suspend(order: Order): Effect.Effect<void> {
-    const { auditor, cluster } = this.parts
-    const { attempt, id, runId } = order
-    return Effect.gen({ self: this }, function* () {
+  /** Cancels a run without undoing anything. */
+  private terminate({ attempt, id, runId }: Order): Effect.Effect<void> {
+    const { business, cluster } = this.parts
+    return Effect.gen(function* () {
       attempt.mayBeCancelled = true
       const answer = yield* cluster.call(`terminate ${id}`, {}, (Order) =>
         Durable.cancel(Order, runId, { compensate: false })
       )
-      if (answer !== "accepted" && answer !== "unknown") return
-      attempt.terminatedAt ??= this.parts.business.world.now
-      if (this.parts.business.world.life.forward) return
-      for (let looks = 0; looks < 50 && order.attempt === attempt; looks++) {
-        const report = yield* Effect.delay(auditor.report(order), "3 seconds")
-        if (report?.run.status === "cancelled") yield* this.retryOrFork(order, report, { act: "retry" })
-        else if (report === undefined || endedStatuses.has(report.run.status)) return
-      }
+      if (answer === "accepted" || answer === "unknown") attempt.terminatedAt ??= business.world.now
     })
   }
 
@@ -264,10 +252,8 @@ export class Operator {
     })
   }
 
-  /**
-   * Retries, undoes or resolves a failed child of a failed order. After retrying the child, it also retries the order.
-   */
-  private repairChild(order: Order, { act, down = 0 }: Act): Effect.Effect<void> {
+  /** Undoes or resolves a failed child of a failed order. */
+  private repairChild(order: Order, { act }: Act): Effect.Effect<void> {
     const { auditor, business, money } = this.parts
     return Effect.gen({ self: this }, function* () {
       const report = yield* auditor.report(order)
@@ -275,21 +261,15 @@ export class Operator {
       if (report?.run.status !== "failed" || child === undefined) return
       const { definition, run } = child
       const call =
-        act === "retryChild"
-          ? Durable.retry(definition, run.id, {})
-          : act === "undoChild"
-            ? Durable.undoAgain(definition, run.id)
-            : Durable.resolve(definition, run.id, "Refunded by hand")
+        act === "undoChild"
+          ? Durable.undoAgain(definition, run.id)
+          : Durable.resolve(definition, run.id, "Refunded by hand")
       // Another call of the same child has the same path, but undoes its own payments.
       const children = report.children.filter((other) => other === child || other.run.input?.path !== run.input?.path)
       const named = money.named(order, { ...report, children }).filter(({ id }) => id.startsWith(`${run.input?.path}/`))
       const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(call))
       business.world.log(`${act} ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       if (isAccepted && act === "resolveChild") this.refundByHand(order, named)
-      if (!isAccepted || act !== "retryChild") return
-      business.world.freshStarts++
-      order.alone.push(run.id)
-      yield* Effect.delay(this.retryOrFork(order, report, { act: "retry" }), down)
     })
   }
 
@@ -323,14 +303,10 @@ export class Operator {
     )
   }
 
-  /**
-   * For `onFailure: "block"`: retries the order's blocked children and then the order itself. Retrying a run that has
-   * ended must be rejected.
-   */
+  /** Retries the order's blocked children and then the order itself. Retrying a run that has ended must be rejected. */
   private unblock(order: Order, report: Report, callOptions: CallOptions): Effect.Effect<void> {
     const { auditor, business, cluster } = this.parts
     return Effect.gen(function* () {
-      order.isUnblocked = true
       business.world.freshStarts++
       for (const { definition, run } of report.children.filter(({ run }) => run.status === "blocked")) {
         const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(Durable.retry(definition, run.id, {})))
@@ -364,7 +340,6 @@ export class Operator {
     const { reason = "", status } = report.run
     if (status !== "blocked" || !reason.includes("at signal 'Tip'")) return this.unblock(order, report, callOptions)
     const tip = business.diary.lastTips.get(order.id)!
-    order.isUnblocked = true
     business.world.freshStarts++
     return Effect.map(
       cluster.call(`skip ${tip} of ${order.id}`, callOptions, (Order) =>
@@ -376,17 +351,16 @@ export class Operator {
     )
   }
 
-  /** Retries or forks a run. */
-  private retryOrFork(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
+  /** Takes an open run back to an earlier step, or forks a run that has ended. */
+  private moveOrFork(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { auditor, business, cluster, money } = this.parts
       const { payload, seq, state, status } = report.run
       const before = Math.max(0, seq - 1)
-      if ((act === "retryFrom" && !state?.startsWith("S")) || (act === "fork" && !endedStatuses.has(status))) return
-      const options =
-        act === "retryFrom" ? { from: { [state!]: payload } } : act === "retryVisit" ? { visit: before } : {}
+      if ((act === "retryFrom" && !state?.startsWith("S")) || (act === "fork") !== endedStatuses.has(status)) return
+      const options = act === "retryFrom" ? { from: { [state!]: payload } } : { visit: before }
       const runId = act === "fork" ? `${order.runId}-fork` : order.runId
-      const [inForce, owed, since] = [money.inForce(order), money.owed(order, report), business.world.now]
+      const [inForce, since] = [money.inForce(order), business.world.now]
       const actions = yield* auditor.actions(runId)
       business.world.forget()
       const answer = yield* cluster.call(`${act} ${order.id}`, local ? { local } : {}, (Order) =>
@@ -403,11 +377,8 @@ export class Operator {
       if (answer === "unknown" ? (yield* auditor.actions(runId)) === actions : answer !== "accepted") return
       order.runId = runId
       order.attempts.push({ since })
-      // After a fork, the failed run keeps its outstanding refunds. After a retry, the continued run must still make
-      // them.
-      if (act !== "retry")
-        money.moved(order, act === "fork" ? inForce : inForce.filter((payment) => !owed.includes(payment)), since)
-      if (act === "retryVisit" && !endedStatuses.has(status))
+      money.moved(order, inForce, since)
+      if (act === "retryVisit")
         order.leftRunning.push(...report.children.flatMap(({ run }) => (endedStatuses.has(run.status) ? [] : run.id)))
       this.approve(order)
     })

@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from "vitest"
 import { Mailbox } from "../../src/core/engine/signals/mailbox.ts"
 import { RunSignals } from "../../src/core/engine/signals/RunSignals.ts"
 import { Inbox } from "../../src/durable/worker/inbox/Inbox.ts"
-import { firstSeedWithBursts, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 import { type BurstAct, burstStep, type Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { limitsOf } from "./scenarios/holds.ts"
@@ -70,12 +70,12 @@ it("a signal that a paused run drops is counted as a stated limit", async () => 
   ])
 })
 
-it("the simulator finds no violation in five scenarios with bursts", async () => {
-  const lives = Array.makeBy(50, (n) =>
-    generate(firstSeedWithBursts + n, { durable: true, journal: "memory", without: ["job", "letters"] })
-  ).filter(({ bursts }) => bursts)
+it("the simulator finds no violation in eight scenarios with bursts", async () => {
+  const lives = Array.makeBy(50, (n) => generate(n, { journal: "memory", without: ["job", "letters"] })).filter(
+    ({ bursts }) => bursts
+  )
   let handlerCalls = 0
-  for (const life of lives.slice(0, 5)) {
+  for (const life of lives.slice(0, 8)) {
     const { trace, violation } = await played(life)
     expect(violation, JSON.stringify(life)).toBeUndefined()
     handlerCalls += trace.filter((line) => line.includes("handles signal")).length

@@ -1,6 +1,6 @@
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { firstSeedWithDelayedLoops, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 import { allSteps, type Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
@@ -27,9 +27,7 @@ it.each([
 })
 
 it("the simulator finds no violation in ten scenarios with a timer that runs during a delay", async () => {
-  const lives = Array.makeBy(200, (n) =>
-    generate(firstSeedWithDelayedLoops + n, { durable: true, journal: "memory", without: ["job", "letters"] })
-  )
+  const lives = Array.makeBy(200, (n) => generate(n, { journal: "memory", without: ["job", "letters"] }))
     .filter(({ steps }) => allSteps(steps).some(({ overall }) => overall))
     .slice(0, 10)
   expect(lives).toHaveLength(10)
@@ -39,8 +37,7 @@ it("the simulator finds no violation in ten scenarios with a timer that runs dur
 it("a run may stay blocked if the delay in its child is longer than the branch's timeout", async () => {
   const child = { steps: [{ id: "S0a", back: "S0a", slowLoop: true }] } as const
   const { blocks, violation } = await outcomeOf({
-    forward: "retry",
-    durable: true,
+    retriesAtEnd: true,
     steps: [{ id: "S0", kind: "forEach", name: true, child, concurrency: 1, eachTimeout: "all" }]
   })
   expect(violation).toBeUndefined()
@@ -49,24 +46,13 @@ it("a run may stay blocked if the delay in its child is longer than the branch's
 
 it("a child's timer may be late if its branch has timed out, and the parent blocks before it undoes the child", async () => {
   const child = {
-    steps: [{ id: "S0a", undo: true, byKey: true, back: "S0a", slowLoop: true, overall: "refuse" }]
+    steps: [{ id: "S0a", undo: true, back: "S0a", slowLoop: true, overall: "refuse" }]
   } as const
   const { trace, violation } = await outcomeOf({
-    forward: "retry",
-    durable: true,
+    retriesAtEnd: true,
     steps: [{ id: "S0", kind: "forEach", name: true, child, join: "allSettled", eachTimeout: "all" }],
     faults: [{ step: "S0", part: 2, refund: true, times: 99 }]
   })
   expect(violation).toBeUndefined()
   expect(trace.join("\n")).toMatch(/Run 'o-1' .* is blocked.*\n.*S0a lapses/)
-})
-
-it("a running timer fires after a retry, if its run had timed out before the timer was due", async () => {
-  const { trace, violation } = await outcomeOf({
-    steps: [{ id: "S0", back: "S0", slowLoop: true, overall: "refuse" }],
-    runTimeout: 30_000,
-    acts: [{ act: "retryFrom" }]
-  })
-  expect(violation).toBeUndefined()
-  expect(trace.join("\n")).toMatch(/retryFrom o-1: accepted.*\n.*S0 lapses/)
 })

@@ -1,7 +1,7 @@
 /** The simulator accepts delays that the manual describes, but still detects planted bugs in the same scenarios. */
 import { expect, it } from "vitest"
-import { OtherBuild } from "./beside/OtherBuild.ts"
-import { replacing } from "./beside/replacing.ts"
+import { OtherBuild } from "./planted/OtherBuild.ts"
+import { replacing } from "./planted/replacing.ts"
 import type { Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
@@ -55,16 +55,14 @@ it.each<[string, Life]>([
     "a branch that waits for a blocked child",
     {
       steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] } }],
-      faults: [{ step: "S0a" }],
-      forward: "cancel"
+      faults: [{ step: "S0a" }]
     }
   ],
   [
     "a guarded call to a blocked child",
     {
       steps: [{ id: "S0", child: { steps: [{ id: "S0a" }] }, guard: "delay" }],
-      faults: [{ step: "S0a" }],
-      forward: "cancel"
+      faults: [{ step: "S0a" }]
     }
   ]
 ])("%s keeps its slot", async (_, life) => {

@@ -1,20 +1,17 @@
-/**
- * Runs fixed scenarios in the mode of `npm run simulate -- --durable`, including charges that take effect after their
- * step was interrupted.
- */
+/** Runs fixed scenarios, including charges that take effect after their step was interrupted. */
 import { expect, it } from "vitest"
-import { firstSeedWithStalls, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
 const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
-it("ten simulated scenarios with `Workflow.durable` violate no invariant and leave no run blocked", async () => {
+it("ten simulated scenarios violate no invariant, and make refunds", async () => {
   let refunds = 0
   for (let seed = 1; seed <= 10; seed++) {
-    const outcome = await played(generate(seed, { durable: true, journal: "memory", without: ["job", "letters"] }))
-    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined, warnedOf: [], blocked: undefined })
+    const outcome = await played(generate(seed, { journal: "memory", without: ["job", "letters"] }))
+    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined })
     refunds += outcome.trace.filter((line) => line.endsWith("/refund")).length
   }
   expect(refunds).toBeGreaterThan(5)
@@ -22,17 +19,15 @@ it("ten simulated scenarios with `Workflow.durable` violate no invariant and lea
 
 it("twenty scenarios with the guide's forms and a slow journal violate no invariant", async () => {
   let slowWrites = 0
-  for (let seed = firstSeedWithStalls; seed < firstSeedWithStalls + 20; seed++) {
-    const { trace, violation } = await played(
-      generate(seed, { durable: true, journal: "memory", without: ["job", "letters"] })
-    )
+  for (let seed = 11; seed <= 30; seed++) {
+    const { trace, violation } = await played(generate(seed, { journal: "memory", without: ["job", "letters"] }))
     expect(violation, `seed ${seed}`).toBeUndefined()
     slowWrites += trace.filter((line) => line.includes("a commit takes")).length
   }
   expect(slowWrites).toBeGreaterThan(10)
 })
 
-it("a scenario that lists one fault twice plays as its JSON does, which replays and comparisons use", async () => {
+it("a scenario that lists one fault twice plays as its JSON does, which replays use", async () => {
   const fault = { step: "S0" }
   const life: Life = { steps: [{ id: "S0", retry: "short" }], faults: [fault, fault] }
   const refusalsIn = async (life: Life) => (await played(life)).trace.filter((line) => line.includes("refuses")).length
@@ -41,7 +36,9 @@ it("a scenario that lists one fault twice plays as its JSON does, which replays 
 
 const forms: ReadonlyArray<[string, Partial<Step>]> = [
   ["an Effect", {}],
+  ["an Effect with an infinite grace", { undoGrace: "infinite" }],
   ["an async function", { async: true }],
+  ["an async function whose undo reads its result", { async: true, receipt: true }],
   ["an async function that passes its abortSignal on", { async: "aborts" }]
 ]
 
@@ -61,9 +58,7 @@ it.each(
   "a step's side effect is still compensated if it happens after the step was interrupted (handler: %s, interrupted by %s)",
   async (_, __, form, disturbance) => {
     const { ledger, violation } = await played({
-      forward: "cancel",
-      durable: true,
-      steps: [{ id: "S0", undo: true, byKey: true, ...form }],
+      steps: [{ id: "S0", undo: true, ...form }],
       faults: [{ step: "S0", how: "late" }],
       ...disturbance
     })
@@ -73,9 +68,7 @@ it.each(
 
 it("a `Durable.once` step is not repeated if its transaction commits just after the worker loses ownership of the run", async () => {
   const { ledger, violation } = await played({
-    forward: "cancel",
-    durable: true,
-    steps: [{ id: "S0", kind: "once", undo: true, byKey: true }],
+    steps: [{ id: "S0", kind: "once", undo: true }],
     faults: [{ step: "S0", how: "late" }],
     events: [{ act: "cutOff", step: "S0" }]
   })

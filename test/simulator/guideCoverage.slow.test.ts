@@ -3,7 +3,7 @@ import { Array } from "effect"
 import { expect, it } from "vitest"
 import { generatedMethods } from "./guide/generatedMethods.ts"
 import { taughtMethods } from "./guide/taughtMethods.ts"
-import { firstSeedWithPhases, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 
 /** The methods that the simulator need not use, each with its reason. */
 const exceptions = {
@@ -15,13 +15,9 @@ const exceptions = {
 
 // A `Durable.group` would reject the fake workflows.
 const methodsOf = (without: ReadonlyArray<string>) =>
-  generatedMethods(
-    Array.makeBy(200, (n) =>
-      generate(firstSeedWithPhases + n, { durable: true, without: [...without, "group"] })
-    ).filter(({ durable }) => durable === true)
-  )
+  generatedMethods(Array.makeBy(200, (n) => generate(n, { journal: "memory", without: [...without, "group"] })))
 
-it("`--durable` generates every builder and handler method that the guide's durable programs use", () => {
+it("the simulator generates every builder and handler method that the guide's durable programs use", () => {
   const taught = [...taughtMethods()].sort()
   const missingFrom = (generated: ReadonlySet<string>) => taught.filter((method) => !generated.has(method))
   expect(missingFrom(methodsOf([]))).toEqual(Object.keys(exceptions))

@@ -1,16 +1,16 @@
 /** Plays scenarios in which a process ends while it is undoing work. */
 import { expect, it } from "vitest"
-import { firstSeedWithKillsInUndos, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 import type { Life, Step } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const undoable = { undo: true, byKey: true } as const
+const undoable = { undo: true } as const
 const split: Step = { id: "S0", kind: "split", ...undoable }
 const child = { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] }
 
 const played = async (life: Life) => {
-  const outcome = await withStorages((storages) => simulate({ forward: "retry", durable: true, ...life }, storages))
+  const outcome = await withStorages((storages) => simulate({ retriesAtEnd: true, ...life }, storages))
   expect(outcome.violation, JSON.stringify(life)).toBeUndefined()
   return outcome
 }
@@ -43,21 +43,20 @@ it.each<[string, Life]>([
   [
     "a kill while a signal undoes the work, with a pause pending",
     {
-      steps: [{ id: "S2" }, { id: "S3", undo: true, byKey: true }],
+      steps: [{ id: "S2" }, { id: "S3", undo: true }],
       events: [
         { act: "halt", step: "S2", on: "answer" },
         { act: "pause", step: "S3" },
         { act: "kill", step: "S3", on: "refund" }
       ],
-      forward: "retry",
-      durable: true
+      retriesAtEnd: true
     }
   ],
   [
     "a shutdown while a signal undoes the work, with a pause pending",
     {
       orders: 2,
-      steps: [{ id: "S0", undo: true, byKey: true }],
+      steps: [{ id: "S0", undo: true }],
       lag: 40,
       grace: 0,
       events: [
@@ -65,8 +64,7 @@ it.each<[string, Life]>([
         { act: "halt", step: "S0" },
         { act: "pause", step: "S0" }
       ],
-      forward: "retry",
-      durable: true
+      retriesAtEnd: true
     }
   ],
   [
@@ -74,47 +72,43 @@ it.each<[string, Life]>([
     {
       steps: [
         { id: "S0" },
-        { id: "S1", kind: "wait", undo: true, back: "S1", catch: "next", byKey: true, deadline: true, sinceFirst: true }
+        { id: "S1", kind: "wait", undo: true, back: "S1", catch: "next", deadline: true, sinceFirst: true }
       ],
       approve: "early",
       faults: [{ step: "S1" }],
       events: [{ act: "kill", step: "S1", after: 150 }],
-      forward: "retry",
-      durable: true
+      retriesAtEnd: true
     }
   ],
   [
     "an outage during `undoAgain` that blocks a poison run",
     {
-      steps: [{ id: "S0", kind: "wait", undo: true, unfinished: true }],
+      steps: [{ id: "S0", kind: "wait", undo: true }],
       work: 2000,
       runTimeout: 30000,
       faults: [{ step: "S0", refund: true }],
       events: [{ act: "outage", down: 45000, step: "S0", on: "refund" }],
-      forward: "cancel",
-      durable: true,
       poison: true
     }
   ],
   [
     "a shutdown while a signal undoes a poll that was waiting inside a guard",
     {
-      steps: [{ guardedBy: "breaker", id: "S2", kind: "poll", undo: true, byKey: true }],
+      steps: [{ guardedBy: "breaker", id: "S2", kind: "poll", undo: true }],
       events: [
         { act: "stop", step: "S2", on: "refund" },
         { act: "halt", step: "S2", after: 3000 }
       ],
-      forward: "retry",
-      durable: true,
+      retriesAtEnd: true,
       grace: 0
     }
   ]
 ])("no invariant is violated after %s", async (_, life) => void (await played(life)))
 
-it("at least a tenth of the generated scenarios kill a process during a refund, and violate no invariant", async () => {
+it("generated scenarios kill a process during a refund, and violate no invariant", async () => {
   let hits = 0
-  for (let n = 0; n < 100; n++) {
-    const life = generate(firstSeedWithKillsInUndos + n, { durable: true, journal: "memory" })
+  for (let n = 0; n < 200; n++) {
+    const life = generate(n, { journal: "memory" })
     if (life.steps.length > 2 || !life.events?.some(({ act, on }) => act === "kill" && on === "refund")) continue
     if (/ refund .*\n.* -- kill/.test((await played(life)).trace.join("\n"))) hits++
   }

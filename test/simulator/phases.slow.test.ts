@@ -1,6 +1,6 @@
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { firstSeedWithPhaseDelays, firstSeedWithPhases, generate } from "./life/generate.ts"
+import { generate } from "./life/generate.ts"
 import { allSteps, type Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
@@ -8,7 +8,7 @@ import { withStorages } from "./world/storages.ts"
 const outcomeOf = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("a simulated phase's deadline does not restart in its second state", async () => {
-  const step = { undo: true, byKey: true, giveUp: "refuse" } as const
+  const step = { undo: true, giveUp: "refuse" } as const
   // Each charge takes 12 seconds.
   const life: Life = {
     steps: [
@@ -19,8 +19,7 @@ it("a simulated phase's deadline does not restart in its second state", async ()
       { step: "S0", how: "slow" },
       { step: "S1", how: "slow" }
     ],
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   }
   const [late, punctual] = [await outcomeOf({ ...life, phases: 20_000 }), await outcomeOf({ ...life, phases: 30_000 })]
   expect([late.violation, punctual.violation]).toEqual([undefined, undefined])
@@ -29,9 +28,7 @@ it("a simulated phase's deadline does not restart in its second state", async ()
 })
 
 it("the simulator finds no violation in ten scenarios with phases", async () => {
-  const lives = Array.makeBy(100, (n) =>
-    generate(firstSeedWithPhases + n, { durable: true, journal: "memory", without: ["job", "letters"] })
-  )
+  const lives = Array.makeBy(100, (n) => generate(n, { journal: "memory", without: ["job", "letters"] }))
     .filter(({ phases }) => phases !== undefined)
     .slice(0, 10)
   expect(lives).toHaveLength(10)
@@ -41,21 +38,18 @@ it("the simulator finds no violation in ten scenarios with phases", async () => 
 it("a simulated phase's deadline refunds a charge during the delay before a final state", async () => {
   const { ledger, violation } = await outcomeOf({
     steps: [
-      { id: "S0", undo: true, byKey: true },
+      { id: "S0", undo: true },
       { id: "S1", date: true, final: true, giveUp: "refuse" }
     ],
     phases: 30_000,
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   })
   expect(violation).toBeUndefined()
   expect(ledger.toSorted()).toEqual(["o-1 is undone", "o-1/S0:/x to first is refunded"])
 })
 
 it("the simulator finds no violation in ten scenarios with a delay before a phase's member", async () => {
-  const lives = Array.makeBy(100, (n) =>
-    generate(firstSeedWithPhaseDelays + n, { durable: true, journal: "memory", without: ["job", "letters"] })
-  )
+  const lives = Array.makeBy(100, (n) => generate(n, { journal: "memory", without: ["job", "letters"] }))
     .filter(
       ({ phases, steps }) => phases && allSteps(steps).some((step) => step.giveUp && (step.date || step.slowLoop))
     )
@@ -68,8 +62,7 @@ it("a phase's deadline does not make a later round ask for a wait's deadline wit
   const { violation } = await outcomeOf({
     steps: [{ id: "S0", kind: "wait", back: "S0", deadline: true, sinceFirst: true, giveUp: "refuse" }],
     phases: 600_000,
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   })
   expect(violation).toBeUndefined()
 })

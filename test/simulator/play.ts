@@ -44,16 +44,11 @@ import { type Process, type Violation, World } from "./world/World.ts"
 
 export interface Outcome {
   readonly violation: Violation | undefined
-  /** Violations that the engine logged a warning about. */
-  readonly warnedOf: ReadonlyArray<Violation>
-  /** Why a run was still blocked at the end, if one was. */
-  readonly blocked: string | undefined
   /** The reasons of all blocked orders, collected each time the runs became idle. */
   readonly blocks: ReadonlyArray<string>
   readonly payments: number
   /**
-   * Each payment with its account and whether it was refunded, then each order's final status. Times and keys are left
-   * out, so that builds can be compared.
+   * Each payment with its account and whether it was refunded, then each order's final status.
    */
   readonly ledger: ReadonlyArray<string>
   readonly cases: CaseCounts
@@ -84,12 +79,9 @@ const maxRounds = 4
 
 const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<ReadonlyArray<Report>>): Outcome => {
   const last = idleReports.at(-1) ?? []
-  const blocksOf = (reports: ReadonlyArray<Report>) => reports.flatMap((report) => whyBlocked(report) ?? [])
   return {
     violation: world.violation,
-    warnedOf: [...world.warnedOf],
-    blocked: blocksOf(last)[0],
-    blocks: idleReports.flatMap(blocksOf),
+    blocks: idleReports.flat().flatMap((report) => whyBlocked(report) ?? []),
     payments: payments.length,
     ledger: [
       ...payments.map(
@@ -103,17 +95,11 @@ const outcomeOf = (world: World, { payments }: Bank, idleReports: ReadonlyArray<
 }
 
 interface PlayOptions {
-  /** Whether even a scenario without `forward` ends by cancelling its open runs and making their refunds. */
-  readonly settles?: boolean
   /** Fixes the workflows' names, so that the journal's contents do not depend on what was played before. */
   readonly suffix?: number
 }
 
-export const simulate = async (
-  life: Life,
-  storages: Storages,
-  { settles, suffix }: PlayOptions = {}
-): Promise<Outcome> => {
+export const simulate = async (life: Life, storages: Storages, { suffix }: PlayOptions = {}): Promise<Outcome> => {
   const world = new World(life, suffix)
   const bank = new Bank(world)
   const network = new Network(world, await Effect.runPromise(storages(life)))
@@ -143,9 +129,6 @@ export const simulate = async (
   /** The reports from each time the runs became idle. */
   const idleReports: Array<ReadonlyArray<Report>> = []
 
-  /** The outcome before a scenario without `forward` was settled, which leaves no run blocked. */
-  let unsettled: Outcome | undefined
-
   const counts = new Map<string, number>()
   world.time.hasPromises = allSteps(life.steps).some(({ async }) => async)
   world.onMoment = (moment: Moment, step: string, by?: Process) => {
@@ -162,7 +145,7 @@ export const simulate = async (
   const hasBulkhead = allSteps(life.steps).some(({ guardedBy }) => guardedBy === "bulkhead")
   const waitUntilIdle = Effect.gen(function* () {
     const countSteps = () => new Set(business.diary.decisions.map(({ visit }) => visit)).size
-    let maxTooSlow = maxCutOffCalls + (life.forward || unsettled ? timesTooSlow(world) : 0)
+    let maxTooSlow = maxCutOffCalls + timesTooSlow(world)
     for (
       let [quiet, until] = [0, world.now + maxBusyMillis];
       quiet < idleAfterMillis && world.now < until && timesTooSlow(world) < maxTooSlow;
@@ -198,20 +181,19 @@ export const simulate = async (
       if (hasOrphan(business, order)) continue
       const isSettled =
         report.run.status === "done" || (endedStatuses.has(report.run.status) && report.toUndo.length === 0)
-      if (life.durable && isSettled) customers.judge(order)
+      if (isSettled && !order.isMoved) customers.judge(order)
       money.judge(order, report)
       judgeMessages(business, cluster.release, order, report.run, !lacksSlot(world, report, all))
       judgeList(business, cluster.release, order, report.run)
-      if (life.durable === true) judgeRecharges(business, order)
+      if (!life.noJournal && !order.isMoved) judgeRecharges(business, order)
       judgeCalls(business, order, report)
       judgeProgress(world, order, report, all)
-      if (life.forward) judgeFailure(world, order, report)
+      if (!life.noJournal) judgeFailure(world, order, report)
     }
     judgeLimits(business, orders)
     judgeRates(business, network)
-    if (life.durable === true)
-      for (const [workflow, timeoutMillis] of timeoutsOf(world))
-        for (const run of yield* auditor.storedRuns(workflow)) judgeDeadline(world, run, timeoutMillis)
+    for (const [workflow, timeoutMillis] of timeoutsOf(world))
+      for (const run of yield* auditor.storedRuns(workflow)) judgeDeadline(world, run, timeoutMillis)
     if (life.stream) for (const { run } of all) judgeStream(business, run, yield* auditor.stream(run))
     idleReports.push(all)
   })
@@ -233,7 +215,7 @@ export const simulate = async (
   const settle = Effect.gen(function* () {
     world.isMended = true
     yield* Effect.andThen(waitUntilIdle, judge)
-    if (life.forward === "retry")
+    if (life.retriesAtEnd)
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
         judgeRetried(world, runs, report)
     const cancelled = yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
@@ -244,7 +226,7 @@ export const simulate = async (
     const isPoisoned = ({ run }: Report) => life.poison === true && run.status === "blocked" && wasEnded.has(run.id)
     for (const [index, report] of (yield* repeatAction("retry", isPoisoned)).entries()) {
       if (hasOrphan(business, orders[index]!)) continue
-      if (life.forward) judgeCancelled(world, report)
+      judgeCancelled(world, report)
       money.judgeSettled(orders[index]!, report)
     }
   })
@@ -263,8 +245,7 @@ export const simulate = async (
       yield* operator.act(act)
       yield* Effect.andThen(waitUntilIdle, judge)
     }
-    if (!life.forward) unsettled = outcomeOf(world, bank, idleReports)
-    if (life.forward || (settles && !life.noJournal)) yield* settle
+    if (!life.noJournal) yield* settle
     business.pauses.count()
     if (post) yield* post.judge
     if (caller) yield* caller.judge
@@ -276,7 +257,7 @@ export const simulate = async (
   const exit = await world.time.run(Effect.raceFirst(Effect.timeout(story, "1 day"), world.isOver.await), maxTurns)
   if (exit === undefined) world.violate("spins", "no time passes")
   else if (Exit.isFailure(exit)) world.violate("the simulator fails", Cause.pretty(exit.cause))
-  const outcome = { ...outcomeOf(world, bank, idleReports), ...(unsettled && { blocked: unsettled.blocked }) }
+  const outcome = outcomeOf(world, bank, idleReports)
   world.isOver.openUnsafe()
   await world.time.run(cluster.end)
   business.books.close()

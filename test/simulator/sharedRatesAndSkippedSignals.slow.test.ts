@@ -4,9 +4,9 @@
  */
 import { Array } from "effect"
 import { expect, it } from "vitest"
-import { OtherBuild } from "./beside/OtherBuild.ts"
-import { replacing } from "./beside/replacing.ts"
-import { type Choices, firstSeedWithBacklog, generate } from "./life/generate.ts"
+import { OtherBuild } from "./planted/OtherBuild.ts"
+import { replacing } from "./planted/replacing.ts"
+import { generate } from "./life/generate.ts"
 import type { Life } from "./life/Life.ts"
 import { featuresOf } from "./life/shrink.ts"
 import { simulate } from "./play.ts"
@@ -14,12 +14,10 @@ import { withStorages } from "./world/storages.ts"
 
 const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
-const firstLivesWith = (feature: string, choices: Choices = {}): ReadonlyArray<Life> =>
-  Array.makeBy(200, (n) =>
-    generate(firstSeedWithBacklog + n, { ...choices, journal: "memory", without: ["job", "letters"] })
-  )
+const firstLivesWith = (feature: string, count = 10): ReadonlyArray<Life> =>
+  Array.makeBy(200, (n) => generate(n, { journal: "memory", without: ["job", "letters", "shop"] }))
     .filter((life) => featuresOf(life).includes(feature))
-    .slice(0, 10)
+    .slice(0, count)
 
 it.each(["sharedRate", "backsOff"])(
   "the engine violates none of the simulator's invariants in ten scenarios with a shared rate limit (simulated feature: `%s`)",
@@ -30,9 +28,9 @@ it.each(["sharedRate", "backsOff"])(
   }
 )
 
-it("the simulator finds no violation in ten scenarios in which an operator skips signals", async () => {
+it("the simulator finds no violation in twenty scenarios in which an operator skips signals", async () => {
   let skips = 0
-  for (const life of firstLivesWith("act=skipSignal", { forward: true })) {
+  for (const life of firstLivesWith("act=skipSignal", 20)) {
     const { trace, violation } = await played(life)
     expect(violation, JSON.stringify(life)).toBeUndefined()
     skips += trace.filter((line) => /skip tip\d+ of .*accepted/.test(line)).length
@@ -43,7 +41,7 @@ it("the simulator finds no violation in ten scenarios in which an operator skips
 // The bug is a `Durable.retry` that ignores its options.
 it("the simulator detects a planted bug that lets a run handle a signal that an operator asked to skip", async () => {
   const life: Life = {
-    forward: "retry",
+    retriesAtEnd: true,
     steps: [{ id: "S0", kind: "wait" }],
     faults: [{ step: "tip", by: "tip" }],
     events: [{ act: "tip", step: "start" }],

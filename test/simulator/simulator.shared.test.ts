@@ -24,6 +24,6 @@ it(`the engine violates no invariant under random crashes, deploys and operator 
       new Set(["none", "memory", ...(hasSystem ? ["SQLite", "PostgreSQL"] : [])])
     )
     // An engine that blocked every run or paid nothing would violate no invariant, so rule that out too.
-    expect(search.blocked.length).toBeLessThan(lives / 10)
+    expect(search.completed).toBeGreaterThan(lives / 5)
     expect(search.payments).toBeGreaterThan(5 * lives)
   }))

@@ -1,13 +1,13 @@
 /**
  * Work can be both completed and unfinished: its result fails validation, and the repeated attempt does not end. The
- * simulated bank refunds twice unless the result is undone first, because only `unfinished` checks for a refund.
+ * run must undo it all the same.
  */
 import { expect, it } from "vitest"
 import type { Life, Step } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
 
-const charge: Step = { id: "S0", undo: true, unfinished: true, refused: true }
+const charge: Step = { id: "S0", undo: true, refused: true }
 
 const failsOnRetry = (step: Step, part = 0): Life => ({
   steps: [step],
@@ -15,8 +15,7 @@ const failsOnRetry = (step: Step, part = 0): Life => ({
     { step: "S0", part, how: "slow" },
     { step: "S0", part }
   ],
-  acts: [{ act: "retry", stillDown: true }],
-  forward: "cancel"
+  acts: [{ act: "retry", stillDown: true }]
 })
 
 const refundsOf = async (life: Life) => {
@@ -40,24 +39,23 @@ it.each<[string, Life, string]>([
   ],
   [
     "a task is cancelled",
-    { steps: [charge], events: [{ act: "cancel", step: "S0", nth: 2 }], forward: "retry", durable: true },
+    { steps: [charge], events: [{ act: "cancel", step: "S0", nth: 2 }], retriesAtEnd: true },
     "S0:/x"
   ],
-  ["a wait gets no signal", { steps: [{ ...charge, kind: "wait", request: "drop" }], forward: "retry" }, "S0:/ok1"]
+  ["a wait gets no signal", { steps: [{ ...charge, kind: "wait", request: "drop" }], retriesAtEnd: true }, "S0:/ok1"]
 ])("a result that failed validation is refunded once if, after a retry, %s", async (_, life, payment) => {
   expect(await refundsOf(life)).toContain(payment)
 })
 
 it("unfinished work is undone before the results of other steps and branches", async () => {
-  const step = { undo: true, unfinished: true } as const
+  const step = { undo: true } as const
   const refunds = await refundsOf({
     steps: [
       { ...step, id: "S0" },
       { ...step, id: "S1", kind: "split", concurrency: 1 },
       { ...step, id: "S2", kind: "split", concurrency: 1 }
     ],
-    faults: [{ step: "S2", part: 1, how: "after" }],
-    forward: "cancel"
+    faults: [{ step: "S2", part: 1, how: "after" }]
   })
   expect(refunds).toEqual(["S2:/1", "S2:/0", "S1:/2", "S1:/1", "S1:/0", "S0:/x"])
 })

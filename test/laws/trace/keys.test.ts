@@ -8,17 +8,6 @@ const keysOf = async (request: string, name: string, moment = ""): Promise<Array
     .split("\n")
     .flatMap((line) => (line.startsWith(`${request} `) ? line.slice(request.length + 1) : []))
 
-it("a child's step that was never undone keeps its key when an operator's retry calls the child again", async () => {
-  const name = "memory / hedged callee / works / refusal and Durable.retry / rollback"
-  const keys = await keysOf("notice announcement", name, "before notice 'shipment'")
-  expect(keys).toEqual([keys[0], keys[0]])
-})
-
-it("a wait's timer handler gets the key of the new step if it is repeated after a refund and a retry", async () => {
-  const name = "memory / deadline of a wait / is queued / failure and Durable.retry / exit"
-  expect(await keysOf("charge deadline", name, "before notice 'shipment'")).toEqual(["#0/#1/0", "#0/#1/2"])
-})
-
 it("a signal handler's refund keeps its key if a failover makes the run repeat the handler and the refund", async () => {
   const name = "memory / .on / nothing / failover / rollback"
   const keys = await keysOf("refund order/#0/signal/3", name, "after write 1 since refund (2)")

@@ -8,17 +8,16 @@ import { shared } from "../../simulator/world/Storage.ts"
 import { type Judged, Recording } from "./Recording.ts"
 
 const lifeOf = (name: string): Life => {
-  const [, seed, mode] = /^--life (\d+)(?: --(durable|forward))?$/.exec(name) ?? []
-  if (seed === undefined) return JSON.parse(name.slice("--life '".length, -1))
-  return generate(Number(seed), { durable: mode === "durable", forward: mode === "forward" })
+  const argument = name.slice("--life ".length)
+  return /^\d+$/.test(argument) ? generate(Number(argument)) : JSON.parse(argument.slice(1, -1))
 }
 
-/** `name` holds the arguments with which `npm run simulate` replays the scenario, such as `--life 7 --durable`. */
+/** `name` holds the arguments with which `npm run simulate` replays the scenario, such as `--life 7`. */
 export const playLife = async (name: string): Promise<Judged> => {
   const recording = new Recording()
   const journal = recording.journal(["create", "commit", "revise", "send"])
   const storage = { journals: shared(Context.make(Durable.Journal, journal)) }
-  const { trace, violation } = await simulate(lifeOf(name), () => Effect.succeed(storage), { settles: true, suffix: 0 })
+  const { trace, violation } = await simulate(lifeOf(name), () => Effect.succeed(storage), { suffix: 0 })
   // Keep only the time of each warning, so that rewording one changes no hash.
   recording.note(
     "warnings",

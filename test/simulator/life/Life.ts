@@ -33,17 +33,14 @@ export interface Step {
   /** Whether the step's handlers are async functions. With `aborts`, they also honour `abortSignal`. */
   readonly async?: true | "aborts"
 
+  /** Whether the step has an `.undo`. Its requests then cannot be aborted, unless `undoGrace` is `none`. */
   readonly undo?: true
-  readonly unfinished?: true
-  /**
-   * Whether the compensation is declared with `.undo`. Bank requests then cannot be aborted, so a charge can take
-   * effect after its step was interrupted.
-   */
-  readonly byKey?: true
+  /** The `grace` option of `.undo`. Default: 30 seconds. */
+  readonly undoGrace?: "none" | "infinite"
   readonly undoRetry?: Retry
-  /** Whether `.compensate` is applied before the timeout and retry policies, rather than after them. */
+  /** Whether `.undo` is applied before the timeout and retry policies, rather than after them. */
   readonly undoFirst?: true
-  /** Whether the compensation of a `Durable.once` step also uses `Durable.once`. */
+  /** Whether the undo of a `Durable.once` step also uses `Durable.once`. */
   readonly undoOnce?: true
 
   readonly retry?: Retry
@@ -66,7 +63,7 @@ export interface Step {
   /** Whether that timer is set to a date, rather than a duration. */
   readonly overallDate?: true
 
-  /** Whether the step puts the bank's receipt into its payload, and its compensation refunds by that receipt. */
+  /** Whether the undo reads its `payload`, and refunds by the receipt in its `result`, if there is one. */
   readonly receipt?: true
   /** Whether the step returns a result that fails schema validation, until `World.isMended` is set. */
   readonly refused?: true
@@ -127,9 +124,8 @@ export interface Step {
 
 export interface Child {
   readonly steps: ReadonlyArray<Step>
-  readonly inMemory?: true
   readonly finalExit?: true
-  /** Whether the child's definition has a one-minute timeout. Only applies with `Workflow.durable`. */
+  /** Whether the child's definition has a one-minute timeout. Only applies with a journal. */
   readonly expires?: true
 }
 
@@ -157,10 +153,8 @@ export type Change =
   | "stamp"
   | "iban"
   | "undo"
-  | "unfinished"
   | "name"
   | "journal"
-  | "durable"
   | "retry"
   | "reversed"
   | "final"
@@ -183,7 +177,7 @@ export interface Act {
   readonly act:
     | ("kill" | "stop" | "deploy" | "cutOff" | "outage")
     | Stall
-    | ("suspend" | "skipSignal" | "retryNow" | "retryChild" | "undoChild" | "resolveChild")
+    | ("terminate" | "skipSignal" | "retryNow" | "undoChild" | "resolveChild")
     | ("start" | "tip" | "move" | "halt")
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** The zero-based index of the order to act on. */
@@ -194,12 +188,9 @@ export interface Act {
   readonly transaction?: "commit" | "rollback"
   /** If set, the signal is resent with the same id after this many milliseconds. */
   readonly again?: number
-  /**
-   * How long a process or the journal stays down or slow, in milliseconds. For `retryChild`, the delay between
-   * retrying the child and retrying its parent.
-   */
+  /** How long a process or the journal stays down or slow, in milliseconds. */
   readonly down?: number
-  readonly change?: Change | HandlerChange | "switch"
+  readonly change?: Change | HandlerChange
   /** The id of the step that a deploy changes. */
   readonly of?: string
   /** Whether a deploy kills the old processes instead of shutting them down gracefully. */
@@ -251,19 +242,13 @@ export interface Life {
   /** Operator actions, performed in order. Each waits until all runs are idle. */
   readonly acts?: ReadonlyArray<Act>
 
+  /** Whether the operator retries the runs that are still blocked after `acts`. Any run left open is then cancelled. */
+  readonly retriesAtEnd?: true
+  /** Whether deploys go ahead without the deploy check. */
+  readonly unchecked?: true
   /**
-   * If set, all workflows use `onFailure: "block"` and deploys are checked. The value is the action that ends any runs
-   * still open after `acts`.
-   */
-  readonly forward?: "retry" | "cancel"
-  /**
-   * Whether the workflows are created by `Workflow.durable`. Requires `forward`. With `later`, they use
-   * `Workflow.define` and a hand-built refund key until a deploy with the change `switch`.
-   */
-  readonly durable?: true | "later"
-  /**
-   * Whether the runs execute in memory, without a journal. `withoutJournal` in generate.ts removes the features that
-   * need one.
+   * Whether the runs execute in memory, and so use `Workflow.define` instead of `Workflow.durable`. `withoutJournal` in
+   * generate.ts removes the features that need a journal.
    */
   readonly noJournal?: true
   /** Defaults to the in-memory journal. */
@@ -292,8 +277,6 @@ export interface Life {
   readonly keepVisits?: true
   /** If set, the order's handlers add lines to a long list in the store, using this store operation. */
   readonly appends?: "append" | "update"
-  /** The root workflow's `rollback` option: never roll back, or roll back only after defects and interruptions. */
-  readonly rollback?: "never" | "unlessTyped"
   readonly job?: Job
   /**
    * If set, a separate workflow receives signals with a `start` option, at the beginning and on every event. With
@@ -318,8 +301,6 @@ export interface Life {
   readonly startAt?: true
   readonly runTimeout?: number
   readonly undoTimeout?: true
-  /** Whether the definitions declare `Schema.Unknown` as a failure instead of `CompensationFailed`. */
-  readonly anyFailure?: true
   /** When approval signals are sent. By default, each is sent once and on time. */
   readonly approve?: "early" | "twice" | "late"
   readonly tipReply?: true
@@ -339,6 +320,11 @@ export interface Life {
 /** Returns the given steps and, recursively, the steps of their child workflows. */
 export const allSteps = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
   steps.flatMap((step) => [step, ...allSteps(step.child?.steps ?? [])])
+
+export const mapSteps = (steps: ReadonlyArray<Step>, change: (step: Step) => Step): ReadonlyArray<Step> =>
+  steps.map((step) =>
+    change(step.child ? { ...step, child: { ...step.child, steps: mapSteps(step.child.steps, change) } } : step)
+  )
 
 /** Returns a step as the first release defines it. */
 export const stepIn = ({ steps }: Life, id: string): Step | undefined => allSteps(steps).find((step) => step.id === id)
@@ -366,3 +352,9 @@ export const mixedPart = "2"
 /** Whether a part of the step calls the child. Any other part makes its payment itself. */
 export const callsChild = ({ child, kind, mixed }: Step, part: string): boolean =>
   child !== undefined && !(mixed && kind === "split" && part === mixedPart)
+
+/** `Workflow.durable` rejects a retry after a join whose branches have an undo. */
+export const withoutRejectedRetry = (step: Step): Step => {
+  const { retry: _, ...rest } = step
+  return hasBranches(step) && step.undo && (!step.child || step.mixed) ? rest : step
+}

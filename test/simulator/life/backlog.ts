@@ -1,9 +1,6 @@
-/**
- * Adds shared rate limits and skipped signals to a scenario. These use a separate random generator, so the rest of each
- * seed's scenario stays the same.
- */
+/** Adds shared rate limits and skipped signals to a scenario. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
+import { mapSteps } from "./Life.ts"
 import { type Act, allSteps, type Event, hasBranches, type Life, type Step } from "./Life.ts"
 
 /**
@@ -27,12 +24,9 @@ export const withSharedRates = (life: Life, dice: Dice): Life => {
   return { ...life, steps, events: all, ...dice.features<Life>({ backsOff: [0.6] }) }
 }
 
-/**
- * Makes the `Tip` signal handler fail and block the run, and makes the operator skip that signal. Only applies with
- * `onFailure: "block"`.
- */
+/** Makes the `Tip` signal handler fail and block the run, and makes the operator skip that signal. */
 export const withSkippedSignals = (life: Life, dice: Dice): Life => {
-  if (!life.forward || !dice.allows("act=tip") || !dice.has("act=skipSignal", 0.7)) return life
+  if (life.noJournal || !dice.allows("act=tip") || !dice.has("act=skipSignal", 0.7)) return life
   const tip = (): Event => ({
     act: "tip",
     step: dice.pick(life.steps).id,

@@ -19,11 +19,10 @@ const burst = (dice: Dice): ReadonlyArray<BurstAct> => {
   }))
 }
 
-const mishap = (life: Life, signals: number, dice: Dice): Event => ({
+const mishap = (signals: number, dice: Dice): Event => ({
   act: dice.pick([
     ...(["kill", "kill", "stop", "deploy", "outage", "cutOff"] as const),
-    // Only the oracles of `--durable` allow for a slow journal.
-    ...(life.durable && dice.allows("stalls") ? (["slowWrite", "slowAnswer", "lock", "overload"] as const) : [])
+    ...(dice.allows("stalls") ? (["slowWrite", "slowAnswer", "lock", "overload"] as const) : [])
   ]),
   step: burstStep,
   on: dice.pick(["begin", "answer"]),
@@ -35,7 +34,7 @@ const mishap = (life: Life, signals: number, dice: Dice): Event => ({
 export const withBursts = (life: Life, dice: Dice): Life => {
   if (life.noJournal || !dice.has("bursts", 0.3)) return life
   const bursts = dice.some(2, 4, () => burst(dice)).flat()
-  const mishaps = dice.some(1, 4, () => mishap(life, bursts.length, dice))
+  const mishaps = dice.some(1, 4, () => mishap(bursts.length, dice))
   return {
     ...life,
     bursts,

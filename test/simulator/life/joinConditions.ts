@@ -1,6 +1,6 @@
 /** Gives some of a scenario's joins an `until` condition. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
+import { mapSteps } from "./Life.ts"
 import type { Life, Step } from "./Life.ts"
 
 /** Steps with `Join.all` are left alone, because the rest of the scenario may rely on all of their branches. */

@@ -63,7 +63,7 @@ const killInUndo = (dice: Dice, { id }: Step): Event => ({
 
 /** Turns some scenarios into small shops that undo work, and gives some of the others a kill in each step's undo. */
 export const withKillsInUndos = (life: Life, dice: Dice): Life => {
-  if (life.durable !== true || !dice.allows("act=kill") || !dice.has("killsInUndos", 0.75)) return life
+  if (life.noJournal || !dice.allows("act=kill") || !dice.has("killsInUndos", 0.75)) return life
   if (!dice.has("shop", 0.9)) {
     const kills = allSteps(life.steps).flatMap((step) => (step.undo ? killInUndo(dice, step) : []))
     return { ...life, events: [...(life.events ?? []), ...kills] }

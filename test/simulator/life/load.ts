@@ -18,12 +18,13 @@ const stall = (life: Life, dice: Dice): Event => {
 }
 
 export const withStalls = (life: Life, dice: Dice): Life => {
-  if (!dice.has("stalls", 1)) return life
+  if (life.noJournal || !dice.has("stalls", 0.75)) return life
   const stalls = dice.some(1, 3, () => stall(life, dice)).filter(({ act }) => dice.allows(`act=${act}`))
   return { ...life, events: [...(life.events ?? []), ...stalls] }
 }
 
 export const withFullWorkers = (life: Life, dice: Dice): Life => {
+  if (life.noJournal) return life
   const full = dice.features<Life>({ slots: [0.2, 1, 1, 2], childSlots: [0.25, 1, 2] })
   return { ...full, ...(full.slots && { orders: full.slots + 1 }), ...life }
 }

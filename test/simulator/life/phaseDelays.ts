@@ -3,12 +3,13 @@ import { Struct } from "effect"
 import { hasPhaseDeadline } from "../program/phases.ts"
 import { dateOf } from "../program/route.ts"
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
+import { mapSteps } from "./Life.ts"
 import { allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
 
 export const withPhaseDelay = (life: Life, dice: Dice): Life => {
+  if (!dice.allows("phaseDelays")) return withoutPhaseDelays(life)
   const candidates = allSteps(life.steps).filter((step) => !step.child && !step.back && !isShipment(step))
-  if (life.durable !== true || candidates.length === 0 || !dice.has("phaseDelays", 0.4)) return life
+  if (life.noJournal || candidates.length === 0 || !dice.allows("phases") || !dice.has("phaseDelays", 0.4)) return life
   // Many runs never reach their later steps.
   const target = dice.pick(candidates.slice(0, 3))
   const { id } = target
@@ -38,7 +39,7 @@ export const withPhaseDelay = (life: Life, dice: Dice): Life => {
 }
 
 /** Other features can also put a delay before a member by chance. Takes the deadline from such members. */
-export const withoutPhaseDelays = (life: Life): Life => {
+const withoutPhaseDelays = (life: Life): Life => {
   const isDelayed = ({ date, id }: Step) =>
     date || allSteps(life.steps).some(({ back, slowLoop }) => slowLoop && back === id)
   const change = (step: Step) =>

@@ -1,10 +1,10 @@
-/** Gives some `Workflow.durable` scenarios phases, and more of the catches and timers that move into them. */
+/** Gives some durable scenarios phases, and more of the catches and timers that move into them. */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
+import { mapSteps } from "./Life.ts"
 import type { Life, Step } from "./Life.ts"
 
 export const withPhases = (life: Life, dice: Dice): Life => {
-  if (life.durable !== true || !dice.has("phases", 0.6)) return life
+  if (life.noJournal || !dice.has("phases", 0.6)) return life
   const withPolicies = (step: Step): Step => ({
     ...dice.features<Step>({ catch: [0.3, "refuse"], giveUp: [step.child ? 0 : 0.5, "refuse"] }),
     ...step

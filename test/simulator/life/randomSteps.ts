@@ -16,19 +16,23 @@ const child = (dice: Dice, id: string, depth: number): Child => ({
     dice.some(1, 2, (index) => id + "ab"[index]),
     depth
   ),
-  ...dice.features<Child>({ inMemory: [0.4], finalExit: [0.2] })
+  ...dice.features<Child>({ finalExit: [0.2] })
 })
 
 const undoing = (dice: Dice, kind: Step["kind"]): Partial<Step> => ({
   undo: true,
-  ...(dice.next() < 0.65 && dice.allows("unfinished") && { unfinished: true }),
-  ...dice.features<Step>({ undoRetry: [0.5, "short", "long"], undoFirst: [0.3], undoOnce: [kind === "once" ? 0.5 : 0] })
+  ...dice.features<Step>({
+    undoGrace: [0.5, "none", "infinite"],
+    receipt: [kind === undefined || kind === "split" || kind === "forEach" ? 0.6 : 0],
+    undoRetry: [0.5, "short", "long"],
+    undoFirst: [0.3],
+    undoOnce: [kind === "once" ? 0.5 : 0]
+  })
 })
 
 const featuresForKind = (dice: Dice, kind: Step["kind"], isRoot: boolean): Partial<Step> => {
-  if (kind === undefined) return dice.features<Step>({ receipt: [0.4] })
   if (kind === "wait") return dice.features<Step>({ deadline: [0.6], request: [0.4, "keep", "keep", "drop"] })
-  if (kind === "once" || kind === "poll") return {}
+  if (kind === undefined || kind === "once" || kind === "poll") return {}
   return {
     ...dice.features<Step>({ join: [0.4, "allSettled", "any", "within"], joinPays: [0.3], journal: [0.4] }),
     ...dice.features<Step>({ concurrency: [0.6, 1, 2], each: [0.4, "short", "long"] }),

@@ -27,11 +27,9 @@ const changes: Record<Change, (step: Step, life: Life) => unknown> = {
   stamp: () => true,
   iban: () => true,
   undo: ({ child, undo }) => !undo && !child,
-  unfinished: ({ undo, unfinished }) => undo && !unfinished,
   name: ({ kind, name }) => kind === "forEach" && !name,
   journal: hasBranches,
   reversed: hasBranches,
-  durable: ({ child }) => child?.inMemory,
   retry: () => true,
   final: ({ final }) => !final
 }
@@ -50,7 +48,7 @@ const handlerChanges: Record<HandlerChange, (step: Step) => unknown> = {
 
 const eventActs: ReadonlyArray<Act["act"]> = [
   ...(["kill", "kill", "kill", "kill", "stop", "deploy", "deploy", "deploy", "cutOff", "outage"] as const),
-  ...(["start", "tip", "tip", "move", "halt", "cancel", "cancel", "cancelChild", "pause", "suspend"] as const)
+  ...(["start", "tip", "tip", "move", "halt", "cancel", "cancel", "cancelChild", "pause", "terminate"] as const)
 ]
 
 const laterActs: ReadonlyArray<Act["act"]> = [
@@ -78,7 +76,7 @@ const act = (dice: Dice, life: Life, among: ReadonlyArray<Act["act"]>): Act => {
     ...dice.features<Act>({
       order: [life.orders ? 0.6 : 0, 1, (life.orders ?? 1) - 1],
       local: [0.4],
-      down: [0.4 * is("kill", "stop", "deploy", "outage", "retryChild"), 10_000, 100_000],
+      down: [0.4 * is("kill", "stop", "deploy", "outage"), 10_000, 100_000],
       hard: [0.5 * is("deploy")],
       again: [0.5 * is("tip", "move", "halt"), 1, 5000, 40_000],
       transaction: [life.database ? 0.9 * is("tip", "cancel") : 0, "commit", "commit", "rollback"]
@@ -119,14 +117,11 @@ const withSignals = (dice: Dice, deploy: Event): ReadonlyArray<Event> => {
   return [deploy, ...[300, down + 2000].map((later): Event => ({ ...moment, act, after: after + later }))]
 }
 
-/**
- * May generate operator actions on a failed child. Scenarios with a tag limit get none, because the limit does not
- * apply to a child that is retried on its own.
- */
+/** May generate operator actions on a child whose rollback has failed. */
 export const actsOnChildren = (dice: Dice, life: Life): ReadonlyArray<Act> =>
-  !life.limit && allSteps(life.steps).some(({ child }) => child && !child.inMemory) && dice.has("childActs", 0.8)
+  allSteps(life.steps).some(({ child }) => child) && dice.has("childActs", 0.4)
     ? dice.some(1, 2, () => ({
-        ...act(dice, life, ["retryChild", "retryChild", "undoChild", "resolveChild"]),
+        ...act(dice, life, ["undoChild", "resolveChild"]),
         ...dice.features<Act>({ stillDown: [0.2] })
       }))
     : []
@@ -166,13 +161,13 @@ export const troublesOfBlocks = (dice: Dice, life: Life): Required<Pick<Life, "f
 }
 
 export const randomTroubles = (dice: Dice, life: Life): Required<Pick<Life, "faults" | "events" | "acts">> => {
-  // If the last step keeps failing, all earlier steps are rolled back, and the operator has something to retry.
+  // If the last step keeps failing, the operator has a run to retry, or to cancel with all its earlier steps.
   const last: ReadonlyArray<Fault> =
     dice.next() < 0.35
       ? [{ step: life.steps.at(-1)!.id, ...dice.features<Fault>({ how: [0.7, "after"] }), times: 99 }]
       : []
   const faults = [...dice.some(0, 3, () => fault(dice, life)), ...last]
-  const mayOwe = life.rollback || life.undoTimeout || faults.some(({ refund }) => refund)
+  const mayOwe = life.undoTimeout || faults.some(({ refund }) => refund)
   const among = [...laterActs, ...(mayOwe ? (["undoAgain", "undoAgain", "undoAgain", "resolve"] as const) : [])]
   return {
     faults,

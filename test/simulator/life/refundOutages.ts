@@ -6,9 +6,9 @@ import type { Dice } from "./Dice.ts"
 import type { Act, Fault, Life, Step } from "./Life.ts"
 import { asShop, disturbance, undoable } from "./shops.ts"
 
-/** Turns some `Workflow.durable` scenarios into races of suppliers, of which one or two are down. */
+/** Turns some durable scenarios into races of suppliers, of which one or two are down. */
 export const withRefundOutage = (life: Life, dice: Dice): Life => {
-  if (life.durable !== true || !dice.allows("shop") || !dice.has("refundOutages", 0.2)) return life
+  if (life.noJournal || !dice.allows("shop") || !dice.has("refundOutages", 0.2)) return life
   const charge: Step = {
     id: "S0a",
     ...undoable,
@@ -32,5 +32,5 @@ export const withRefundOutage = (life: Life, dice: Dice): Life => {
   )
   const events = dice.next() < 0.3 ? disturbance(dice, { step: "S0z", on: "answer" }) : []
   const earlyRetries = dice.some(0, 1, (): Act => ({ act: "retry", stillDown: true }))
-  return { ...asShop(life, dice, { step, faults }, events), forward: "retry", acts: earlyRetries }
+  return { ...asShop(life, dice, { step, faults }, events), retriesAtEnd: true, acts: earlyRetries }
 }

@@ -4,7 +4,7 @@
  */
 import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
-import { type Event, type Fault, hasBranches, type Life, type Step } from "./Life.ts"
+import { type Event, type Fault, hasBranches, type Life, mapSteps, type Step } from "./Life.ts"
 
 type Trigger = Pick<Event, "step" | "on">
 
@@ -15,7 +15,7 @@ export interface Shop {
   readonly triggers: ReadonlyArray<Trigger>
 }
 
-export const undoable = { undo: true, unfinished: true, byKey: true } as const
+export const undoable = { undo: true } as const
 
 /** One child or three, each of which charges a customer and then ships. */
 export const batch = (dice: Dice): Shop => {
@@ -91,16 +91,23 @@ export const asShop = (
   { faults, step }: Omit<Shop, "triggers">,
   events: ReadonlyArray<Event>
 ): Life => ({
-  ...Struct.pick(life, ["durable", "forward", "database", "lag", "twoWorkers", "grace", "runTimeout", "undoTimeout"]),
+  ...Struct.pick(life, ["retriesAtEnd", "database", "lag", "twoWorkers", "grace", "runTimeout", "undoTimeout"]),
   ...(life.work && { work: step.slowJoin ? 10_000 : life.work }),
-  steps: [step, { id: "S1" }],
+  steps: mapSteps([step, { id: "S1" }], (one) =>
+    one.undo
+      ? {
+          ...one,
+          ...dice.features<Step>({ undoGrace: [0.3, "none", "infinite"], receipt: [one.kind === "once" ? 0 : 0.5] })
+        }
+      : one
+  ),
   faults,
   events: events.filter(({ act }) => dice.allows(`act=${act}`))
 })
 
-/** Turns some `Workflow.durable` scenarios into shops. */
+/** Turns some durable scenarios into shops. */
 export const withShop = (life: Life, dice: Dice): Life => {
-  if (life.durable !== true || !dice.has("shop", 0.75)) return life
+  if (life.noJournal || !dice.has("shop", 0.75)) return life
   const shop = dice.pick([batch, batch, batch, billing])(dice)
   return asShop(life, dice, shop, dice.some(1, 2, () => disturbance(dice, dice.pick(shop.triggers))).flat())
 }

@@ -5,7 +5,7 @@
 import { allSteps, type Life } from "./Life.ts"
 
 /** Properties that shrinking never deletes, because their object would be meaningless without them. */
-const required = new Set(["id", "steps", "act", "step", "of", "forward", "durable"])
+const required = new Set(["id", "steps", "act", "step", "of", "noJournal"])
 
 /** Properties that only say where or when something happens, and so do not count as features. */
 const positionProperties = new Set([
@@ -45,27 +45,19 @@ const smaller = (value: object, cut: Cut): ReadonlyArray<object> => [
   )
 ]
 
-const isProgram = ({ forward, steps }: Life, leftOut: ReadonlyArray<string>): boolean =>
-  steps.length > 0 &&
-  allSteps(steps).every(
-    ({ child, kind, name }) =>
-      child?.steps.length !== 0 && (kind !== "forEach" || name || !(forward || leftOut.includes("unnamed")))
-  )
+const isProgram = ({ steps }: Life): boolean =>
+  steps.length > 0 && allSteps(steps).every(({ child }) => child?.steps.length !== 0)
 
-export const shrink = async (
-  failing: Life,
-  fails: (life: Life) => Promise<boolean>,
-  leftOut: ReadonlyArray<string> = []
-): Promise<Life> => {
+export const shrink = async (failing: Life, fails: (life: Life) => Promise<boolean>): Promise<Life> => {
   let life = failing
   for (const cut of cuts)
     for (let index = 0; index < smaller(life, cut).length; ) {
       // Cuts only delete optional properties and array elements, so the result is still a `Life`.
       const candidate = smaller(life, cut)[index] as Life
-      if (isProgram(candidate, leftOut) && (await fails(candidate))) life = candidate
+      if (isProgram(candidate) && (await fails(candidate))) life = candidate
       else index++
     }
-  return life === failing ? life : shrink(life, fails, leftOut)
+  return life === failing ? life : shrink(life, fails)
 }
 
 /** Returns a scenario's features, in the format that `--without` accepts. */

@@ -1,9 +1,9 @@
 /**
  * Adds the situations in which a run is most likely to start work too late, to forget a decision, or to miss its
- * deadline. These use a separate random generator, so the rest of each seed's scenario stays the same.
+ * deadline.
  */
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
+import { mapSteps } from "./Life.ts"
 import { type Act, allSteps, type Event, isShipment, type Life, type Step } from "./Life.ts"
 
 /** Ends each child with a shipment, which cannot be undone, and cancels the order while the carrier is failing. */
@@ -32,8 +32,7 @@ export const withShipping = (life: Life, dice: Dice): Life => {
 
 /** Replaces every crash and deploy with a clean shutdown, and adds one while a step is failing. */
 export const withCleanShutdowns = (life: Life, dice: Dice): Life => {
-  if (life.noJournal || life.durable === "later" || !dice.allows("act=stop") || !dice.has("cleanShutdowns", 0.4))
-    return life
+  if (life.noJournal || !dice.allows("act=stop") || !dice.has("cleanShutdowns", 0.4)) return life
   const clean = <A extends Act>({ hard: _, ...action }: A) =>
     // Only the optional property `hard` is left out.
     (["kill", "deploy", "cutOff", "outage"].includes(action.act) ? { ...action, act: "stop" } : action) as A
@@ -50,11 +49,11 @@ export const withCleanShutdowns = (life: Life, dice: Dice): Life => {
 
 /** Leaves out terminations, because an operator may retry a terminated poison run, unlike other runs that have ended. */
 export const withPoisonRuns = (life: Life, dice: Dice): Life => {
-  if (life.durable !== true || !dice.has("poison", 0.15)) return life
+  if (life.noJournal || !dice.has("poison", 0.15)) return life
   return {
     ...life,
     poison: true,
     runTimeout: 30_000,
-    events: (life.events ?? []).filter(({ act }) => act !== "suspend")
+    events: (life.events ?? []).filter(({ act }) => act !== "terminate")
   }
 }

@@ -2,10 +2,9 @@
  * Adds activities, guards, policies on a child's branch, splits that mix children with functions, and timers that end a
  * state's work. guideCoverage.slow.test.ts fails if the guide teaches a method that no scenario uses.
  */
-import { Struct } from "effect"
 import type { Dice } from "./Dice.ts"
-import { mapSteps } from "./durable.ts"
-import { hasBranches, type Life, needsApproval, type Step } from "./Life.ts"
+import { mapSteps } from "./Life.ts"
+import { hasBranches, type Life, needsApproval, type Step, withoutRejectedRetry } from "./Life.ts"
 
 const withBranchForms = (original: Step, dice: Dice): Step => {
   const { child, join, kind, until } = original
@@ -19,9 +18,8 @@ const withBranchForms = (original: Step, dice: Dice): Step => {
   }
   const isActivity = kind === "split" && (!child || step.mixed) && dice.has("activity", 0.9)
   return {
-    // `Workflow.durable` rejects a retry after a join whose branches have an undo.
-    ...(step.mixed && step.undo ? { ...Struct.omit(step, ["retry"]), byKey: true } : step),
-    ...(isActivity && { activity: true, journal: true, byKey: true })
+    ...withoutRejectedRetry(step),
+    ...(isActivity && { activity: true, journal: true })
   }
 }
 
@@ -35,4 +33,4 @@ const withForms = (step: Step, dice: Dice): Step => ({
 })
 
 export const withTaughtForms = (life: Life, dice: Dice): Life =>
-  life.durable === true ? { ...life, steps: mapSteps(life.steps, (step) => withForms(step, dice)) } : life
+  !life.noJournal ? { ...life, steps: mapSteps(life.steps, (step) => withForms(step, dice)) } : life

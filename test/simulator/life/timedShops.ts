@@ -95,12 +95,12 @@ const withOptionalBranch = (dice: Dice): Shop => {
 }
 
 export const withTimedShop = (life: Life, dice: Dice): Life => {
-  if (!dice.has("shop", 0.6)) return life
+  if (life.noJournal || !dice.has("shop", 0.6)) return life
   const shop = dice.pick([checkout, checkout, checkout, deliveries, slowDeliveries, withOptionalBranch])(dice)
   const trigger = dice.pick(shop.triggers)
   // A quick shutdown leaves the step unfinished, and the next process finds all of its limits expired.
   const downtime: Event = { ...trigger, act: "stop", down: 100_000 }
   return dice.next() < 0.2
-    ? asShop({ ...life, durable: true, grace: 100 }, dice, shop, [downtime])
-    : asShop({ ...life, durable: true }, dice, shop, dice.some(0, 1, () => disturbance(dice, trigger)).flat())
+    ? asShop({ ...life, grace: 100 }, dice, shop, [downtime])
+    : asShop(life, dice, shop, dice.some(0, 1, () => disturbance(dice, trigger)).flat())
 }

@@ -10,7 +10,14 @@ import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import { dateOf } from "../program/route.ts"
 import { partsOf } from "../program/Table.ts"
-import { branchTimeoutOf, overallMillis, slowJoinMillis, stateLimitOf, timeLimitOf } from "../program/timeLimits.ts"
+import {
+  branchTimeoutOf,
+  giveUpMillis,
+  overallMillis,
+  slowJoinMillis,
+  stateLimitOf,
+  timeLimitOf
+} from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import { endedStatuses, type Network } from "../world/Network.ts"
@@ -20,6 +27,7 @@ import type { Money } from "./Money.ts"
 import type { Order } from "./Order.ts"
 import { StepRecord } from "./StepRecord.ts"
 import { commandsTo } from "./Stops.ts"
+import { whyTimerEndsRace } from "./slowLosers.ts"
 import { warnedLimit } from "./warnings.ts"
 
 const doneAt = ({ statuses }: StoredRun): number =>
@@ -125,8 +133,11 @@ export class Customers {
     if (canFail(step) && decidedAt >= Math.min(refundedAt, stateDeadline)) return "a sibling failed or was late"
     if (this.lapsesAt(run, step) <= Math.min(decidedAt, refundedAt)) return "a sibling outlasted the running timer"
     if (hasLosers && this.hasRival(run, refundedAt, settledAt)) return "the child lost a race"
-    const warned =
-      (step.join && warnedLimit(world, parentId, "discardedWinner")) || warnedLimit(world, parentId, "lateParent")
+    const timerAt = step.giveUp ? run.calledSince + giveUpMillis : Infinity
+    const race =
+      timerAt <= refundedAt && whyTimerEndsRace(this.business.bank, run.parent!, step, run.calledSince, timerAt)
+    if (race) return race
+    const warned = warnedLimit(world, parentId, "lateParent")
     if (warned) return warned
     const lastNeededAt = Math.max(doneAt(run), decidedAt < stateDeadline ? decidedAt : 0)
     if (deadline <= refundedAt && lastNeededAt + this.network.delayWithin(run.calledSince, deadline) >= deadline)

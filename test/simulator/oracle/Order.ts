@@ -11,7 +11,7 @@ export interface Sent {
   readonly attempt: Attempt
 }
 
-/** The period from a run's start, or from an operator's retry, until the next retry. */
+/** The period from a run's start, or from an operator's move or fork, until the next one. */
 export interface Attempt {
   readonly since: number
   /** When the API confirmed a cancellation. */
@@ -28,11 +28,6 @@ export class Order {
   runId: string
   readonly sent: Array<Sent> = []
   readonly attempts: Array<Attempt> = [{ since: 0 }]
-  /**
-   * The ids of children that an operator retried after the parent failed. These children are responsible for their own
-   * payments.
-   */
-  readonly alone: Array<string> = []
   /** The ids of the children that were still running when an operator moved the run. They keep working. */
   readonly leftRunning: Array<string> = []
   /** Whether the first `start` call has returned. */
@@ -42,11 +37,6 @@ export class Order {
    * one path.
    */
   isMoved = false
-  /**
-   * Whether an operator has retried a run with `onFailure: "block"`. This starts no new `Attempt`, because all earlier
-   * guarantees to callers still hold.
-   */
-  isUnblocked = false
 
   constructor(id: string) {
     this.id = id

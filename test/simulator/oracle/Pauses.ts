@@ -13,9 +13,6 @@ import { newsMillis } from "./Stops.ts"
 /** An order is taken to be waiting once the bank has served no request of it for this long. */
 const minWaitMillis = 2000
 
-/** The engine cannot see the waits of an in-memory child, but warns of any pause that takes five seconds. */
-const warningDelayMillis = 5000 + newsMillis
-
 export class Pauses {
   private readonly world: World
   private readonly network: Network
@@ -31,16 +28,11 @@ export class Pauses {
 
   judgeRequest(runId: string, visit: string, by: Process): void {
     const { world } = this
-    const line = lineOf(this.runs.executing(runId))
+    const line = lineOf(this.runs.find(runId))
     const root = line.at(-1)
     const pausedAt = root && root.parent === undefined ? pausedSince(root) : undefined
     if (root === undefined || pausedAt === undefined) return
-    const isInMemory = line[0]!.id !== runId
-    const excuse =
-      (line.length > 1 ? this.excuseOfChild(root, pausedAt, by) : this.excuse(root, pausedAt, by)) ||
-      (isInMemory &&
-        world.now <= pausedAt + warningDelayMillis &&
-        "the warning about an in-memory child is not due yet")
+    const excuse = line.length > 1 ? this.excuseOfChild(root, pausedAt, by) : this.excuse(root, pausedAt, by)
     if (world.cases.admit("Pauses, requests after a pause", excuse))
       world.violate("a request after a pause", `${visit}, although ${root.id} was paused at ${pausedAt}`)
   }

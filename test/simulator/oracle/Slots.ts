@@ -13,6 +13,8 @@ interface Call {
 
 const isGuardedPoll = ({ guard, guardedBy, kind }: Step): boolean => kind === "poll" && Boolean(guard || guardedBy)
 
+const hasOverlappingAttempts = ({ child, guard, undo }: Step): boolean => guard === "hedge" && !child && !undo
+
 export class Slots {
   private readonly calls = new Set<Call>()
   private readonly world: World
@@ -28,7 +30,7 @@ export class Slots {
     if (slots === undefined || run.id.includes("/")) return () => {}
     // A run gives up its slot at a shared rate, and finishes that step even if the worker has filled up meanwhile.
     // The same happens if one attempt of a hedging guard waits for a long time while the other one works.
-    if (steps.some(({ guard, sharedRate }) => sharedRate || guard === "hedge")) return () => {}
+    if (steps.some((step) => step.sharedRate || hasOverlappingAttempts(step))) return () => {}
     // A guarded poll stays in memory without a slot during its pauses, and its timers fire there.
     if (steps.some((step) => isGuardedPoll(step) && (step.remind || step.giveUp))) return () => {}
     const call = { order: run.id, isAwaited, isTip: /^tip/.test(signal ?? ""), isUndo: "workKey" in run }

@@ -22,6 +22,7 @@ import type { StoredRun, StoredRuns } from "../world/StoredRuns.ts"
 import type { World } from "../world/World.ts"
 import { decisionTime } from "./decisionTime.ts"
 import { StepRecord } from "./StepRecord.ts"
+import { whyTimerEndsRace } from "./slowLosers.ts"
 import { warnedLimit } from "./warnings.ts"
 
 /** The step that a run is executing. */
@@ -98,7 +99,13 @@ export class Timeouts {
     const { life } = this.world
     const hasDate = hasPhaseDeadline(life, execution.step)
     if (hasDate && this.world.now < life.phases!) this.world.violate("a phase's deadline came early", runId)
-    this.judgeDeadline(execution, hasDate ? life.phases! - execution.run.enteredAt : giveUpMillis)
+    const { run, step } = execution
+    const limitMillis = hasDate ? life.phases! - run.enteredAt : giveUpMillis
+    this.judgeDeadline(
+      execution,
+      limitMillis,
+      whyTimerEndsRace(this.bank, run, step, run.enteredAt, run.enteredAt + limitMillis)
+    )
   }
 
   /** Judges the branches that a join with `within` has left out. */
@@ -116,9 +123,7 @@ export class Timeouts {
   judgeWarnings(): void {
     const { world } = this
     for (const { cases, law, run, step } of this.awaitingWarnings.splice(0)) {
-      const limit =
-        warnedLimit(world, run.id, "longStall") ||
-        (cases === "deadlines" && isRace(step) && warnedLimit(world, run.id, "discardedWinner"))
+      const limit = warnedLimit(world, run.id, "longStall")
       world.cases.admit(`Timeouts, ${cases}`, limit)
       world.violateUnlessLimit(limit, law, `${run.path}/${step.id}`)
     }
@@ -136,7 +141,7 @@ export class Timeouts {
 
   private judgeStateTimeout(execution: Execution): void {
     const { record, step } = execution
-    // A slow loser earns the timeout of a race, but discarding the winner still needs a warning.
+    // A slow loser earns the timeout of a race, but that must not discard a punctual winner.
     if (step.timeout === "date" || (isRace(step) && !step.retry)) this.judgeDeadline(execution, timeoutOf(step))
     if (step.timeout !== "date")
       this.judgeEarned(execution, record.stateMillis, timeoutOf(step), [
@@ -155,16 +160,17 @@ export class Timeouts {
   }
 
   /** A limit starts no sooner than its state, so an answer before `enteredAt + limitMillis` was certainly in time. */
-  private judgeDeadline(execution: Execution, limitMillis: number): void {
+  private judgeDeadline(execution: Execution, limitMillis: number, excuse?: Excuse): void {
     const { record, run, step } = execution
     const hasMoreWork = step.kind === "poll" || step.slowJoin || step.joinPays
     const answeredAt = hasMoreWork ? Infinity : decisionTime(step, (part) => record.succeededAt(part))
-    this.judgeAnswer(execution, answeredAt, run.enteredAt + limitMillis)
+    this.judgeAnswer(execution, answeredAt, run.enteredAt + limitMillis, excuse)
   }
 
-  private judgeAnswer(execution: Execution, answeredAt: number, deadline: number): void {
+  private judgeAnswer(execution: Execution, answeredAt: number, deadline: number, excuse?: Excuse): void {
     const { step } = execution
     this.judge("deadlines", "a punctual answer does not count", execution, answeredAt + 100 >= deadline, [
+      excuse,
       step.refused && "the result is invalid",
       whyUnloaded(execution)
     ])
@@ -215,7 +221,6 @@ export class Timeouts {
   }
 
   private executionOf(runId: string, stepId: string): Execution | undefined {
-    if (this.world.life.durable !== true) return undefined
     const [run, step] = [this.runs.find(runId), this.step(stepId)]
     return run && step && { run, step, record: new StepRecord(this.bank, run.path, step, run.enteredAt) }
   }

@@ -1,5 +1,5 @@
 /** Works out which payments should exist, from the transitions that the workflow's handlers have chosen. */
-import { allSteps, callsChild, hasBranches, type Step } from "../life/Life.ts"
+import { allSteps, callsChild, type Step } from "../life/Life.ts"
 import { framesOf, orderOf, stepOf, visitOf } from "../program/businessIds.ts"
 import type { Decision } from "../program/Diary.ts"
 import type { Business } from "../program/Program.ts"
@@ -79,12 +79,6 @@ export class Wishes {
       .every(({ part, visit }) => this.latest.get(visit)?.paid.includes(part))
   }
 
-  /** Whether the root's `rollback` option leaves a step's completed branches paid when its catch continues the run. */
-  keepsCaughtBranches(id: string): boolean {
-    const step = this.currentRelease().steps.find((step) => step.id === id)
-    return this.business.world.life.rollback !== undefined && step?.catch !== undefined && hasBranches(step)
-  }
-
   /** Whether the run may have entered a final state or exit after completing the payment. */
   mayBeFinal(order: Order, { at, id }: Payment): boolean {
     const later = this.business.diary.decisions.filter((decision) => decision.at >= at)
@@ -92,11 +86,7 @@ export class Wishes {
     return frames.some(({ path }, level) => {
       const isCompleted = frames
         .slice(level)
-        .every(({ part, step, visit }) =>
-          later.some(
-            (decision) => decision.visit === visit && (decision.paid.includes(part) || this.keepsCaughtBranches(step))
-          )
-        )
+        .every(({ part, visit }) => later.some((decision) => decision.visit === visit && decision.paid.includes(part)))
       return isCompleted && later.some((decision) => decision.path === path && this.entersFinal(order, decision))
     })
   }
@@ -116,10 +106,7 @@ export class Wishes {
     const place = this.step(next.step.id) ?? stepFrom(this.currentRelease().steps, next.step.id)
     if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
     if (place?.id !== next.step.id) return true
-    // The steps of an in-memory child cannot be kept during a delay, so they make the state final at the transition.
-    const { child } = this.first.get(stepOf(decision.visit)) ?? {}
-    const isEarly = child?.inMemory && allSteps(child.steps).some(({ undo }) => undo)
-    const entry = Math.max(at, isEarly ? 0 : (next.notBefore ?? (next.step.date ? dateOf(next.step) : 0)))
+    const entry = Math.max(at, next.notBefore ?? (next.step.date ? dateOf(next.step) : 0))
     if (!isRoot) return !this.business.stops.forbids(decision, entry)
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(

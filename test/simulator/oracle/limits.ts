@@ -8,10 +8,10 @@ import type { Order } from "./Order.ts"
 
 /** Returns the period from the first to the last handler activity, for each attempt of an order. */
 const periodsOf = ({ diary, world }: Business, order: Order) => {
-  // If a rollback is disabled, skipped or times out, children can outlive their parent. The tag limits only the parent,
+  // If a rollback is skipped or times out, children can outlive their parent. The tag limits only the parent,
   // so ignore them.
   const mayOutliveParent = (at: number) =>
-    world.life.rollback || world.life.undoTimeout || at >= (order.attemptAt(at).terminatedAt ?? Infinity)
+    world.life.undoTimeout || at >= (order.attemptAt(at).terminatedAt ?? Infinity)
   const isOwn = (path: string, at: number) => (mayOutliveParent(at) ? path : orderOf(path)) === order.id
   const times = [...diary.beginnings, ...diary.decisions].flatMap(({ at, path }) => (isOwn(path, at) ? at : []))
   return order.attempts.flatMap((attempt) => {

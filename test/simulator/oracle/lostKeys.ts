@@ -1,18 +1,8 @@
-/** Recognises the stated limits under which a child that is called again cannot reuse an earlier key. */
+/** Recognises the stated limit under which a child that is called again cannot reuse an earlier key. */
 import { framesOf } from "../program/businessIds.ts"
 import type { Payment } from "../world/Bank.ts"
 import type { Excuse } from "../world/Cases.ts"
 import type { World } from "../world/World.ts"
-
-/** Excuses a duplicate only if a warning names the child that made it, and covers its step. */
-export const whyKeyIsLost = ({ life, warnings }: World, { key }: Payment): Excuse =>
-  life.keepVisits === true &&
-  warnings.some(({ text }) => {
-    const [, child, firstKept] = /^Run '(.+?)' .* has deleted history before step (\d+)/.exec(text) ?? []
-    if (child === undefined || !key.startsWith(`${child}/`)) return false
-    return Number.parseInt(key.slice(child.length + 1), 10) < Number(firstKept)
-  }) &&
-  "a child repeated steps that were deleted from its history, with a warning"
 
 /** Excuses a child's reminder only if a deploy has changed that timer's duration, and nothing else in its key differs. */
 export const whyReminderRepeats = ({ life }: World, first: Payment, { id, key, runId }: Payment): Excuse => {

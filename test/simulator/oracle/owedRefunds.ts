@@ -3,20 +3,11 @@
  * name the cause, and the payment's own history must show it.
  */
 import type { Report } from "../Auditor.ts"
-import { hasBranches } from "../life/Life.ts"
 import { framesOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, type StoredRuns } from "../world/StoredRuns.ts"
-import {
-  cutOffChild,
-  hasLeftPromise,
-  isAtOutdatedExit,
-  leftPromise,
-  outdatedExit,
-  unstoredWork,
-  wasCutOff
-} from "./blocks.ts"
+import { unstoredWork, whyUnreadable } from "./blocks.ts"
 import type { Wishes } from "./Wishes.ts"
 
 export const whyStillOwed = (
@@ -27,10 +18,7 @@ export const whyStillOwed = (
 ): string | undefined => {
   if (cameAfterUndo(business, payment)) return lateCharge
   if (report.run.status === "failed") return whyByHand(business, wishes, report, payment)
-  if (isAtOutdatedExit(business.world, report)) return outdatedExit
-  return hasMovedBranches(business, wishes, report)
-    ? "stored branches that a migration's new state cannot read"
-    : undefined
+  return whyUnreadable(business.world, report)
 }
 
 export const lateCharge = "a slow charge reached the bank after its refund, with a warning"
@@ -40,27 +28,21 @@ export const cameAfterUndo = ({ bank, world }: Business, { key }: Payment): bool
   bank.cancelled.has(key) &&
   world.warnings.some(({ text }) => text.includes(`after the step was undone. Check the work '${key}'`))
 
-const whyByHand = ({ runs, world }: Business, wishes: Wishes, report: Report, payment: Payment): string | undefined => {
+const whyByHand = ({ runs }: Business, wishes: Wishes, report: Report, payment: Payment): string | undefined => {
   const { id, undo } = payment
   const { path, step } = framesOf(id).at(-1)!
   const { run } = report.children.find(({ run }) => run.input?.path === path) ?? report
   const { reason = "" } = run
   const original = wishes.original(step)
-  if (undo === undefined && !original?.journal && reason.includes("has got a compensation since"))
-    return original?.kind && unstoredWork
-  if (reason.includes("Check the work '") && hasLeftPromise(world, step)) return leftPromise
-  if (!original?.unfinished && !original?.byKey && wasCutOff(runs, run)) return cutOffChild
+  // A stored reason is shortened, so the rest of this message may be missing.
+  if (undo === undefined && !original?.journal && reason.includes("has got a")) return original?.kind && unstoredWork
   if (reason.includes(`Check the work '${run.id}/`) && wasTerminatedDuring(runs, run.id, payment))
     return "an undo by hand, for a request that was under way when an operator terminated the run"
   const rootStep = framesOf(id)[0]!.step
-  // The root can reach the durable children of an in-memory child only through that child's code.
-  const removalReason = wishes.original(rootStep)?.child?.inMemory ? (report.run.reason ?? "") : reason
-  if (wishes.step(rootStep) === undefined && /has no compensation|Undo the work '/.test(removalReason))
+  if (wishes.step(rootStep) === undefined && /has no compensation|Undo the work '/.test(reason))
     return "an undo by hand, for a compensation that a deploy removed"
-  if (reason.includes("reads a value that") && original?.refused && !original.byKey)
+  if (reason.includes("reads a value that") && original?.refused && original.receipt)
     return "an undo by hand, for an invalid result"
-  if (reason.includes("The stored value of 'Done' does not match") && original?.kind === "once" && !original.byKey)
-    return "an undo by hand, for an exit's payload that a deploy has outdated"
   return undefined
 }
 
@@ -68,9 +50,3 @@ const wasTerminatedDuring = (runs: StoredRuns, runId: string, { answers }: Payme
   lineOf(runs.find(runId))
     .at(-1)!
     .messages.some(({ at, kind }) => kind === "terminate" && answers.every((answer) => answer.at >= at))
-
-/** Whether the run is unreadable because a deploy has removed a state in which a branch had stored its result. */
-const hasMovedBranches = ({ world }: Business, wishes: Wishes, { run }: Report): boolean =>
-  run.status === "blocked" &&
-  /^The stored value of '(approval|p?\d+)' does not match/.test(run.reason ?? "") &&
-  world.life.steps.some((step) => hasBranches(step) && wishes.step(step.id) === undefined)

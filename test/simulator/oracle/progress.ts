@@ -68,7 +68,7 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (endedStatuses.has(status) || reason !== undefined) return
   // While the bank is slow, no `Durable.work` call is long enough for a request. The run only has to end once the bank
   // has recovered.
-  if (world.life.forward && !world.isMended && timesTooSlow(world) > 0) return
+  if (!world.isMended && timesTooSlow(world) > 0) return
   if (timesTooSlow(world) > 0 && allSteps(world.life.steps).some(mayOutlastEveryCall)) return
   const ahead = all.filter(({ run }) => !endedStatuses.has(run.status) && run.status !== "queued").length
   const isInLine = status === "queued" && queuedFor !== undefined && typeof limit === "number" && ahead >= limit
@@ -76,5 +76,5 @@ export const judgeProgress = (world: World, order: Order, report: Report, all: R
   if (order.attempt.cancelledAt === undefined && lacksPermit(world, report, all))
     world.cases.admit("Progress", "blocked children of other orders fill a bulkhead", order.id)
   else if (order.attempt.cancelledAt !== undefined || !(isInLine || wantsApproval(report)))
-    world.violateUnlessWarned(timesTooSlow(world) > 0, "never ends", `${order.id} in ${state}`)
+    world.violate("never ends", `${order.id} in ${state}`)
 }

@@ -2,7 +2,7 @@
 import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
-import { branchTimeoutOf, timeoutOf } from "../program/timeLimits.ts"
+import { timeoutOf } from "../program/timeLimits.ts"
 import type { Payment } from "../world/Bank.ts"
 import { lineOf, wasBlockedOrEnded, wasUnblocked } from "../world/StoredRuns.ts"
 import { decisionTime } from "./decisionTime.ts"
@@ -21,9 +21,8 @@ const isCalledFor = ({ bank, runs, timeouts, world }: Business, earlier: Payment
   repeatedCallers(world.life, earlier, later).some((step) => step.each || retryOf(world.life, step.id))
 
 /**
- * `.undo(…).retry(…)` refunds an attempt that failed or timed out. In either order, an async function that succeeds after
- * its timeout is refunded too. With `unfinished`, so is a branch's attempt, before the branch's own retry. The next
- * attempt is numbered 1 again if a crash came between.
+ * `.undo(…).retry(…)` refunds an attempt that failed or timed out. The next attempt is numbered 1 again if a crash came
+ * between.
  */
 const isRetryAfterCrash = (
   { bank, world }: Pick<Business, "bank" | "world">,
@@ -35,9 +34,7 @@ const isRetryAfterCrash = (
   if (step === undefined || earlier.by === later.by) return false
   return bank.services.some(({ fails, from, id, kind, to }) => {
     const hasTimedOut = step.timeout === "attempt" && to - from >= timeoutOf(step)
-    const isRefundDue = step.undoFirst ? fails || hasTimedOut : step.async && hasTimedOut && !fails
-    const isBranchRefundDue = step.unfinished && (fails || to - from >= branchTimeoutOf(step, frame.part))
-    const isRetried = (retryOf(world.life, step.id) && isRefundDue) || (step.each && isBranchRefundDue)
+    const isRetried = retryOf(world.life, step.id) && step.undoFirst && (fails || hasTimedOut)
     return isRetried && kind === "pay" && id === earlier.id && from <= earlier.at && earlier.at <= to
   })
 }

@@ -23,7 +23,7 @@ const wasStoppedUntilBlock = ({ life, now }: World, { createdAt, parent, path }:
   createdAt + branchTimeoutOf(callerOf(life, path)!, framesOf(path).at(-1)!.part) <= dueAt &&
   wasBlockedOrEnded(parent, now - toleranceMillis, now)
 
-/** The timer of a run that has ended cannot fire. It has expired by the time an operator retries the run. */
+/** The timer of a run that has ended cannot fire. It has expired by the time an operator forks the run. */
 const endedWithin = (run: StoredRun | undefined, from: number, to: number): boolean =>
   (run?.statuses ?? []).some(
     ({ at, status }) => from <= at && at <= to && (status === "undoing" || endedStatuses.has(status))
@@ -66,7 +66,7 @@ const isLate = (
 ): boolean => {
   if (decision === undefined || delayEndsAt === undefined) return false
   if (dueAt < decision.at + toleranceMillis || dueAt > delayEndsAt) return false
-  const run = runs.executing(decision.runId)
+  const run = runs.find(decision.runId)
   const excuse =
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||

@@ -13,7 +13,7 @@ import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
 
 /** Actions that can give a run steps or store values that none of its handlers produced. */
-const moving = ["deploy", "retry", "retryChild", "retryFrom", "retryVisit", "fork"]
+const moving = ["deploy", "retry", "retryFrom", "retryVisit", "fork"]
 
 export const judgeStream = ({ bank, world }: Business, run: Run, { entries, states }: StreamReport): void => {
   const { acts = [], events = [], keepVisits, steps } = world.life
@@ -55,8 +55,7 @@ export const judgeStream = ({ bank, world }: Business, run: Run, { entries, stat
   if (!isSubsequence(remaining, states.slice(1).map(idOf)))
     world.violate("events kept without their transition", String(targets))
   const has = (name: string) => [...acts, ...events].some(({ act }) => act === name)
-  // `suspend` ends with a retry, which goes back to an earlier step if a cancellation has rolled the run back.
-  if (moving.some(has) || (has("suspend") && has("cancel"))) return
+  if (moving.some(has)) return
 
   // The handlers that go to `Refused`, and the handlers for a child's outcome, emit no events.
   const calling = steps.filter(({ child, kind }) => child && !kind).map(nameOf)

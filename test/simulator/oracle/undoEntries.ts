@@ -34,11 +34,8 @@ const entriesFor = (life: Life, report: Report, payment: Payment): ReadonlyArray
       const isForAllBranches = entry.kind === "branch" && entry.name === ""
       if (entry.kind !== "run")
         return mayReferTo(entry, stepIn(life, frame.step)!, frame) ? [isForAllBranches ? payment : entry] : []
-      // For a step of an in-memory child, the name is `<kind> <work key or call id>/<number>/<word>`. Extract the key
-      // or id.
-      const name = entry.name.replace(/^\w+ (.*)\/\d+\/[^/]+$/, "$1")
-      const child = report.children.find(({ run }) => run.id === name)
-      if (child === undefined) return name === payment.key ? [entry] : []
+      const child = report.children.find(({ run }) => run.id === entry.name)
+      if (child === undefined) return []
       const inner = frames.find(({ path }) => path === child.run.input?.path)
       if (inner === undefined) return []
       return endedStatuses.has(child.run.status) ? search(child, inner) : [payment]

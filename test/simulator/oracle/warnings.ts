@@ -3,7 +3,6 @@ import type { Excuse } from "../world/Cases.ts"
 import type { World } from "../world/World.ts"
 
 const limits = {
-  discardedWinner: [/discards the winner of a join/, "a limit discarded a race's winner"],
   lateParent: [/late, and undoes its child/, "a late parent undid its child"],
   strandedChild: [/has passed a `final` state, but is cancelled/, "a retry cannot repeat a child that was cut off"],
   lateChild: [/was taken from this process/, "a former owner created a child after the rollback"],

@@ -15,9 +15,9 @@ import type { Process, World } from "../world/World.ts"
 import { visitOf } from "./businessIds.ts"
 import type { Diary } from "./Diary.ts"
 import { begins, describeResult, say } from "./events.ts"
-import { awaitsSwitch, type Release } from "./releases.ts"
+import type { Release } from "./releases.ts"
 import type { Table } from "./Table.ts"
-import type { Context, Durable } from "./untyped.ts"
+import type { Context, Durable, WorkResult } from "./untyped.ts"
 
 /** The parts of the simulation that outlive any one process. */
 export interface Business {
@@ -44,8 +44,15 @@ export type Body = (context: Context) => Generator<Operation, unknown, string>
 
 export const retries = { short: { times: 2, delay: 300 }, long: { times: 2, delay: 7000 } }
 
-export const undoOf = ({ byKey, undo, unfinished }: Step): Request["undo"] =>
-  undo && (unfinished || byKey ? "unfinished" : "finished")
+const graces = { none: 0, infinite: Number.POSITIVE_INFINITY }
+
+export const undoOptionsOf = ({ undoGrace, undoRetry }: Step): object => ({
+  ...(undoGrace && { grace: graces[undoGrace] }),
+  ...(undoRetry && { retry: retries[undoRetry] })
+})
+
+/** Whether the step's work goes on for a while after an interruption, so that its requests need not be abortable. */
+export const hasGrace = ({ undo, undoGrace }: Step): boolean => undo === true && undoGrace !== "none"
 
 export const visitIn = ({ payload }: Context, step: Step): string => visitOf(payload.path, step.id, payload.looped)
 
@@ -142,45 +149,28 @@ export class Program {
     return { request: this.business.bank.pay({ ...request, by: this.process }) }
   }
 
-  /** Whether this release declares the compensation of a step's work with `.undo`. */
-  usesUndo({ byKey, undo }: Step): boolean {
-    return byKey === true && undo === true && !awaitsSwitch(this.business.world.life, this.release)
-  }
-
-  /** Makes the step's payment. With `.undo`, the request takes effect even if the handler is interrupted or aborted. */
+  /** Makes the step's payment. With a grace period, the request takes effect even if the handler is interrupted. */
   charge(step: Step, request: Omit<Request, "by" | "undo">): Operation {
     const { bank, overtaking, world } = this.business
-    const paying = bank.pay({ ...request, undo: undoOf(step), by: this.process })
-    if (!this.usesUndo(step)) return { request: paying }
+    const paying = bank.pay({ ...request, undo: step.undo, by: this.process })
+    if (!hasGrace(step)) return { request: paying }
     const answer = Effect.suspend(() => Fiber.join(world.fork(paying, this.process)))
     return { request: overtaking.watch(request.key, this.process, answer) }
   }
 
   /**
-   * Returns a refund's idempotency key. Until a deploy switches to `.undo`, the application builds the same key by
-   * hand.
+   * Creates an undo. `of` returns the prefix that the refunded payment's business id must have. `receiptIn` finds the
+   * receipt in a result, which must be that of the work being undone.
    */
-  refundKey(step: Step, { run }: Context): string {
-    return step.byKey && !this.usesUndo(step) ? `${run.workKey}/refund` : run.idempotencyKey
-  }
-
-  /** Creates a compensation. `of` returns the prefix that the refunded payment's business id must have. */
-  refund(
-    step: Step,
-    of: (context: Context) => string,
-    isSure: (context: Context) => boolean,
-    payment = ({ run }: Context) => run.workKey
-  ) {
+  refund(step: Step, of: (context: Context) => string, receiptIn: (result: WorkResult) => string | undefined) {
     const { business, process } = this
-    const keyOf = (context: Context) => this.refundKey(step, context)
     return this.function(step, function* (context) {
-      const refund = {
-        of: of(context),
-        payment: payment(context),
-        key: keyOf(context),
-        isSure: isSure(context)
-      }
-      business.overtaking.judgeRefund(context.run.workKey, process)
+      const { idempotencyKey, workKey } = context.run
+      const receipt = step.receipt && context.result && receiptIn(context.result)
+      if (receipt !== undefined && business.bank.find(receipt)?.key !== workKey)
+        business.world.violate("an undo gets the result of other work", `${receipt} for ${workKey}`)
+      const refund = { of: of(context), payment: receipt ?? workKey, key: idempotencyKey, isSure: true }
+      business.overtaking.judgeRefund(workKey, process)
       yield { request: business.bank.refund(refund, process) }
     })
   }

@@ -1,7 +1,7 @@
 /** Helpers for the handlers of one generated state. */
-import { allSteps, hasBranches, type Step } from "../life/Life.ts"
+import { hasBranches, type Step } from "../life/Life.ts"
 import { visitOf } from "./businessIds.ts"
-import { type Program, visitIn } from "./Program.ts"
+import { hasGrace, type Program, visitIn } from "./Program.ts"
 import { choose, dateOf, nameOf } from "./route.ts"
 import { slowLoopMillis } from "./timeLimits.ts"
 import type { Context, Definition, Payload } from "./untyped.ts"
@@ -32,13 +32,6 @@ export class State {
   /** Whether the step should currently return a result that fails schema validation. */
   get isRefused(): boolean {
     return this.step.refused === true && !this.program.business.world.isMended
-  }
-
-  /** Whether the step belongs to a run without a journal, or is nested at any depth in an in-memory child. */
-  get isInMemory(): boolean {
-    const { noJournal, steps } = this.program.business.world.life
-    const { id } = this.step
-    return noJournal ?? allSteps(steps).some((step) => step.child?.inMemory && id.startsWith(step.id) && id !== step.id)
   }
 
   /** Returns the account to pay. Only the root workflow has a store, so children use a fixed account. */
@@ -99,7 +92,7 @@ export class State {
     const isDelayed = step.slowLoop && looped !== context.payload.looped
     // The grace period of `.undo` lets a `Durable.once` step commit after its process has lost the run. The next owner
     // then uses the committed result.
-    const mayCommit = step.kind === "once" && program.usesUndo(step) && program.process.isAlive
+    const mayCommit = step.kind === "once" && hasGrace(step) && program.process.isAlive
     // Work may still return during its grace period, but the timer's transition stands.
     const isAbandoned = (step.giveUp || step.overall) && this.abandoned.get(runs.find(context.run.id)?.loaded) === visit
     if ((program.counts(step, context) || mayCommit) && !isAbandoned) {
@@ -125,8 +118,8 @@ export class State {
       ...(step.receipt && receipt !== undefined && { receipt })
     }
     // Don't mutate a payload that is still in use. Other handlers of this step read `looped`, and in memory an earlier
-    // step's compensation holds the same object.
-    const isShared = looped !== context.payload.looped || (step.receipt && this.isInMemory)
+    // step's undo holds the same object.
+    const isShared = looped !== context.payload.looped || (step.receipt && world.life.noJournal)
     const payload = Object.assign(step.mutates && !isShared ? context.payload : { ...context.payload }, changes)
     const to = context.to[nameOf(next)]!
     if (isDelayed) return to.after(slowLoopMillis, payload)

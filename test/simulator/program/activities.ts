@@ -9,7 +9,7 @@ interface Declarations {
   readonly result: unknown
   readonly policy: ((work: Handler) => Handler) | undefined
   readonly undo: ((context: Context) => unknown) | undefined
-  readonly undoOptions: object | undefined
+  readonly undoOptions: object
 }
 
 type Input = Pick<Context, "input" | "payload">
@@ -20,6 +20,9 @@ const toContext = (input: Input, context: Omit<Context, "input">) =>
     ...input,
     run: context.run,
     attempt: context.attempt,
+    get result() {
+      return context.result
+    },
     get abortSignal() {
       return context.abortSignal
     }

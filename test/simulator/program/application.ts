@@ -1,5 +1,5 @@
 /** Assembles the workflows of a release into a worker's Layer. */
-import { Cause, Layer, Struct } from "effect"
+import { Layer, Struct } from "effect"
 import type { Step } from "../life/Life.ts"
 import { defineChild, defineOrder, hasSharedSignals, tagsOf } from "./definitions.ts"
 import { provideGuards } from "./guards.ts"
@@ -7,15 +7,10 @@ import { migrationsTo } from "./migrations.ts"
 import type { Program } from "./Program.ts"
 import { phasesOf } from "./phases.ts"
 import { policyOfPhase, sharedSignals, withPolicies } from "./policies.ts"
-import { isDurable, type Release } from "./releases.ts"
+import type { Release } from "./releases.ts"
 import { State } from "./State.ts"
 import { type AnyLayer, type Definition, Durable, type Handler, Workflow } from "./untyped.ts"
 import { workOf } from "./work.ts"
-
-const rollbacks = {
-  never: () => false,
-  unlessTyped: (cause: Cause.Cause<unknown>) => !Cause.hasFails(cause)
-}
 
 /** Returns the steps that deploys have removed. */
 const removedFrom = ({ before, steps }: Release): ReadonlyArray<Step> =>
@@ -36,29 +31,22 @@ export const application = (program: Program): Application => {
   const { world } = business
   const { life } = world
   const options = { shutdownTimeout: life.grace, ...(life.keepVisits && { keep: { visits: 2 } }) }
-  const onFailure = life.forward && !isDurable(life, release) && { onFailure: "block" }
   const called: Array<unknown> = []
   let group = life.group && Durable.group()
 
   /** Adds a workflow to the group, or else returns its own Layer. */
-  const durableLayer = (workflow: unknown, ownOptions: object, isInGroup: boolean): AnyLayer => {
-    if (!group || !isInGroup) return Durable.layer(workflow, { ...options, ...ownOptions })
+  const durableLayer = (workflow: unknown, ownOptions: object): AnyLayer => {
+    if (!group) return Durable.layer(workflow, { ...options, ...ownOptions })
     group = group.add(workflow, { ...options, ...ownOptions, shutdownTimeout: undefined })
     return Layer.empty
   }
 
   /**
-   * Returns a workflow's handlers, and a function that provides the children's Layers to the workflow's Layer. The
-   * group needs the Layer of an in-memory child, so that child's descendants cannot be in the group.
+   * Returns a workflow's handlers, and a function that provides the children's Layers to the workflow's Layer.
    */
-  const assemble = (
-    definition: Definition,
-    steps: ReadonlyArray<Step>,
-    isInGroup: boolean,
-    removed: ReadonlyArray<Step> = []
-  ) => {
+  const assemble = (definition: Definition, steps: ReadonlyArray<Step>, removed: ReadonlyArray<Step> = []) => {
     const calls = [...steps, ...removed].filter(({ child }) => child)
-    const children = new Map(calls.map((step) => [step, childOf(step, isInGroup && !step.child!.inMemory)]))
+    const children = new Map(calls.map((step) => [step, childOf(step)]))
     const states = steps.map((step) => new State(program, definition, steps, step, children.get(step)?.definition))
     const handlers = Object.fromEntries(states.map((state) => [state.name, withPolicies(state, workOf(state))]))
     for (const phase of phasesOf(life, steps, steps === release.steps && hasSharedSignals(life))) {
@@ -69,30 +57,24 @@ export const application = (program: Program): Application => {
       [...children.values()].reduce((all, child) => Layer.provideMerge(all, child.layer), layer)
     return { handlers, provide }
   }
-  const childOf = (step: Step, isInGroup: boolean): { readonly definition: Definition; readonly layer: AnyLayer } => {
-    const definition = defineChild(world, release, step)
-    const { handlers, provide } = assemble(definition, step.child!.steps, isInGroup)
-    const workflow = definition.implement(handlers, onFailure)
+  const childOf = (step: Step): { readonly definition: Definition; readonly layer: AnyLayer } => {
+    const definition = defineChild(world, step)
+    const { handlers, provide } = assemble(definition, step.child!.steps)
+    const workflow = definition.implement(handlers)
     const concurrency = step.child!.steps.some(({ child }) => child) ? undefined : life.childSlots
     called.push(workflow)
     return {
       definition,
-      layer: provide(
-        step.child!.inMemory || life.noJournal
-          ? Workflow.layer(workflow)
-          : durableLayer(workflow, { concurrency }, isInGroup)
-      )
+      layer: provide(life.noJournal ? Workflow.layer(workflow) : durableLayer(workflow, { concurrency }))
     }
   }
 
   const Order = defineOrder(world, release)
   // The child workflow of a removed state stays deployed, so that its runs can still be rolled back.
-  const { handlers, provide } = assemble(Order, release.steps, true, removedFrom(release))
+  const { handlers, provide } = assemble(Order, release.steps, removedFrom(release))
   const signals = sharedSignals(program)
   const order = Order.implement(handlers, {
-    ...onFailure,
-    ...(hasSharedSignals(life) && life.phases === undefined && { policy: (handler: Handler) => handler.on(signals) }),
-    ...(life.rollback && { rollback: rollbacks[life.rollback] })
+    ...(hasSharedSignals(life) && life.phases === undefined && { policy: (handler: Handler) => handler.on(signals) })
   })
   const migrations = migrationsTo(program, release, Order)
   const orderOptions = {
@@ -101,7 +83,7 @@ export const application = (program: Program): Application => {
     concurrency: life.slots,
     migrations
   }
-  const ownLayer = life.noJournal ? Workflow.layer(order) : durableLayer(order, orderOptions, true)
+  const ownLayer = life.noJournal ? Workflow.layer(order) : durableLayer(order, orderOptions)
   const layer = group?.layer({ shutdownTimeout: life.grace }) ?? ownLayer
   return {
     Order,

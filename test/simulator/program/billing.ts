@@ -12,7 +12,7 @@ export const ticks = [0, 1, 2].flatMap((minute) => [10, 30, 50].map((second) => 
 export const billOf = (tick: number): string => `bills/bill:/t${tick}`
 
 export const defineBill = (suffix: number) =>
-  class extends Workflow.define(`Bill${suffix}` as "Bill")
+  class extends Workflow.durable(`Bill${suffix}` as "Bill", { timeout: "1 day" })
     .state("Bill", Schema.Int, ["Billed"])
     .exit("Billed")
     .start("Bill") {}

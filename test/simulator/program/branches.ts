@@ -7,7 +7,7 @@ import { activityAccount, activityBranch } from "./activities.ts"
 import { framesOf } from "./businessIds.ts"
 import { schemasOf } from "./definitions.ts"
 import { guarded } from "./guards.ts"
-import { retries, undoOf, visitIn } from "./Program.ts"
+import { retries, undoOptionsOf, visitIn } from "./Program.ts"
 import type { State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
 import { parts, partsOf, readsTable, readsUnpaid } from "./Table.ts"
@@ -21,8 +21,7 @@ const partIn = (context: Context, part: string): string => (part === anyItem ? c
 
 const hasActivities = ({ activity, kind }: Step): boolean => activity === true && kind === "split"
 
-export const joinPays = ({ child, join, joinPays, list }: Step): boolean =>
-  joinPays === true && !join && !child && !list
+const joinPays = ({ child, join, joinPays, list }: Step): boolean => joinPays === true && !join && !child && !list
 
 const rules = {
   all: Join.all,
@@ -51,10 +50,13 @@ const ruleOf = ({ join, until }: Step) =>
  * repeat the step.
  */
 const keepsFallbacks = ({ program, step }: State): boolean => {
-  const { acts = [], events = [], forward, noJournal, steps } = program.business.world.life
+  const { acts = [], events = [], noJournal, retriesAtEnd, steps } = program.business.world.life
   const isStored = steps.some(({ id, journal, undo }) => id === step.id && (journal || undo))
   const isRepeated =
-    forward || step.retry || step.guard || [...acts, ...events].some(({ act }) => /^(retry|deploy)/.test(act))
+    retriesAtEnd ||
+    step.retry ||
+    step.guard ||
+    [...acts, ...events].some(({ act }) => /^(retry|deploy|skipSignal)/.test(act))
   return isStored && !noJournal && !isRepeated
 }
 
@@ -83,10 +85,10 @@ const paying = (state: State, part: string) => {
 }
 
 /** Whether nothing in the scenario lets a step call `items` again, or execute again as a new step. */
-const readsOnce = ({ isInMemory, program, step }: State): boolean => {
-  const { acts = [], events = [], forward, steps } = program.business.world.life
-  const isRepeated = forward || [...acts, ...events].some(({ act }) => /^(retry|deploy|fork|move)/.test(act))
-  return !isInMemory && !isRepeated && step.source !== "stream" && steps.some(({ id }) => id === step.id)
+const readsOnce = ({ program, step }: State): boolean => {
+  const { acts = [], events = [], noJournal, retriesAtEnd, steps } = program.business.world.life
+  const isRepeated = retriesAtEnd || [...acts, ...events].some(({ act }) => /^(retry|deploy|fork|skipSignal)/.test(act))
+  return !noJournal && !isRepeated && step.source !== "stream" && steps.some(({ id }) => id === step.id)
 }
 
 const items = (state: State, context: Context) => {
@@ -165,7 +167,7 @@ const policyOf = ({ program, step }: State, part: string) => {
     if (!catches) return branch
     return branch.catch((context: Context) => {
       program.reportFailure(context, context.error)
-      return { caughtKey: context.run.idempotencyKey, part: partIn(context, part) }
+      return { caughtKey: context.run.workKey, part: partIn(context, part) }
     })
   }
 }
@@ -174,7 +176,7 @@ const refundOf = ({ program, step }: State, part: string) =>
   program.refund(
     step,
     (context) => `${visitIn(context, step)}/${partIn(context, part)}`,
-    (context) => step.byKey === true || context.value !== undefined
+    ({ receipt }) => receipt
   )
 
 /** Declares the branches, with their policies, schemas and compensations. */
@@ -188,7 +190,7 @@ const declare = (state: State): Branches => {
   const byBranch = (some: ReadonlyArray<string>, make: (part: string) => unknown) =>
     Object.fromEntries(some.map((part) => [`p${part}`, make(part)]))
   const result = schemasOf(program.business.world.life).value
-  const undoOptions = step.undoRetry && { retry: retries[step.undoRetry] }
+  const undoOptions = undoOptionsOf(step)
   const refund = (part: string) => refundOf(state, part)
   const policy = (part: string) => policyOf(state, part)
   const workOf = (part: string) => {
@@ -196,7 +198,7 @@ const declare = (state: State): Branches => {
       return Workflow.call(child, (context: Context) => state.inputOf(context, partIn(context, part)))
     const work = paying(state, part)
     if (!activities.includes(part)) return work
-    const undo = program.usesUndo(step) ? refund(part) : undefined
+    const undo = step.undo ? refund(part) : undefined
     return activityBranch({ work, result, policy: policy(part), undo, undoOptions })
   }
   const limit = step.concurrency ? { concurrency: step.concurrency } : {}
@@ -223,9 +225,7 @@ const declare = (state: State): Branches => {
   }
   add("policy", notActivities(ordered).filter(policy), policy)
   if (step.journal || step.undo) add("journal", notActivities(functions), () => result)
-  if (program.usesUndo(step)) add("undo", notActivities(functions), refund, undoOptions)
-  else if (step.undo)
-    add("compensate", functions, refund, { ...undoOptions, ...(undoOf(step) === "unfinished" && { unfinished: true }) })
+  if (step.undo) add("undo", notActivities(functions), refund, undoOptions)
   return all
 }
 
@@ -247,7 +247,7 @@ export const branches = (state: State): Handler => {
     }
     if (!joinPays(step)) return state.transition(context, "paid", paid)
     const id = `${visitIn(context, step)}/join`
-    yield program.pay({ id, key: context.run.idempotencyKey, account: "fees", undo: undoOf(step) })
+    yield program.pay({ id, key: context.run.idempotencyKey, account: "fees" })
     return state.transition(context, "paid", [...paid, "join"])
   })
   const joined = declare(state).join(ruleOf(step), join)

@@ -1,13 +1,11 @@
 /** Builds a release's workflow definitions: the root order workflow and its children. */
 import { Schema } from "effect"
-import * as Sluice from "sluice"
 import { z } from "zod"
 import { allSteps, type Life, needsApproval, type Step } from "../life/Life.ts"
-import { Down } from "../world/Bank.ts"
 import type { World } from "../world/World.ts"
 import { deskTimeoutMillis } from "./desk.ts"
 import { declarePhases, type Phase, phasesOf } from "./phases.ts"
-import { isDurable, type Release } from "./releases.ts"
+import type { Release } from "./releases.ts"
 import { nameOf, targetsOf } from "./route.ts"
 import { type Builder, type Definition, Workflow } from "./untyped.ts"
 
@@ -51,25 +49,13 @@ export const schemasOf = ({ zod }: Life, fields: Fields = {}) => (zod ? withZod(
 export const hasSharedSignals = ({ acts = [], events = [] }: Life): boolean =>
   [...events, ...acts].some(({ act }) => act === "tip" || act === "move" || act === "halt")
 
-const failures = [
-  ...[Down, Sluice.CompensationFailed, Sluice.Rejected, Sluice.RunCancelled],
-  ...[Sluice.StateTimeout, Sluice.JoinTimeout, Sluice.BranchTimeout]
-]
-
-/** Starts building a definition. Failures are declared only with `Workflow.define`, not with `Workflow.durable`. */
-const begin = (
-  name: string,
-  life: Life,
-  release: Release,
-  options: { version?: number; timeout?: number | undefined }
-): Builder => {
-  const { timeout = Number.POSITIVE_INFINITY, version } = options
-  if (isDurable(life, release)) return Workflow.durable(name, { version, timeout })
-  const declared = life.anyFailure
-    ? [...failures.filter((one) => one !== Sluice.CompensationFailed), Schema.Unknown]
-    : failures
-  return declared.reduce((builder, failure) => builder.failure(failure), Workflow.define(name, { version }))
+interface Options {
+  readonly version?: number
+  readonly timeout: number | undefined
 }
+
+const begin = (name: string, { noJournal }: Life, { timeout = Number.POSITIVE_INFINITY, version }: Options): Builder =>
+  noJournal ? Workflow.define(name, { version }) : Workflow.durable(name, { version, timeout })
 
 const finish = (
   start: Builder,
@@ -95,7 +81,7 @@ export const firstLine = "-".repeat(1024)
 
 export const defineOrder = ({ life, suffix }: World, release: Release): Definition => {
   const { coins, move, text, texts } = schemasOf(life, release)
-  let builder = begin(`Order${suffix}`, life, release, { version: release.version, timeout: life.runTimeout })
+  let builder = begin(`Order${suffix}`, life, { version: release.version, timeout: life.runTimeout })
     .store({ account: text, tips: texts, coins }, { account: "first", tips: [], coins: [] })
     .signal("Tip", text, ...(life.tipReply ? [{ reply: text }] : []))
     .signal("Move", move, { reply: text })
@@ -125,8 +111,8 @@ export const timeoutsOf = ({ life, suffix }: World): ReadonlyArray<readonly [str
   )
 ]
 
-export const defineChild = ({ life, suffix }: World, release: Release, { child, id }: Step): Definition => {
-  const start = begin(`Child${id}_${suffix}`, life, release, { timeout: child!.expires && childTimeoutMillis })
+export const defineChild = ({ life, suffix }: World, { child, id }: Step): Definition => {
+  const start = begin(`Child${id}_${suffix}`, life, { timeout: child!.expires && childTimeoutMillis })
   return finish(start, life, child!.steps, {}, phasesOf(life, child!.steps, false), child!.finalExit)
 }
 

@@ -11,17 +11,8 @@ const Letters = Schema.Array(Schema.Int)
 
 export const deskTimeoutMillis = 86_400_000
 
-const begin = ({ life, suffix }: World) => {
-  const name = `Desk${suffix}` as "Desk"
-  const plain = Workflow.define(name)
-  // The two builders differ only in what they reject at compile time.
-  return life.durable === true
-    ? (Workflow.durable(name, { timeout: deskTimeoutMillis }) as unknown as typeof plain)
-    : plain
-}
-
 export const defineDesk = (world: World) =>
-  class extends begin(world)
+  class extends Workflow.durable(`Desk${world.suffix}` as "Desk", { timeout: deskTimeoutMillis })
     .signal("Letter", Schema.Int)
     .state("Open", Schema.Void, ["Collect"])
     .state("Collect", Schema.Int, ["File"])

@@ -14,7 +14,7 @@ const plain = { payload: Schema.Int, early: "dropInTurn" } as const
 const request = { ...plain, reply: Schema.Int } as const
 
 const define = ({ suffix }: World) =>
-  class extends Workflow.define(`Line${suffix}` as "Line")
+  class extends Workflow.durable(`Line${suffix}` as "Line", { timeout: Number.POSITIVE_INFINITY })
     .signals({ Answer: plain, Say: plain, Bye: plain })
     .signals({ AnswerRequest: request, SayRequest: request, ByeRequest: request })
     .store({ handled: Schema.Array(Schema.Int) }, { handled: [] })

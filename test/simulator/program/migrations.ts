@@ -1,6 +1,6 @@
 /** Builds the chain of migrations from every earlier version to a given release. */
 import { Effect } from "effect"
-import { callsChild, hasBranches, mixedPart, type Step } from "../life/Life.ts"
+import { callsChild, hasBranches, mixedPart } from "../life/Life.ts"
 import { defineOrder } from "./definitions.ts"
 import type { Program } from "./Program.ts"
 import type { Release } from "./releases.ts"
@@ -16,16 +16,11 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     ...(next.field && { currency: "EUR" }),
     ...(next.rowField && { rows: payload.rows.map((row) => ({ ...row, bic: "B" })) })
   })
-  const refund =
-    ({ byKey }: Step) =>
-    ({ run }: Context) =>
-      Effect.retry(
-        business.bank.refund(
-          { of: "", payment: run.workKey, key: byKey ? `${run.workKey}/refund` : run.idempotencyKey, isSure: false },
-          process
-        ),
-        { times: 2 }
-      )
+  const refund = ({ run }: Context) =>
+    Effect.retry(
+      business.bank.refund({ of: "", payment: run.workKey, key: `${run.workKey}/refund`, isSure: false }, process),
+      { times: 2 }
+    )
   const [states, undo, undoBranches]: Array<Record<string, unknown>> = [{}, {}, {}]
   for (const step of old.steps) {
     const name = nameOf(step)
@@ -33,9 +28,9 @@ const casesOf = ({ business, process, release }: Program, old: Release, next: Re
     const isGone = nameOf(place) !== name
     if (isGone || isConverted) states![name] = ({ payload, to }: Context) => to[nameOf(place)]!(convert(payload))
     if (callsChild(step, mixedPart) || !(release.steps.find(({ id }) => id === step.id) ?? step).undo) continue
-    if (isGone && hasBranches(step)) undoBranches![name] = refund(step)
+    if (isGone && hasBranches(step)) undoBranches![name] = refund
     if (isGone || targetsOf(old.steps, step).some((target) => !targetsOf(next.steps, place!).includes(target)))
-      undo![name] = refund(step)
+      undo![name] = refund
   }
   const store = ({ store }: { store: { coins: ReadonlyArray<Coin> | undefined } }) => ({
     coins: store.coins?.map((coin) => ({ ...coin, worth: 10 * coin.worth }))

@@ -3,12 +3,11 @@ import { Effect } from "effect"
 import { allSteps, hasBranches, needsApproval } from "../life/Life.ts"
 import { judgePhaseDeadline, judgeRunningTimer } from "../oracle/runningTimers.ts"
 import { enter } from "../world/Books.ts"
-import { joinPays } from "./branches.ts"
 import { visitOf } from "./businessIds.ts"
 import { guarded } from "./guards.ts"
-import { type Program, retries, undoOf, visitIn } from "./Program.ts"
+import { type Program, retries, undoOptionsOf, visitIn } from "./Program.ts"
 import { hasPhaseCatch, hasPhaseDeadline, type Phase } from "./phases.ts"
-import { dateOf, targetsOf } from "./route.ts"
+import { dateOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { sharedRate } from "./sharedRate.ts"
 import { giveUpMillis, overallMillis, timeoutOf } from "./timeLimits.ts"
@@ -22,40 +21,21 @@ const guards = {
   again: (work: Work) => Effect.retry(work, { times: 1 })
 }
 
-const compensated = ({ program, step, steps }: State, handler: Handler): Handler => {
-  if (!step.undo || step.child || (hasBranches(step) && !joinPays(step))) return handler
-  const of = (isSure: boolean) => (context: Context) => {
-    if (isSure) program.business.bank.called.add(context.run.workKey)
-    // `.undo` receives no payload.
-    return `${(step.byKey ? context.input : context.payload).path}/${step.id}:`
-  }
-  const credit = (isSure: boolean) => (context: Context) =>
+const withUndo = ({ program, step }: State, handler: Handler): Handler => {
+  if (!step.undo || step.child || hasBranches(step)) return handler
+  const of = (context: Context) => (step.receipt ? `${visitIn(context, step)}/` : `${context.input.path}/${step.id}:`)
+  const credit = (context: Context) =>
     Effect.andThen(
-      program.business.bank.simulateLatency(`${of(isSure)(context)}/x`, "refund"),
+      program.business.bank.simulateLatency(`${of(context)}/x`, "refund"),
       enter({
-        credit: { of: of(isSure)(context), payment: context.run.workKey, key: program.refundKey(step, context), isSure }
+        credit: { of: of(context), payment: context.run.workKey, key: context.run.idempotencyKey, isSure: true }
       })
     )
-  const byKey = (isSure: boolean) =>
+  const undo =
     step.kind === "once" && step.undoOnce
-      ? Durable.once(credit(isSure))
-      : program.refund(step, of(isSure), () => isSure)
-  const done =
-    step.receipt && !step.kind
-      ? program.refund(
-          step,
-          of(true),
-          () => true,
-          ({ payload }) => payload.receipt!
-        )
-      : byKey(true)
-  const options = step.undoRetry && { retry: retries[step.undoRetry] }
-  // The payment of a join needs `.compensate`, because `.undo` cannot follow `.join`.
-  if (program.usesUndo(step) && !hasBranches(step)) return handler.undo(byKey(true), options)
-  return handler.compensate(Object.fromEntries(targetsOf(steps, step).map((target) => [target, done])), {
-    ...options,
-    ...(undoOf(step) === "unfinished" && { unfinished: byKey(false) })
-  })
+      ? Durable.once(credit)
+      : program.refund(step, of, ({ payload }) => payload?.receipt)
+  return handler.undo(undo, undoOptionsOf(step))
 }
 
 /** Pays a voucher or a reminder. Neither has a compensation, and each must be paid at most once. */
@@ -104,7 +84,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   const { life } = program.business.world
   const isLimited = !needsApproval(step)
 
-  let handler = step.undoFirst ? compensated(state, work) : work
+  let handler = step.undoFirst ? withUndo(state, work) : work
   if (step.timeout === "attempt" && isLimited) handler = handler.timeout(timeoutOf(step))
   if (step.sharedRate && !hasBranches(step)) handler = handler.guard(sharedRate(program))
   if (!hasBranches(step)) handler = guarded(step, handler)
@@ -112,7 +92,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   if (step.retry) handler = handler.retry(retries[step.retry])
   if (step.timeout && step.timeout !== "attempt" && isLimited)
     handler = handler.timeout(program.limit(step.timeout, timeoutOf(step)))
-  if (!step.undoFirst) handler = compensated(state, handler)
+  if (!step.undoFirst) handler = withUndo(state, handler)
   if (step.catch && !hasPhaseCatch(life, step)) handler = handler.catch(catchOf(state))
   if (step.giveUp && !hasPhaseDeadline(life, step)) handler = handler.after(giveUpMillis, giveUpOf(state))
   const reminding = (part: string) =>

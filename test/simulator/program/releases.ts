@@ -1,5 +1,5 @@
 /** Describes one version of the simulated application, and how each kind of deploy changes it. */
-import type { Act, Life, Step } from "../life/Life.ts"
+import { type Act, type Step, withoutRejectedRetry } from "../life/Life.ts"
 
 export interface Release {
   readonly steps: ReadonlyArray<Step>
@@ -15,21 +15,13 @@ export interface Release {
   readonly stamp?: true
   /** Whether the `account` field of the `Move` signal has been renamed to `iban` and made optional. */
   readonly iban?: true
-  /** Whether a deploy has switched to `Workflow.durable` and `.undo`. */
-  readonly isSwitched?: true
   /** The most recent release with a lower version. */
   readonly before?: Release
 }
 
-/** Whether the release still uses `Workflow.define` and a hand-built refund key, which a later deploy will replace. */
-export const awaitsSwitch = ({ durable }: Life, { isSwitched }: Release): boolean => durable === "later" && !isSwitched
-
-export const isDurable = (life: Life, release: Release): boolean =>
-  life.durable !== undefined && !awaitsSwitch(life, release)
-
 const edit = (steps: ReadonlyArray<Step>, id: string, change: (step: Step) => Step): ReadonlyArray<Step> =>
   steps.map((step) => {
-    if (step.id === id) return change(step)
+    if (step.id === id) return withoutRejectedRetry(change(step))
     return step.child ? { ...step, child: { ...step.child, steps: edit(step.child.steps, id, change) } } : step
   })
 
@@ -56,14 +48,6 @@ export const nextRelease = (release: Release, change: Act["change"], id = ""): R
     case "field":
     case "rowField":
       return versioned({ ...release, [change]: true })
-    case "durable":
-      return edited((step) => {
-        if (step.child === undefined) return step
-        const { inMemory: _, ...child } = step.child
-        return { ...step, child }
-      })
-    case "switch":
-      return { ...release, isSwitched: true }
     case "otherBranch":
       return edited((step) => ({ ...step, moreBranches: true, fewerBranches: true }))
     case "retry":

@@ -54,6 +54,12 @@ export interface Result {
   readonly value: Value
 }
 
+/** What an undo receives: a branch's value, or a task's transition. */
+export interface WorkResult {
+  readonly receipt?: string
+  readonly payload?: Payload
+}
+
 /** The properties of all kinds of handler context, merged into one type. */
 export interface Context {
   readonly state: string
@@ -75,7 +81,7 @@ export interface Context {
   readonly attempt: number
   readonly abortSignal: AbortSignal
   readonly item?: Row
-  readonly value?: unknown
+  readonly result?: WorkResult
   readonly results: unknown
   readonly error?: unknown
   readonly signal: string
@@ -86,12 +92,9 @@ export interface Context {
 type Method<A> = (...args: ReadonlyArray<unknown>) => A
 
 export interface Handler
-  extends Record<
-    "timeout" | "retry" | "guard" | "catch" | "catchTag" | "compensate" | "undo" | "on" | "after",
-    Method<Handler>
-  > {}
+  extends Record<"timeout" | "retry" | "guard" | "catch" | "catchTag" | "undo" | "on" | "after", Method<Handler>> {}
 
-export interface Branches extends Record<"policy" | "journal" | "compensate" | "undo", Method<Branches>> {
+export interface Branches extends Record<"policy" | "journal" | "undo", Method<Branches>> {
   readonly join: Method<Handler>
 }
 
@@ -107,10 +110,7 @@ export interface Definition
 }
 
 export interface Builder
-  extends Record<
-    "state" | "exit" | "signal" | "event" | "store" | "tag" | "failure" | "fallback" | "phase",
-    Method<Builder>
-  > {
+  extends Record<"state" | "exit" | "signal" | "event" | "store" | "tag" | "fallback" | "phase", Method<Builder>> {
   readonly start: Method<Definition>
 }
 

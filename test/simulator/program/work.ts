@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
 import { begins, describeResult, say } from "./events.ts"
-import { asEffect, undoOf, visitIn } from "./Program.ts"
+import { asEffect, visitIn } from "./Program.ts"
 import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { pollPauseMillis } from "./timeLimits.ts"
@@ -110,9 +110,6 @@ const poll = (state: State): Handler => {
 
 const once = (state: State): Handler => {
   const { definition, name, program, step } = state
-  // A committed row proves that the work took effect, so the payment must be refunded even without `unfinished`. The
-  // exception is an in-memory child, which does not read that row after a crash.
-  const undo = step.undo && !state.isInMemory ? "unfinished" : undoOf(step)
   const debit = Effect.fnUntraced(function* (context: Context) {
     const id = `${program.begin(step, context)}/x`
     if (program.counts({}, context)) program.business.timeouts.judgeAttempt(context, id)
@@ -122,7 +119,7 @@ const once = (state: State): Handler => {
     yield* program.business.bank.simulateLatency(id, "pay")
     yield* enter({
       line,
-      debit: { id, key: context.run.idempotencyKey, runId: context.run.id, account: "books", undo },
+      debit: { id, key: context.run.idempotencyKey, runId: context.run.id, account: "books", undo: step.undo },
       at: program.business.world.now
     })
     const transition = state.transition(context, "paid", ["x"])

@@ -1,74 +1,63 @@
 /** Scenarios about guards that run their work more than once. */
-import { itHolds, itHoldsOnceSettled } from "./holds.ts"
+import { expect, it } from "vitest"
+import type { Life, Step } from "../life/Life.ts"
+import { simulate } from "../play.ts"
+import { withStorages } from "../world/storages.ts"
+import { itHoldsWithoutLimits } from "./holds.ts"
 
-itHolds({
-  "a cancelled run with rollback disabled lists both payments of its hedged step as work to undo": {
-    steps: [{ id: "S1", undo: true, unfinished: true, async: true, guard: "hedge" }],
-    rollback: "never",
-    events: [{ act: "cancel", step: "S1", on: "written" }]
-  },
-  "a hedged step that outlasts every `Durable.work` call lists each of its attempts as work to undo": {
-    steps: [{ id: "S1", undo: true, unfinished: true, guard: "hedge" }],
-    work: 2000,
-    faults: [{ step: "S1", how: "slow", times: 99 }]
-  },
-  "a run reports the payment of a hedge's losing attempt if that payment cannot be refunded": {
-    steps: [{ id: "S0", kind: "split", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
-    rollback: "never",
-    faults: [{ step: "S0", refund: true }],
-    acts: [{ act: "retry" }]
-  },
-  "when both attempts of a hedge fail and rollback is disabled, the run lists both payments": {
-    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
-    rollback: "unlessTyped",
-    faults: [{ step: "S0", how: "after", times: 2 }]
-  },
-  "retrying a run after both attempts of a hedge have failed leaves exactly one payment": {
-    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
-    rollback: "unlessTyped",
-    faults: [{ step: "S0", how: "after", times: 2 }],
-    acts: [{ act: "retry" }]
-  },
-  "a retry safely repeats the failed refund of a hedge's winner that `unfinished` has since refunded": {
-    steps: [{ id: "S0", undo: true, unfinished: true, guard: "hedge" }],
-    faults: [{ step: "S0", refund: true, times: 2 }],
-    acts: [{ act: "retry" }]
-  }
+const hedged: Step = { id: "S0", undo: true, guard: "hedge" }
+
+it.each<[string, Life, number]>([
+  ["a task", { steps: [hedged] }, 1],
+  [
+    "an async task before a final state",
+    {
+      steps: [
+        { ...hedged, async: true },
+        { id: "S1", final: true }
+      ]
+    },
+    2
+  ],
+  ["a split and its join", { steps: [{ ...hedged, kind: "split", joinPays: true }] }, 4],
+  ["a call", { steps: [{ ...hedged, child: { steps: [{ id: "S0a", undo: true }] } }] }, 1],
+  ["a task that loses both answers", { steps: [hedged], faults: [{ step: "S0", how: "after", times: 2 }] }, 1],
+  [
+    "a task that outlasts every `Durable.work` call",
+    { steps: [hedged], work: 2000, faults: [{ step: "S0", how: "slow", times: 99 }] },
+    1
+  ]
+])("a hedge around %s makes each payment once, and refunds none", async (_, life, count) => {
+  const { ledger, violation } = await withStorages((storages) => simulate({ ...life, retriesAtEnd: true }, storages))
+  expect(violation).toBeUndefined()
+  expect(ledger.filter((line) => !line.endsWith("is paid"))).toEqual(["o-1 is done"])
+  expect(ledger).toHaveLength(count + 1)
 })
 
-itHoldsOnceSettled({
-  "a hedge that chose a final state still owes both payments if the refund of its losing attempt fails": {
-    steps: [
-      {
-        id: "S1",
-        child: {
-          steps: [
-            {
-              id: "S1a",
-              child: {
-                steps: [
-                  { id: "S1aa", final: true },
-                  { id: "S1ab", undo: true, back: "S1aa", guard: "hedge", byKey: true }
-                ]
-              }
-            }
-          ]
-        }
-      }
-    ],
-    faults: [{ step: "S1", refund: true, times: 99 }]
+itHoldsWithoutLimits({
+  "a hedged forEach pays no more often because calls of `work` cut it off": {
+    steps: [{ ...hedged, kind: "forEach", catch: "next", voucher: true, concurrency: 2 }],
+    work: 2000,
+    faults: [{ step: "S0", part: 1, how: "after", times: 99 }]
+  },
+  "a shutdown in a hedged call costs no further child": {
+    steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, guard: "hedge", concurrency: 2 }],
+    lag: 40,
+    faults: [{ step: "S0", how: "after", times: 99 }],
+    events: [{ act: "stop", step: "S0", nth: 3 }],
+    grace: 100
   },
   "a hedged item keeps its undo record across a crash": {
-    steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, guard: "hedge", joinPays: true }],
+    steps: [{ id: "S0", kind: "forEach", undo: true, guard: "hedge", joinPays: true }],
     lag: 5,
     faults: [{ step: "S0", how: "after", times: 99 }],
     events: [
-      { act: "suspend", step: "S0" },
+      { act: "terminate", step: "S0" },
       { act: "kill", step: "S0", on: "written", nth: 2, after: 500 }
     ]
   },
   "a guard's replayed failure counts as an attempt": {
-    steps: [{ id: "S0", undo: true, undoFirst: true, retry: "long", byKey: true, sharedRate: true }],
+    steps: [{ id: "S0", undo: true, undoFirst: true, retry: "long", sharedRate: true }],
     grace: 100,
     faults: [{ step: "S0" }],
     events: [{ act: "stop", step: "S0" }],

@@ -11,18 +11,18 @@ import { limitPrefix } from "../world/World.ts"
 const testEach = (check: (life: Life) => Promise<unknown>) => (lives: Record<string, Life>) =>
   it.each(Object.entries(lives))("%s", async (_, life) => void (await check(life)))
 
-const played = async (life: Life, settles = false) => {
-  const outcome = await withStorages((storages) => simulate(life, storages, { settles }))
+const played = async (life: Life) => {
+  const outcome = await withStorages((storages) => simulate(life, storages))
   expect(outcome.violation).toBeUndefined()
   return outcome
 }
 
-/** Plays a scenario until its runs have ended and made their refunds, and returns the stated limits that it has met. */
+/** Plays a scenario, and returns the stated limits that it has met. */
 export const limitsOf = async (life: Life) =>
-  (await played(life, true)).trace.flatMap((line) => line.split(limitPrefix)[1] ?? [])
+  (await played(life)).trace.flatMap((line) => line.split(limitPrefix)[1] ?? [])
 
 export const itHolds = testEach(played)
 
 export const itHoldsWithPayments = testEach(async (life) => expect((await played(life)).payments).toBeGreaterThan(0))
 
-export const itHoldsOnceSettled = testEach(async (life) => expect(await limitsOf(life)).toEqual([]))
+export const itHoldsWithoutLimits = testEach(async (life) => expect(await limitsOf(life)).toEqual([]))

@@ -5,19 +5,24 @@ import { Auditor } from "../Auditor.ts"
 import type { Life } from "../life/Life.ts"
 import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
-import { itHolds, itHoldsOnceSettled } from "./holds.ts"
+import { itHolds, itHoldsWithoutLimits } from "./holds.ts"
 
 itHolds({
   "a retry keeps an item's payment if the write of its undo has overtaken that of another item": {
-    steps: [{ id: "S1", kind: "forEach", undo: true, each: "short", name: true, byKey: true }],
+    steps: [{ id: "S1", kind: "forEach", undo: true, each: "short", name: true }],
     faults: [
       { step: "S1", part: 2 },
       { step: "S1", times: 99 }
     ],
     events: [{ act: "slowWrite", step: "S1" }],
     acts: [{ act: "retry", stillDown: true }],
-    forward: "retry",
-    durable: "later"
+    retriesAtEnd: true
+  },
+  "a shutdown during a catch repeats only the catch": {
+    steps: [{ id: "S0", catch: "refuse", voucher: true }],
+    faults: [{ step: "S0" }],
+    events: [{ act: "stop", step: "S0" }],
+    grace: 100
   },
   "a shutdown repeats no failed work while its catch's transition waits for a signal handler": {
     steps: [{ id: "S2", catch: "refuse" }],
@@ -27,10 +32,10 @@ itHolds({
       { act: "stop", step: "S2" },
       { act: "tip", step: "S2" }
     ],
-    forward: "retry"
+    retriesAtEnd: true
   },
   "a second shutdown repeats no voucher while its catch's transition waits for a signal handler": {
-    steps: [{ id: "S2", catch: "next", undo: true, byKey: true, voucher: true }, { id: "S3" }],
+    steps: [{ id: "S2", catch: "next", undo: true, voucher: true }, { id: "S3" }],
     grace: 100,
     faults: [{ step: "S2", how: "after", times: 99 }],
     events: [
@@ -38,16 +43,14 @@ itHolds({
       { act: "tip", step: "S2", after: 1900 },
       { act: "stop", step: "S2", after: 1900 }
     ],
-    forward: "retry"
+    retriesAtEnd: true
   },
   "a parent warns if the grace period after a crash makes its timer undo children that had ended": {
-    forward: "retry",
-    durable: true,
+    retriesAtEnd: true,
     steps: [
       {
         id: "S0",
         undo: true,
-        byKey: true,
         kind: "split",
         child: { steps: [{ id: "S0a", undo: true }, { id: "S0z" }] },
         mixed: true,
@@ -60,39 +63,23 @@ itHolds({
     events: [{ act: "kill", step: "S0", on: "refund" }]
   },
   "a retry that follows an undo may charge again after a crash in that undo": {
-    steps: [{ id: "S2", undo: true, undoFirst: true, retry: "short", byKey: true }],
+    steps: [{ id: "S2", undo: true, undoFirst: true, retry: "short" }],
     faults: [{ step: "S2", how: "after" }],
     events: [{ act: "kill", step: "S2", on: "refund" }],
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   },
   "a retry that follows a timeout and an undo may charge again after a crash in that undo": {
-    steps: [{ id: "S0", undo: true, undoFirst: true, timeout: "attempt", retry: "long", byKey: true }],
+    steps: [{ id: "S0", undo: true, undoFirst: true, timeout: "attempt", retry: "long" }],
     faults: [{ step: "S0", how: "late" }],
     events: [{ act: "kill", step: "S0", on: "refund" }],
-    forward: "retry",
-    durable: true
-  },
-  "an item's own retry may charge again after a crash before the refund of its failed attempt": {
-    steps: [{ id: "S1", kind: "forEach", undo: true, unfinished: true, each: "short", name: true }],
-    faults: [{ step: "S1", how: "after" }],
-    events: [{ act: "deploy", of: "S1", hard: true, step: "S1", on: "write", nth: 2 }],
-    forward: "retry",
-    durable: true
-  },
-  "a retry may charge again after a crash in the refund of an async function that succeeded too late": {
-    steps: [{ id: "S0", undo: true, unfinished: true, async: true, timeout: "attempt", retry: "long" }],
-    faults: [{ step: "S0", how: "late" }],
-    events: [{ act: "kill", step: "S0", on: "refund" }],
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   },
   "a shutdown does not lose track of an unfinished branch whose result has not been written yet": {
     steps: [{ id: "S0" }, { id: "S3", kind: "split", undo: true, async: true, join: "any" }],
     lag: 40,
     grace: 0,
     events: [
-      { act: "deploy", change: "unfinished", of: "S3", step: "S0" },
+      { act: "deploy", of: "S3", step: "S0" },
       { act: "stop", step: "S3" }
     ],
     appends: "append"
@@ -102,17 +89,16 @@ itHolds({
     faults: [{ step: "S0", part: 0, times: 1 }],
     events: [{ act: "kill", step: "S0", on: "pay", nth: 3 }]
   },
-  "a step that succeeds too late for a shutdown is compensated as completed before its unfinished work is undone": {
-    steps: [{ id: "S0", undo: true, unfinished: true, async: true }],
+  "a step that succeeds too late for a shutdown is undone once": {
+    steps: [{ id: "S0", undo: true, async: true }],
     work: 2000,
     faults: [{ step: "S0", how: "slow" }, { step: "S0" }]
   },
   // From seed 7974970476.
   "a rollback under short calls of `work` ends, although two crashes each begin its grace period again": {
-    forward: "retry",
-    durable: true,
+    retriesAtEnd: true,
     work: 2000,
-    steps: [{ id: "S0", undo: true, byKey: true, kind: "forEach", name: true }],
+    steps: [{ id: "S0", undo: true, kind: "forEach", name: true }],
     faults: [{ step: "S0", how: "slow" }],
     events: [
       { act: "halt", step: "S0" },
@@ -129,26 +115,41 @@ itHolds({
     steps: [{ id: "S0", kind: "once", undo: true }, { id: "S1" }],
     lag: 40,
     events: [
-      { act: "deploy", change: "unfinished", of: "S0", hard: true, step: "S0", on: "pay" },
+      { act: "deploy", of: "S0", hard: true, step: "S0", on: "pay" },
       { act: "cancel", step: "start", after: 1400 }
     ]
   },
-  "a failed refund of a step that succeeded late can be retried after the `unfinished` compensation has run": {
-    steps: [{ id: "S1", undo: true, unfinished: true, async: true, timeout: "all" }],
+  "a failed refund of a step that succeeded late can be retried": {
+    steps: [{ id: "S1", undo: true, async: true, timeout: "all" }],
     faults: [
       { step: "S1", how: "slow" },
       { step: "S1", refund: true }
     ],
     acts: [{ act: "retry" }]
   },
-  "a branch that completed before a crash is not compensated as unfinished work": {
-    steps: [{ id: "S1", kind: "split", undo: true, unfinished: true, async: true, join: "any" }],
+  "a branch that completed before a crash is undone once": {
+    steps: [{ id: "S1", kind: "split", undo: true, async: true, join: "any" }],
     faults: [{ step: "S1", how: "late" }],
     events: [{ act: "deploy", of: "S1", hard: true, step: "S1", after: 3000 }]
   }
 })
 
-itHoldsOnceSettled({
+itHoldsWithoutLimits({
+  "a shutdown during the refund of an item that timed out gives the item no further attempt": {
+    steps: [{ id: "S0", kind: "forEach", undo: true, each: "short", fallback: true }],
+    grace: 100,
+    faults: [{ step: "S0", how: "late", times: 3 }],
+    events: [{ act: "stop", step: "S0", on: "refund" }]
+  },
+  "no undone branch executes again if a shutdown follows a failed refund": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", kind: "split", undo: true, fallback: true }] } }],
+    grace: 100,
+    faults: [
+      { step: "S0", times: 99 },
+      { step: "S0", refund: true }
+    ],
+    events: [{ act: "stop", step: "S0", on: "refund" }]
+  },
   "a defect is not repeated after its work was undone": {
     steps: [{ id: "S0", kind: "forEach", undo: true, refused: true }],
     events: [{ act: "stop", step: "S0", on: "refund" }],
@@ -159,7 +160,7 @@ itHoldsOnceSettled({
       {
         id: "S1",
         kind: "split",
-        child: { steps: [{ id: "S1a", kind: "once", undo: true, byKey: true }], inMemory: true }
+        child: { steps: [{ id: "S1a", kind: "once", undo: true }] }
       }
     ],
     events: [
@@ -169,24 +170,15 @@ itHoldsOnceSettled({
   }
 })
 
-it.each([
-  ["may omit a result that a crash lost during a slow read", 6001, {}, undefined],
-  ["must list a result if the crash comes after the slow read", 12_000, {}, "rolled back, and a payment stays"],
-  [
-    "must list a step with `.undo` despite a crash during a slow read",
-    6001,
-    { byKey: true },
-    "rolled back, and a payment stays"
-  ]
-] as const)("a terminated run %s", async (_, after, step, lawIfOmitted) => {
+it("a terminated run lists a step that has an undo, despite a crash during a slow read", async () => {
   const life: Life = {
-    steps: [{ id: "S0", undo: true, async: true, ...step }],
+    steps: [{ id: "S0", undo: true, async: true }],
     events: [
-      { act: "suspend", step: "S0" },
-      { act: "kill", step: "S0", after }
+      { act: "terminate", step: "S0" },
+      { act: "kill", step: "S0", after: 6001 }
     ],
     slowReads: 3,
-    forward: "retry"
+    retriesAtEnd: true
   }
   const violatedLaw = async () => (await withStorages((storages) => simulate(life, storages))).violation?.law
   expect(await violatedLaw()).toBeUndefined()
@@ -196,12 +188,12 @@ it.each([
     return Effect.map(report.call(this, order), (found) => found && { ...found, toUndo: [] })
   })
   onTestFinished(() => plantedBug.mockRestore())
-  expect(await violatedLaw()).toBe(lawIfOmitted)
+  expect(await violatedLaw()).toBe("rolled back, and a payment stays")
 })
 
 it("a process drops a pending journal write once it no longer owns the run", async () => {
   const life: Life = {
-    steps: [{ id: "S0", kind: "forEach", undo: true, unfinished: true, each: "short" }],
+    steps: [{ id: "S0", kind: "forEach", undo: true, each: "short" }],
     stream: true,
     faults: [{ step: "S0", how: "late", times: 99 }],
     events: [
@@ -213,7 +205,7 @@ it("a process drops a pending journal write once it no longer owns the run", asy
   expect((await withStorages((storages) => simulate(life, storages))).violation).toBeUndefined()
 })
 
-itHoldsOnceSettled({
+itHoldsWithoutLimits({
   "a process does not begin a child that it claimed before it was cut off for longer than its lease": {
     steps: [
       {
@@ -237,7 +229,6 @@ itHoldsOnceSettled({
       { act: "tip", step: "S0", after: 500 },
       { act: "retryNow", step: "S0", on: "pay" }
     ],
-    slowReads: 7,
-    forward: "cancel"
+    slowReads: 7
   }
 })

@@ -11,8 +11,7 @@ itHolds({
       { act: "lock", down: 3000, step: "", on: "write" }
     ],
     letters: "alone",
-    forward: "retry",
-    durable: true
+    retriesAtEnd: true
   },
   "no signal overtakes those that arrived while their run was being claimed": {
     steps: [{ id: "S2" }],
@@ -20,8 +19,7 @@ itHolds({
     startAt: true,
     events: [{ act: "deploy", step: "burst" }],
     slowReads: 7,
-    forward: "retry",
-    durable: true,
+    retriesAtEnd: true,
     bursts: [
       { act: "Say", after: 20000 },
       { act: "Say" },
@@ -87,25 +85,13 @@ itHolds({
       { act: "kill", step: "S0", on: "write", nth: 4 }
     ]
   },
-  "a request handled by a disconnected process keeps its idempotency key when the run times out and is retried": {
-    steps: [{ id: "S0", kind: "wait", request: "keep" }],
-    runTimeout: 3000,
-    approve: "early",
-    events: [{ act: "cutOff", step: "S0" }],
-    acts: [{ act: "retry" }]
-  },
   "a signal whose handler failed keeps its idempotency key when the run is retried": {
-    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "wait", catch: "next" }, { id: "S3" }],
-    faults: [{ step: "S1", how: "after" }, { step: "S3" }],
-    acts: [{ act: "retry" }]
-  },
-  "a run that timed out before a delayed transition still waits for that date after a retry": {
-    steps: [{ id: "S0" }, { id: "S1", date: true }],
-    runTimeout: 30_000,
+    steps: [{ id: "S0", undo: true }, { id: "S1", kind: "wait", request: "keep" }, { id: "S3" }],
+    faults: [{ step: "S1", how: "after" }],
     acts: [{ act: "retry" }]
   },
   "a failed signal handler's payment is undone if its request is dropped and the wait times out": {
-    steps: [{ id: "S0", kind: "wait", undo: true, unfinished: true, retry: "long", deadline: true, request: "drop" }],
+    steps: [{ id: "S0", kind: "wait", undo: true, retry: "long", deadline: true, request: "drop" }],
     faults: [{ step: "S0", how: "after" }]
   },
   "a signal sent to a run that is returning to its queue does not make the worker poll endlessly": {
@@ -127,12 +113,11 @@ itHoldsWithPayments({
           steps: [
             {
               id: "S1a",
-              child: { steps: [{ id: "S1aa", kind: "once", retry: "long" }], inMemory: true },
+              child: { steps: [{ id: "S1aa", kind: "once", retry: "long" }] },
               retry: "long",
               guard: "again"
             }
-          ],
-          inMemory: true
+          ]
         },
         retry: "short"
       }

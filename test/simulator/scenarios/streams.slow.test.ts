@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
 import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
-import { itHolds, itHoldsOnceSettled, itHoldsWithPayments } from "./holds.ts"
+import { itHolds, itHoldsWithPayments } from "./holds.ts"
 
 itHolds({
   "cancelling a run without compensation during a stream read does not reuse an interrupted request's idempotency key":
@@ -12,7 +12,7 @@ itHolds({
       lag: 5,
       events: [
         { act: "kill", step: "S0", on: "pay" },
-        { act: "suspend", step: "S0", on: "write" }
+        { act: "terminate", step: "S0", on: "write" }
       ],
       stream: true
     },
@@ -25,7 +25,7 @@ itHolds({
     faults: [{ step: "S0" }],
     events: [
       { act: "tip", transaction: "commit", step: "S0" },
-      { act: "suspend", step: "S1" }
+      { act: "terminate", step: "S1" }
     ],
     stream: true,
     slowReads: 7
@@ -44,27 +44,11 @@ itHoldsWithPayments({
   }
 })
 
-itHoldsOnceSettled({
-  "a retry after a terminated rollback returns to a step without events": {
-    steps: [
-      { id: "S0", undo: true },
-      { id: "S1", kind: "wait" }
-    ],
-    events: [
-      { act: "suspend", step: "S0", on: "refund" },
-      { act: "cancel", step: "S1" }
-    ],
-    stream: true,
-    slowReads: 3
-  }
-})
-
 // An operator retries the run after the results of some items were saved.
 it.each<Life>([
   { steps: [{ id: "S2", kind: "forEach", timeout: "attempt", journal: true }], faults: [{ step: "S2", how: "late" }] },
   {
     steps: [{ id: "S0", kind: "forEach", undo: true }],
-    rollback: "unlessTyped",
     faults: [{ step: "S0", part: 2, how: "after" }]
   },
   { steps: [{ id: "S0", kind: "forEach", journal: true }], faults: [{ step: "S0", part: 2, times: 2 }] }

@@ -4,13 +4,13 @@ import type { Event, Life, Step } from "../life/Life.ts"
 import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
 
-const undoable = { undo: true, byKey: true } as const
+const undoable = { undo: true } as const
 const split: Step = { id: "S0", kind: "split", ...undoable }
 const child = { steps: [{ id: "S0a", ...undoable }, { id: "S0z" }] }
-const lock: Event = { act: "lock", down: 12_000, step: "S0" }
+const lock: Event = { act: "lock", down: 12_000, step: "S0", nth: 3 }
 
 const played = async (life: Life) => {
-  const outcome = await withStorages((storages) => simulate({ forward: "retry", durable: true, ...life }, storages))
+  const outcome = await withStorages((storages) => simulate({ retriesAtEnd: true, ...life }, storages))
   expect(outcome.violation).toBeUndefined()
   return outcome
 }
@@ -89,15 +89,8 @@ it.each<[string, Life]>([
     { steps: [{ ...split, join: "any" }], events: [{ act: "slowAnswer", step: "S0", on: "answer" }] }
   ],
   [
-    "the journal was slow to confirm the first result",
-    {
-      grace: 100,
-      steps: [{ id: "S0", kind: "split", undo: true, join: "any" }],
-      events: [
-        { act: "stop", step: "S0", on: "answer" },
-        { act: "slowWrite", step: "S0" }
-      ]
-    }
+    "a timer ended a race while a loser was being stopped",
+    { steps: [{ ...split, join: "any", giveUp: "refuse" }], faults: [{ step: "S0", how: "slow" }] }
   ],
   [
     "a breaker rejects the branches beside its trial call",
@@ -166,7 +159,6 @@ it("a parent warns if a child ships while the state's timeout waits for a siblin
 
 it("a child gives up if a crash before its first write loses the answer, and it is recovered after its timer", async () => {
   const { trace } = await played({
-    forward: "cancel",
     slowReads: 3,
     steps: [{ id: "S0", child: { steps: [{ id: "S0a", giveUp: "refuse" }] } }],
     events: [{ act: "kill", step: "S0a", on: "pay" }]
@@ -174,7 +166,7 @@ it("a child gives up if a crash before its first write loses the answer, and it 
   expect(trace.join("\n")).toContain("o-1/S0:/x/S0a: gives up")
 })
 
-it("branches get their timeouts again if a shutdown comes between recording a child and creating it", async () => {
+it("branches get their timeouts again if a shutdown comes while a child is being created", async () => {
   const { trace } = await played({
     lag: 5,
     grace: 100,
@@ -182,7 +174,7 @@ it("branches get their timeouts again if a shutdown comes between recording a ch
     steps: [{ id: "S0", kind: "split", child: { steps: [{ id: "S0a" }] }, eachTimeout: "attempt" }],
     events: [
       { act: "stop", step: "S0a", down: 100_000 },
-      { act: "slowAnswer", step: "S0" }
+      { act: "slowAnswer", step: "S0", nth: 2 }
     ]
   })
   expect(trace.join("\n")).toContain("o-1 is done")
@@ -191,9 +183,9 @@ it("branches get their timeouts again if a shutdown comes between recording a ch
 
 it("a quorum that a slow journal holds up counts, although a loser answers after the deadline", async () => {
   const { trace } = await played({
-    steps: [{ id: "S0", kind: "split", giveUp: "refuse", undo: true, each: "short", join: "atLeast", async: true }],
+    steps: [{ id: "S0", kind: "split", giveUp: "refuse", undo: true, join: "atLeast", async: true }],
     faults: [{ step: "S0", how: "slow" }],
-    events: [{ act: "slowAnswer", down: 20_000, step: "S0" }]
+    events: [{ act: "slowAnswer", down: 20_000, step: "S0", nth: 3 }]
   })
   expect(trace.join("\n")).toContain("o-1 is done")
 })
@@ -214,4 +206,12 @@ it("a signal that ends a join while its losers are being undone refunds the winn
     events: [{ act: "halt", step: "S0z", on: "answer", after: 50 }]
   })
   expect(trace.join("\n")).toContain("o-1 is undone in Refused")
+})
+
+it("a race keeps its winner, although a slow loser outlasts the join's timeout", async () => {
+  const { ledger } = await played({
+    steps: [{ ...split, join: "any", timeout: "all", catch: "next" }],
+    faults: [{ step: "S0", how: "slow" }]
+  })
+  expect(ledger.filter((line) => line.endsWith("is paid"))).toEqual(["o-1/S0:/1 to first is paid"])
 })

@@ -1,13 +1,13 @@
 /** Turns a seed of the simulator into a workflow, its bank and a scenario, without the simulator's processes and oracles. */
 import { Clock, Effect, Fiber, Layer, Struct } from "effect"
 import { Dice } from "../life/Dice.ts"
-import { firstSeedWithBursts, generate } from "../life/generate.ts"
+import { generate } from "../life/generate.ts"
 import { allSteps, hasBranches, type Life, needsApproval, type Step } from "../life/Life.ts"
 import { application } from "../program/application.ts"
 import { Diary } from "../program/Diary.ts"
 import { defineChild } from "../program/definitions.ts"
 import { provideGuards } from "../program/guards.ts"
-import { type Business, Program, undoOf } from "../program/Program.ts"
+import { type Business, hasGrace, Program } from "../program/Program.ts"
 import { Table } from "../program/Table.ts"
 import { Bank } from "../world/Bank.ts"
 import { Books } from "../world/Books.ts"
@@ -28,12 +28,11 @@ const withoutTies = (step: Step): Step => ({
 })
 
 export const scenarioOf = (seed: number): Scenario => {
-  const generated = generate(firstSeedWithBursts + (seed % 1_000_000_000), { durable: true })
+  const generated = generate(seed, { journal: "memory" })
   const dice = new Dice(seed, [])
   const life: Life = {
-    ...Struct.pick(generated, ["faults", "forward", "phases", "runTimeout", "appends", "stream", "zod", "extra"]),
-    steps: generated.steps.map(withoutTies),
-    durable: true
+    ...Struct.pick(generated, ["faults", "phases", "runTimeout", "appends", "stream", "zod", "extra"]),
+    steps: generated.steps.map(withoutTies)
   }
   // Signals and cancellations come at odd times, so that they never tie with a timer or an answer of the bank.
   const signals = life.steps
@@ -70,11 +69,11 @@ class HostedWorld extends World {
 }
 
 class HostedProgram extends Program {
-  /** A charge with `.undo` outlives its handler, as in the simulator, but stays on the handler's clock. */
+  /** A charge with a grace period outlives its handler, as in the simulator, but stays on the handler's clock. */
   override charge(...[step, request]: Parameters<Program["charge"]>) {
-    const paying = this.business.bank.pay({ ...request, undo: undoOf(step), by: this.process })
+    const paying = this.business.bank.pay({ ...request, undo: step.undo, by: this.process })
     return {
-      request: this.usesUndo(step)
+      request: hasGrace(step)
         ? Effect.flatMap(Effect.forkDetach(paying, { startImmediately: true }), Fiber.join)
         : paying
     }
@@ -102,7 +101,7 @@ export const makeShop = (life: Life) => {
   const process = new Process(0)
   return {
     ...application(new HostedProgram(business, release, process)),
-    Children: allSteps(life.steps).flatMap((step) => (step.child ? [defineChild(world, release, step)] : [])),
+    Children: allSteps(life.steps).flatMap((step) => (step.child ? [defineChild(world, step)] : [])),
     world,
     input: { path: "o-1", looped: [], fee: 0, rows: table.all(release) },
     services: Layer.mergeAll(books.layer(process), provideGuards(life, Layer.effectContext(Effect.context()))),

@@ -1,7 +1,6 @@
 /**
  * The test kit shows what production does. Each generated workflow runs in `Testing.runDurable`, and in a worker on
- * SQLite that uses nothing of the kit, not even its clock. If production blocks no run, `Testing.run` must not warn
- * that it would.
+ * SQLite that uses nothing of the kit, not even its clock.
  */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -27,9 +26,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 type Shop = ReturnType<typeof makeShop>
 
 // A generated workflow has no static types.
-const { inMemory, run, runDurable } = Testing as unknown as {
-  inMemory(workflow: unknown): Layer.Layer<never>
-  run(workflow: unknown, input: unknown, options: object): Effect.Effect<unknown>
+const { runDurable } = Testing as unknown as {
   runDurable(
     workflow: unknown,
     input: unknown,
@@ -133,20 +130,10 @@ const inProduction = async (scenario: Scenario) => {
   return Effect.runPromise((await world.time.run(Effect.provide(story, worker)))!)
 }
 
-const warnsInMemory = async ({ cancelAt, life, signals }: Scenario) => {
-  const shop = makeShop(life)
-  const [order, ...children] = shop.workflows
-  const layer = children.map(inMemory).reduce<AnyLayer>((all, child) => Layer.provideMerge(child, all), shop.services)
-  const test = run(order, shop.input, { id, interruptAt: cancelAt, limit: limitMillis, signals })
-  const [, log] = await withLog(Effect.orDie(Effect.provide(test, layer)))
-  return log.join().includes("would be blocked")
-}
-
 const cases = seeds.flatMap((seed) => Array.from({ length: numberOf("SLUICE_CASES") ?? 100 }, (_, n) => seed + n))
 
 it.each(shareOf(cases))("a test and a worker on SQLite have the same ending and ledger (seed %i)", async (seed) => {
   const scenario = scenarioOf(seed)
   const production = await inProduction(scenario)
   expect(await inTest(scenario), JSON.stringify(scenario)).toEqual(production)
-  if (production.blocked.length === 0) expect(await warnsInMemory(scenario), "a false warning").toBe(false)
 })

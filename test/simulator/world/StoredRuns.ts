@@ -46,15 +46,13 @@ export interface StoredRun {
   enteredAt: number
   /** When the run was last continued after it had ended. Earlier stops no longer apply. */
   reopenedAt: number
-  /** Whether an operator retried this child while its parent had ended. The parent has no call to it then. */
-  isAlone: boolean
 }
 
 export const isPauseByParent = ({ kind, name }: StoredMessage): boolean => kind === "pause" && name === sentByParent
 
-/** Returns the run, followed by the ancestors that have a call to it. */
+/** Returns the run, followed by its ancestors. */
 export const lineOf = (run: StoredRun | undefined): ReadonlyArray<StoredRun> =>
-  run === undefined ? [] : [run, ...(run.isAlone ? [] : lineOf(run.parent))]
+  run === undefined ? [] : [run, ...lineOf(run.parent)]
 
 /** Whether the run became blocked or ended within a period, so that only a retry could continue it. */
 export const wasBlockedOrEnded = ({ statuses }: StoredRun, from: number, to: number): boolean =>
@@ -95,11 +93,6 @@ export class StoredRuns {
     return this.all.find(({ id }) => id === runId)
   }
 
-  /** Like `find`, but an in-memory child yields its durable parent, with whose id its own id begins. */
-  executing(runId: string): StoredRun | undefined {
-    return this.find(runId) ?? this.all.find(({ id }) => /^\/S[^:]*$/.test(runId.replace(id, "")))
-  }
-
   /** Returns all children that the parent called in the same step as `run`, including `run`. */
   calledWith(run: StoredRun): ReadonlyArray<StoredRun> {
     return this.all.filter(({ calledSince, parent }) => parent === run.parent && calledSince === run.calledSince)
@@ -122,8 +115,7 @@ export class StoredRuns {
       status: "running",
       deadline,
       enteredAt: now,
-      reopenedAt: Number.NEGATIVE_INFINITY,
-      isAlone: false
+      reopenedAt: Number.NEGATIVE_INFINITY
     })
   }
 
@@ -145,10 +137,7 @@ export class StoredRuns {
       run.childIds = []
     }
     if (standing === undefined || standing.status === run.status) return
-    if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) {
-      run.reopenedAt = now
-      run.isAlone = endedStatuses.has(run.parent?.status ?? "")
-    }
+    if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) run.reopenedAt = now
     run.status = standing.status
     run.statuses.push({ status: run.status, reason: standing.reason, at: now, by })
   }

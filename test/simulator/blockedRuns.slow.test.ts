@@ -1,23 +1,19 @@
-/**
- * Runs fixed scenarios in the mode of `npm run simulate -- --forward` (`onFailure: "block"`), and checks that the
- * simulator detects deliberately planted bugs.
- */
+/** Runs fixed scenarios in which failures block a run, and checks that the simulator detects deliberately planted bugs. */
 import { expect, it } from "vitest"
-import { OtherBuild } from "./beside/OtherBuild.ts"
-import { replacing } from "./beside/replacing.ts"
+import { OtherBuild } from "./planted/OtherBuild.ts"
+import { replacing } from "./planted/replacing.ts"
 import { generate } from "./life/generate.ts"
 import type { HandlerChange, Life } from "./life/Life.ts"
 import { simulate } from "./play.ts"
 import { withStorages } from "./world/storages.ts"
-import { World } from "./world/World.ts"
 
 const played = (life: Life) => withStorages((storages) => simulate(life, storages))
 
 it("no invariant is violated in ten simulated scenarios where failures block the run", async () => {
   let blocks = 0
   for (let seed = 1; seed <= 10; seed++) {
-    const outcome = await played(generate(seed, { forward: true, journal: "memory", without: ["job", "letters"] }))
-    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined, warnedOf: [], blocked: undefined })
+    const outcome = await played(generate(seed, { journal: "memory", without: ["job", "letters", "shop"] }))
+    expect(outcome, `seed ${seed}`).toMatchObject({ violation: undefined })
     blocks += outcome.blocks.length
   }
   expect(blocks).toBeGreaterThan(10)
@@ -34,7 +30,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   "retrying a blocked `split` after a deploy performs each branch's side effect exactly once (deployed change: %s)",
   async (change, parts) => {
     const { ledger, violation } = await played({
-      forward: "retry",
+      retriesAtEnd: true,
       steps: [{ id: "S0", kind: "split", retry: "long", remind: true }],
       faults: [{ step: "S0", part: 2, how: "after", times: 99 }],
       acts: [
@@ -51,7 +47,7 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
 // The first deploy adds a timer to the run's state. The second delays a timer, which blocks the run.
 it("a run can be cancelled after it is blocked by an incompatible change to one of its timers", async () => {
   const { blocks, ledger, violation } = await played({
-    forward: "retry",
+    retriesAtEnd: true,
     steps: [{ id: "S0", kind: "wait", remind: true }],
     faults: [{ step: "S0" }],
     acts: [
@@ -62,13 +58,6 @@ it("a run can be cancelled after it is blocked by an incompatible change to one 
   expect(violation).toBeUndefined()
   expect(blocks.at(-1)).toContain("a deploy has moved or replaced it")
   expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
-})
-
-// In other scenarios, a problem that the engine warned about is recorded but does not count as a violation.
-it("the simulator does not let an engine warning excuse a double payment when a workflow uses `onFailure: 'block'`", () => {
-  const world = new World({ forward: "retry", steps: [] })
-  world.violateUnlessWarned(true, "paid twice", "a")
-  expect(world.violation?.law).toBe("paid twice")
 })
 
 const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }
@@ -87,8 +76,9 @@ it.each([
   ]
 ])("the simulator detects a deliberate bug in the engine (bug: %s)", async (_, code, laws) => {
   await using broken = new OtherBuild(replacing(code))
-  for (const forward of ["retry", "cancel"] as const) {
-    expect((await played({ ...lostAnswer, forward })).violation).toBeUndefined()
-    expect((await broken.simulate({ ...lostAnswer, forward })).violation?.law).toBe(laws[forward])
+  for (const ending of ["retry", "cancel"] as const) {
+    const life: Life = { ...lostAnswer, ...(ending === "retry" && { retriesAtEnd: true }) }
+    expect((await played(life)).violation).toBeUndefined()
+    expect((await broken.simulate(life)).violation?.law).toBe(laws[ending])
   }
 })
