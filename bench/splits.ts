@@ -37,7 +37,7 @@ const loadBuild = async (root: string) => {
     "dist/durable/backends/postgres/PostgresJournal.js"
   )
 
-  class Loop extends Workflow.define("Loop")
+  class Loop extends Workflow.durable("Loop", { timeout: "1 day" })
     .failure(Schema.Unknown)
     .state("Step", Schema.Int, ["Step", "Done"])
     .exit("Done")
@@ -46,7 +46,10 @@ const loadBuild = async (root: string) => {
     payload === 1 ? to.Done() : to.Step(payload - 1)
   const succeed = () => Effect.succeed(1)
   const items = Array.from({ length: 1000 }, (_, index) => index)
-  class Child extends Workflow.define("Child").state("Step", Schema.Int, ["Step", "Done"]).exit("Done").start("Step") {}
+  class Child extends Workflow.durable("Child", { timeout: "1 day" })
+    .state("Step", Schema.Int, ["Step", "Done"])
+    .exit("Done")
+    .start("Step") {}
   const child = Child.implement({ Step: ({ payload, to }) => (payload === 1 ? to.Done() : to.Step(payload - 1)) })
   const batch = Loop.implement({
     Step: Loop.forEach(

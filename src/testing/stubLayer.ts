@@ -65,7 +65,7 @@ export const layer = <
   const workflow = assemble({
     definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [], tags: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),
-    shared: { policies: [], except: [], rollback: () => true }
+    shared: { policies: [], except: [], isStub: true }
   })
   // Only the definition builder creates objects with a `graph`, and it always adds the service key.
   const { [ServiceKey]: service } = definition as unknown as HasServiceKey

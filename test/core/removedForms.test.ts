@@ -17,6 +17,16 @@ it.for<readonly [string, () => unknown, string | RegExp]>([
   ["`oneAtATime`", () => throwing["Builder.tag"]!({ oneAtATime: true }), /'oneAtATime'.*`concurrency`/],
   ["`stopWithin`", () => throwing["Scheduler.layer"]!({ stopWithin: 5 }), /'stopWithin'.*`shutdownTimeout`/],
   ["`readBack`", () => throwing["durable.layer"]!({ readBack: false }), "unknown option 'readBack'"],
+  [
+    "`onFailure`",
+    () => Order.implement({ Pay: done }, { onFailure: "block" as never }),
+    /'onFailure'.*Workflow\.durable/
+  ],
+  [
+    "`rollback`",
+    () => Order.implement({ Pay: done }, { rollback: (() => false) as never }),
+    /'rollback'.*go to an exit/
+  ],
   ["`early` on a wait", () => Reflect.apply(Order.wait, Order, ["Pay", {}, { early: "drop" }]), "`.signal`"],
   ["`X.call`", () => Reflect.apply(Order.call, Order, ["Pay", Order, () => {}, {}]), "Workflow.call(Child"],
   ["`Join.settled`", joining(Reflect.get(Join, "settled")), "is not a join rule"],

@@ -16,6 +16,13 @@ interface UpgradeStep {
 
 export const upgradeSteps: ReadonlyArray<UpgradeStep> = [
   {
+    heading: "A journal accepts only `Workflow.durable`",
+    files:
+      "docs/{src-durable-*,src-operate-{cloudflare,http,page}-*,src-promise-{open,work}-*,src-guard-sharedRate-*,src-testing-{crashes,explore,runDurable}-*,README-154,docs-coming-from-effect-workflow-18}.ts",
+    before: /Workflow\.define\(("\w+")(?:, \{ (version: \d+) \})?\)/g,
+    after: "Workflow.durable($1, { timeout: Infinity, $2 })"
+  },
+  {
     heading: "An API needs `endpoints`, and a dashboard needs `authorize`",
     files: "{docs,examples}/**/*.ts",
     before: /\bpage: "\/runs"|Page\.layer\(\{ path: "\/runs"/g,

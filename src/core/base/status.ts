@@ -13,7 +13,7 @@ export const openStatuses = [
   /** An operator has paused the run, and can resume it later. */
   "paused",
   /**
-   * The run needs an operator or a deploy. For example, a step failed under `onFailure: "block"`, the run might repeat
+   * The run needs an operator or a deploy. For example, a step has failed, the run might repeat
    * earlier work, the deployed code cannot continue it, or it is suspected of crashing its process.
    */
   "blocked"

@@ -118,18 +118,4 @@ export class PayloadTooLarge extends Data.TaggedError("PayloadTooLarge")<{
   }
 }
 
-/**
- * A durable run called an in-memory child workflow, and the child completed steps that have compensations. Once the
- * parent leaves the calling state, it could no longer undo those steps. So the parent dies with this error. Provide the
- * child workflow with `Durable.layer` too.
- */
-export class StepsNotKept extends Data.TaggedError("StepsNotKept")<{
-  readonly workflow: string
-  readonly callee: string
-}> {
-  override get message(): string {
-    return `Durable workflow '${this.workflow}' calls the in-memory workflow '${this.callee}', whose steps could not be undone once the parent leaves the calling state: provide '${this.callee}' with \`Durable.layer\` too`
-  }
-}
-
-printAsText(VisitNotFound, RunNotReady, NotDurable, PayloadNotStorable, PayloadTooLarge, StepsNotKept)
+printAsText(VisitNotFound, RunNotReady, NotDurable, PayloadNotStorable, PayloadTooLarge)

@@ -84,12 +84,12 @@ export type AnyMigration = Migration<string, number, number, unknown>
  * import { Workflow } from "sluice"
  * import * as Durable from "sluice/durable"
  *
- * class OrderV1 extends Workflow.define("Order")
+ * class OrderV1 extends Workflow.durable("Order", { timeout: "1 day" })
  *   .state("Charge", Schema.Struct({ sum: Schema.Finite }), ["Done"])
  *   .exit("Done", Schema.Void)
  *   .start("Charge") {}
  *
- * class Order extends Workflow.define("Order", { version: 2 })
+ * class Order extends Workflow.durable("Order", { version: 2, timeout: "1 day" })
  *   .state("Pay", Schema.Struct({ sum: Schema.Finite, currency: Schema.String }), ["Done"])
  *   .exit("Done", Schema.Void)
  *   .start("Pay") {}

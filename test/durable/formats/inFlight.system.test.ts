@@ -25,9 +25,6 @@ const recorded: Record<string, Record<"before" | "after", Story[string]>> = JSON
   readFileSync(join(import.meta.dirname, "inFlight/recorded.json"), "utf8")
 )
 
-/** The engine cannot finish these runs under `Workflow.durable` and `.undo` yet, so the tests only open them. */
-const notFinished = ["MemoryParent", "MemoryRepeater", "MemoryGrandparent"]
-
 const recordedWithout = (workflows: ReadonlyArray<string>) =>
   Record.filter(recorded, (_, id) => !workflows.includes(id.split("-")[0]!))
 
@@ -38,9 +35,7 @@ const expectOpened = (found: Effect.Success<typeof readEveryRun>, missing: Reado
 }
 
 const expectFinished = (story: Story, missing: ReadonlyArray<string> = []) =>
-  expect(story).toEqual(
-    Record.map(recordedWithout([...notFinished, ...missing]), ({ after }, id) => differences[id]?.(after) ?? after)
-  )
+  expect(story).toEqual(Record.map(recordedWithout(missing), ({ after }, id) => differences[id]?.(after) ?? after))
 
 beforeEach(() => void service.requests.splice(0))
 

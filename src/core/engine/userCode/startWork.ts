@@ -10,7 +10,6 @@ import { toEffect } from "./handlerResult.ts"
 /** Calls `start` once the run may start work. Every call of a handler, a branch or a catch goes through here. */
 export const startWork = <A>(visit: Visit, start: (visit: Visit) => A): A | AnyEffect => {
   visit.runtime.journal?.waits.onWorkStarted()
-  // An in-memory child with nothing to undo hides its `undoLog`, but must stop with its durable parent all the same.
-  const asking = visit.runtime.settings?.undoLog?.gate.beforeStart()
+  const asking = visit.runtime.undoLog?.gate.beforeStart()
   return asking === undefined ? start(visit) : Effect.flatMap(asking, () => toEffect(start(visit)))
 }

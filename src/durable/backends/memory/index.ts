@@ -20,7 +20,7 @@ export type { TextStorage } from "./TextStorage.ts"
  * import * as Durable from "sluice/durable"
  * import * as MemoryJournal from "sluice/durable/memory"
  *
- * class Greeting extends Workflow.define("Greeting")
+ * class Greeting extends Workflow.durable("Greeting", { timeout: "1 day" })
  *   .state("Greet", Schema.String, ["Greeted"])
  *   .exit("Greeted", Schema.String)
  *   .start("Greet") {}
@@ -60,7 +60,7 @@ export const layer: Layer.Layer<Journal> = Layer.effect(
  * import * as Durable from "sluice/durable"
  * import * as MemoryJournal from "sluice/durable/memory"
  *
- * class Form extends Workflow.define("Form")
+ * class Form extends Workflow.durable("Form", { timeout: "1 day" })
  *   .signal("Name", Schema.String)
  *   .signal("Send")
  *   .state("Edit", Schema.Struct({ name: Schema.String }), ["Edit", "Sent"])

@@ -18,7 +18,7 @@ export interface BlockAtClaim {
   readonly reason: string
 }
 
-/** A failure under `onFailure: "block"`, or a call of `StopController.block`. */
+/** An uncaught failure, or a call of `StopController.block`. */
 export type BlockInState = { readonly reason: string; readonly undecided: Undecided } & (
   | { readonly kind: "failure" }
   | { readonly kind: "stopped"; readonly lastStatus: RunStatus }

@@ -3,7 +3,7 @@ import type { CombinedCodec } from "../../journal/Journal.ts"
 
 /**
  * The codec for the table `sluice_once`, which is that of the durable run's journal. It is in the context, so that the
- * run's in-memory children use it too.
+ * runs in memory that its handlers start use it too.
  */
 export const OnceCodec: Context.Reference<CombinedCodec | undefined> = Context.Reference<CombinedCodec | undefined>(
   "sluice/OnceCodec",

@@ -9,7 +9,17 @@ const withKeysOfUndo: Difference = ({ requests, runs }) => ({
   runs
 })
 
+/** Children that were in memory are now runs of their own. Their ids are the old key prefixes. */
+const withChildRuns =
+  (...ids: ReadonlyArray<string>): Difference =>
+  ({ requests, runs }) => ({ requests, runs: [...runs, ...ids.map((id) => `${id} is done in Done`)] })
+
 export const differences: Record<string, Difference | undefined> = {
+  "MemoryParent-duringPayment": withChildRuns("~/0/1"),
+  "MemoryParent-afterPayment": withChildRuns("~/0/1"),
+  "MemoryGrandparent-afterPayment": withChildRuns("~/0/1", "~/0/1/0/1"),
+  // The second call has paid under `~/0/1/1.2`, a key that no durable child would send again.
+  "MemoryRepeater-running": () => ({ requests: [], runs: ["~ is blocked in Work"] }),
   "Branches-cancelled": withKeysOfUndo,
   "Branches-finished": withKeysOfUndo,
   "OnFailure-cancelled": withKeysOfUndo,

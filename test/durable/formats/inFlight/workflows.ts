@@ -233,6 +233,26 @@ const parent =
     return { definition: D, workers: withChildren(Durable.layer(D.implement({ Work, Confirm }))) }
   }
 
+/** The child used to be in memory. */
+const memoryParent = (name: string): Ported => {
+  const { Child, withChildren } = childOf(name)
+  const D = durable(name).state("Work", Schema.Void, ["Done"]).exit("Done", Schema.Void, { final: true }).start("Work")
+  const workflow = D.implement({ Work: Workflow.call(Child, noInput, { Done: ({ to }) => to.Done() }) })
+  return { definition: D, workers: withChildren(Durable.layer(workflow)) }
+}
+
+const memoryGrandparent = (name: string): Ported => {
+  const { Child, withChildren } = childOf(name)
+  const Middle = Workflow.durable(`${name}Middle` as "Middle", { timeout: "100 days" })
+    .state("Work", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Work")
+  const middle = Middle.implement({ Work: Workflow.call(Child, noInput, { Done: ({ to }) => to.Done() }) })
+  const D = durable(name).state("Work", Schema.Void, ["Done"]).exit("Done", Schema.Void, { final: true }).start("Work")
+  const workflow = D.implement({ Work: Workflow.call(Middle, noInput, { Done: ({ to }) => to.Done() }) })
+  return { definition: D, workers: withChildren(Layer.provide(Durable.layer(workflow), Durable.layer(middle))) }
+}
+
 const undoneCall = (name: string): Ported => {
   const [D, { Child, withChildren }] = [secondVersion(name), childOf(name)]
   const workflow = D.implement({
@@ -397,6 +417,9 @@ const withoutSql = {
   UnnamedItems: listed(String),
   UnnamedObjects: listed((label) => ({ label })),
   StreamedItems: streamed,
+  MemoryParent: memoryParent,
+  MemoryRepeater: memoryParent,
+  MemoryGrandparent: memoryGrandparent,
   Parent: parent(),
   Repeater: parent(),
   UndoneCall: undoneCall,
