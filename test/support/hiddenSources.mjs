@@ -6,6 +6,4 @@ import * as analysis from "../../src/core/engine/userCode/sourceAnalysis.ts"
 
 export const analyzeContextUsage = (f) => analysis.analyzeContextUsage(f.bind(undefined))
 
-export const fieldsRead = (f, property) => analysis.fieldsRead(f.bind(undefined), property)
-
 export const onlyDestructuresSecondParameter = (f) => analysis.onlyDestructuresSecondParameter(f.bind(undefined))

@@ -25,7 +25,7 @@ const policyTraits = {
   catchTags: { wraps: true, repeats: false, catches: true, listens: false, isNamed: false },
   on: { wraps: false, repeats: false, catches: false, listens: true, isNamed: false },
   after: { wraps: false, repeats: false, catches: false, listens: true, isNamed: false },
-  compensate: { wraps: false, repeats: false, catches: false, listens: false, isNamed: false }
+  undo: { wraps: false, repeats: false, catches: false, listens: false, isNamed: false }
 } as const
 
 type Tag = Policy["_tag"]
@@ -48,4 +48,5 @@ export const someHaveTrait = (policies: ReadonlyArray<Policy>, trait: keyof Poli
   policies.some((policy) => hasTrait(policy, trait))
 
 /** Whether a policy has a handler of its own that can end the state. Also accepts the `kind` of a `GraphPolicy`. */
-export const canChooseTransition = (tag: Tag): boolean => tagHasTrait(tag, "catches") || tagHasTrait(tag, "listens")
+export const canChooseTransition = (tag: Tag | "compensate"): boolean =>
+  tag !== "compensate" && (tagHasTrait(tag, "catches") || tagHasTrait(tag, "listens"))

@@ -47,6 +47,6 @@ const adviceFor = (owner: string, policies: ReadonlyArray<Policy>): ReadonlyArra
 
 /** A catch or a compensation covers the handlers before it, so they cannot move past it. */
 const reachesNarrowingRetry = (later: ReadonlyArray<Policy>): boolean =>
-  Array.takeWhile(later, (policy) => !hasTrait(policy, "catches") && policy._tag !== "compensate").some(
+  Array.takeWhile(later, (policy) => !hasTrait(policy, "catches") && policy._tag !== "undo").some(
     (policy) => policy._tag === "retry" && policy.mayNarrowErrors
   )

@@ -5,8 +5,6 @@
 export type WarningName =
   | "async-context-inherited"
   | "branch-store-unsafe"
-  | "branches-may-repeat"
-  | "catch-skips-undo"
   | "child-detached"
   | "child-may-repeat"
   | "child-not-retried"
@@ -80,7 +78,6 @@ export type WarningName =
   | "tick-skipped"
   | "timeouts-restarted"
   | "trigger-dropped"
-  | "undo-data-changed"
   | "undone-step-skipped"
   | "value-growing"
   | "version-not-read"

@@ -19,7 +19,7 @@ import { type MetadataName, metadataNames } from "./runMetadata.ts"
 export const compensationKey = (origin: string, seq: number, n: number): string => `${origin}/${seq}/undo/${n}`
 
 /**
- * Returns an unused idempotency key for a wait state's `unfinished` compensation. It is needed when the state's first
+ * Returns an unused idempotency key for a wait state's `.undo`. It is needed when the state's first
  * handler has used `key` and returned `stay`. With `key` itself, the compensation would wrongly undo that handler's
  * side effects.
  */

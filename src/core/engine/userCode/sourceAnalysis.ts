@@ -5,7 +5,6 @@
  * Compilers and wrappers change the source, so this must only decide which context properties are built, and never a
  * result.
  */
-import type { AnyFunction } from "../../types/Result.ts"
 
 export interface ContextUsage {
   /**
@@ -73,29 +72,4 @@ const propertiesRead = (source: string): ReadonlyArray<string> | undefined => {
     ([, property]) => property
   )
   return properties.every((property) => property !== undefined) ? properties : undefined
-}
-
-/** Returns a pattern that matches a variable, as in `e` and `...e`, but not the property in `t.e` or the parameter in `e => 1`. */
-const variablePattern = (name: string): string => `(?<![\\w$]|[^.]\\.)${name.split("$").join("\\$")}(?![\\w$]|\\s*=>)`
-
-/**
- * Returns the fields that a function reads from one context property, such as `receipt` in `payload.receipt`. Returns
- * `undefined` if it may read any field.
- */
-export const fieldsRead = (f: AnyFunction, property: string): ReadonlyArray<string> | undefined => {
-  const { mayRead } = analyzeContextUsage(f)
-  if (!mayRead(property)) return []
-  // No property is called `*`, so this is true only if the function may read anything, for example by passing its
-  // context on.
-  if (mayRead("*")) return undefined
-  const source = sourceOf(f)
-  const head = destructuringHead.exec(source)?.[0] ?? ""
-  const [, pattern] = new RegExp(`\\b${property}\\s*:\\s*(.*)`, "s").exec(head) ?? []
-  if (pattern?.startsWith("{")) return pattern.match(/[\w$]+/g) ?? []
-  // Minifiers turn `{ payload }` into `{ payload: e }`.
-  const alias = pattern?.match(/^[\w$]+/)?.[0]
-  const name = alias === undefined ? `\\b${property}\\b` : variablePattern(alias)
-  const uses = source.slice(head.length).matchAll(new RegExp(`${name}(?:\\.(\\w+)(?![\\p{L}\\w$(]))?`, "gu"))
-  const fields = Array.from(uses, ([, field]) => field)
-  return fields.every((field) => field !== undefined) ? [...new Set(fields)] : undefined
 }

@@ -50,7 +50,7 @@ export class OlderItems {
     const { earlier, run } = host.owned
     const { callsChild, unfinished } = attempt.list.kind
     const usages = usagesForVisit(run.metadata, run.seq)
-    // With an `unfinished` compensation, the rows show every item that has started and was not undone.
+    // With an `.undo`, the rows show every item that has started and was not undone.
     const mayLackRows = callsChild || unfinished === undefined
     for (const name of contentNames(usages)) this.addUnnamed(name, mayLackRows, mayLackRows)
     for (const name of contentNames(earlier?.usagesAt(run.seq) ?? [])) {

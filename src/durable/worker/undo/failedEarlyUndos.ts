@@ -58,9 +58,7 @@ const mayUndoAgain = Effect.fnUntraced(function* (
 })
 
 const compensationsOf = ({ policies, work }: HandlerSpec): ReadonlyArray<Compensation> => [
-  ...policies.flatMap((policy) =>
-    policy._tag === "compensate" ? Object.values(policy.cases).concat(policy.unfinished ?? []) : []
-  ),
+  ...policies.flatMap((policy) => (policy._tag === "undo" ? policy.compensation : [])),
   ...branchSpecs(work).flatMap(({ compensation }) => compensation ?? [])
 ]
 
