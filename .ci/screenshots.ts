@@ -41,11 +41,12 @@ const order = Order.implement({
     .join(Join.allSettled({ within: "250 millis" }), ({ payload, results, to }) =>
       to.Charge({ ...payload, cents: payload.cents + Math.min(...results.successes.map(({ value }) => value)) })
     ),
-  Charge: Order.task("Charge", ({ payload, to }) => setTimeout(120, to.Approve(payload))).compensate({
-    Approve: async ({ payload }) => {
+  Charge: Order.task("Charge", ({ payload, to }) => setTimeout(120, to.Approve(payload))).undo(
+    async ({ payload }) => {
       if (payload.item === "piano") throw new Error("The bank answered 503")
-    }
-  }),
+    },
+    { grace: 0, retry: { times: 0 } }
+  ),
   Approve: Order.wait("Approve", {
     Decision: ({ signal, to }) => (signal.approved ? to.Shipped() : to.Cancelled(`refused by ${signal.by}`))
   }).after("3 days", ({ to }) => to.Cancelled("expired"))

@@ -30,7 +30,7 @@ Pay.retry({ times: 3, while: ({ cause }) => !(cause instanceof TypeError) })
 
 // The result of an async branch is the value that its Promise resolves to.
 const Split = Order.split("Pay", { price: async () => 1, sum: ({ store }) => store.get("sum") })
-Split.compensate({ price: async ({ value }) => expectType<number>(value) })
+Split.undo({ price: async ({ result }) => expectType<number | undefined>(result) })
 Split.join(Join.all, ({ results, to }) => {
   expectType<number>(results.price)
   expectType<number>(results.sum)

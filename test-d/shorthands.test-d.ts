@@ -1,6 +1,6 @@
 /**
- * Checks the API's shorthands: declarations without a payload, initial store values, `from`, signal ids, `orDie`,
- * `unfinished: true` and `Workflow.call`.
+ * Checks the API's shorthands: declarations without a payload, initial store values, `from`, signal ids, `orDie`
+ * and `Workflow.call`.
  */
 import { Effect, Schema } from "effect"
 import { Join, type RunIdInUse, type RunNotFound, Workflow } from "sluice"
@@ -93,40 +93,6 @@ expectType<true>(
       .join(Join.all, ({ to }) => to.Rejected(""))
   )
 )
-
-// With `unfinished: true`, a compensation also runs for a branch or item that did not finish, so `value` may be
-// `undefined`. A task does not accept `true`.
-Shop.split("Check", { stock: () => stock, sum: () => 1 })
-  .compensate(
-    {
-      stock: ({ value }) => {
-        expectType<Stock | undefined>(value)
-      },
-      sum: ({ run, value }) => {
-        expectType<number | undefined>(value)
-        expectType<string>(run.idempotencyKey)
-      }
-    },
-    { unfinished: true, retry: { times: 2 } }
-  )
-  .join(Join.all, ({ to }) => to.Rejected(""))
-Shop.split("Check", { stock: () => stock }).compensate({
-  stock: ({ value }) => {
-    expectType<Stock>(value)
-  }
-})
-Shop.forEach(
-  "Check",
-  () => [1],
-  () => stock
-).compensate(
-  ({ item, value }) => {
-    expectType<Stock | undefined>(value)
-    expectType<number>(item)
-  },
-  { unfinished: true }
-)
-expectError(task.compensate({ Rejected: () => undefined }, { unfinished: true }))
 
 // `Workflow.call` can replace the function of a state or a task, and adds the child's declared errors.
 const paying = Workflow.call(Billing, ({ payload }: Workflow.Context<typeof Sale, "Pay">) => ({ sum: payload }), {

@@ -11,6 +11,18 @@ import { begin, DurableOrder, done, durably, dying, Order, throwing } from "./op
 
 // Every cast in this file stands for JavaScript.
 const split = Order.split("Pay", { card: () => 1 })
+const task = Order.task("Pay", done)
+const each = Order.forEach(
+  "Pay",
+  () => [1],
+  () => 1
+)
+const activity = Workflow.activity(() => 1, Schema.Int)
+const calling =
+  (target: object, method: string, ...args: ReadonlyArray<unknown>) =>
+  () =>
+    Reflect.apply(Reflect.get(target, method), target, args)
+const undo = () => {}
 const joining = (rule: unknown) => () => Order.implement({ Pay: split.join(rule as typeof Join.all, done) })
 
 it.for<readonly [string, () => unknown, string | RegExp]>([
@@ -29,6 +41,16 @@ it.for<readonly [string, () => unknown, string | RegExp]>([
   ],
   ["`early` on a wait", () => Reflect.apply(Order.wait, Order, ["Pay", {}, { early: "drop" }]), "`.signal`"],
   ["`X.call`", () => Reflect.apply(Order.call, Order, ["Pay", Order, () => {}, {}]), "Workflow.call(Child"],
+  ["`.compensate` on a task", calling(task, "compensate", {}), "state 'Pay': .compensate was removed: use .undo("],
+  ["`.compensate` on a split", calling(split, "compensate", { card: undo }), ".compensate was removed: use .undo("],
+  ["`.compensate` on a forEach", calling(each, "compensate", undo), ".compensate was removed: use .undo("],
+  ["`.compensate` on an activity", calling(activity, "compensate", undo), ".compensate was removed: use .undo("],
+  ["`unfinished` on a task", calling(task, "undo", undo, { unfinished: undo }), "'unfinished' was removed: .undo also"],
+  ["`unfinished` on a split", calling(split, "undo", { card: undo }, { unfinished: true }), "'unfinished' was removed"],
+  ["`uninterruptible`", calling(each, "undo", undo, { uninterruptible: true }), "use { grace: Infinity }"],
+  ["an undo of a join", calling(split.join(Join.all, done), "undo", undo), "put it before `.join`"],
+  ["an undo of a catch", calling(task.catch(done), "undo", undo), "put it before the catch"],
+  ["a second undo", calling(task.undo(undo), "undo", undo), "already has `.undo`"],
   ["`Join.settled`", joining(Reflect.get(Join, "settled")), "is not a join rule"],
   ["an old join rule", joining({ _tag: "quorum", count: 1 }), "is not a join rule"],
   ["an old join rule with a function", joining({ _tag: "quorum", count: () => 1 }), "is not a join rule"],

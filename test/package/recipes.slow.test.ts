@@ -321,7 +321,7 @@ describe("the recipe for adding a state", () => {
       Charge: Older.task("Charge", ({ payload, run, to }) => {
         ledger.set(run.idempotencyKey, payload)
         return to.Approve()
-      }).compensate({ Approve: () => Effect.void }),
+      }).undo(() => Effect.void),
       Approve: Older.wait("Approve", { Approval: ({ to }) => to.Accepted() })
     })
     yield* inProcess(durable.layer(older), function* () {

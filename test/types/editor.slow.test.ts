@@ -209,7 +209,6 @@ describe("Sluice installed from its npm tarball", () => {
     assert.deepStrictEqual(await completions(members.workflow), ["fork", "graph", "run", "signal", "step"])
   })
 
-  const undo = ["retry", "timeout", "unfinished", "uninterruptible"]
   long.it.each(
     inFiles([
       ["a handler", 'Shop.task("|")', ["Check", "Gather", "Pack", "Ship"]],
@@ -242,18 +241,6 @@ describe("Sluice installed from its npm tarball", () => {
       ["a signal", 'purchase.signal("run-1", "|")', ["Approval", "Withdrawal"]],
       ["a signal through the Layer", 'Purchase.signal("run-1", "|")', ["Approval", "Withdrawal"]],
       [
-        "a compensation",
-        'Purchase.task("Reserve", ({ to }) => (Math.random() > 0.5 ? to.SoldOut() : to.Charge({ id: "", parcels: 1 }))).compensate({ | })',
-        ["Charge", "SoldOut"]
-      ],
-      ["the only target", 'Purchase.task("Reserve", ({ to }) => to.SoldOut()).compensate({ | })', ["SoldOut"]],
-      [
-        "the compensation of a branch",
-        'Purchase.split("Reserve", { hold: () => 1, weight: () => 2 }).compensate({ | })',
-        ["hold", "weight"]
-      ],
-      ["the options of a compensation", 'Purchase.task("Rest", ({ to }) => to.Done("")).compensate({}, { | })', undo],
-      [
         "the exits of a call",
         'Purchase.task("Pay", Workflow.call(Payment, () => ({ sum: 1 }), { | }))',
         ["Declined", "Paid"]
@@ -285,7 +272,6 @@ describe("Sluice installed from its npm tarball", () => {
       ["an undo", `${collect}.undo(({ | }) => {})`, ["abortSignal", "cause", "input", "run", "store"]],
       ["the options of an undo", `${collect}.undo(() => {}, { | })`, ["grace", "retry", "timeout"]],
       ["the branches of an undo", `${rent}Rent.split("Collect", { a: () => 1, b: () => 2 }).undo({ | })`, ["a", "b"]],
-      ["the options of a durable compensation", `${collect}.compensate({}, { | })`, undo],
       [
         "the options of durable items",
         `${rent}Rent.forEach("Collect", () => [{}], () => 1, { | })`,
@@ -338,7 +324,7 @@ describe("Sluice installed from its npm tarball", () => {
       [
         "the targets, errors and services of a compensated task",
         `const und|one = Purchase.task("Rest", ({ to }) => to.Done(""))
-          .compensate({ Done: ({ payload }) => Effect.log(payload) })`,
+          .undo(({ result }) => Effect.log(result))`,
         'const undone: Task<typeof Purchase, "Rest", "Done", never, never, CompensationFailed | OwnWork<never>>'
       ],
       [
@@ -381,7 +367,7 @@ describe("Sluice installed from its npm tarball", () => {
       ],
       [
         "the payload that a compensation receives",
-        'Purchase.task("Rest", ({ to }) => to.Done("")).compensate({ Done: ({ pay|load }) => Effect.log(payload) })',
+        'Purchase.task("Rest", ({ to }) => to.Done("")).undo(({ result }) => Effect.log(result && result.pay|load))',
         "payload: string"
       ],
       [

@@ -67,7 +67,7 @@ describe("Sluice installed from its npm tarball", () => {
       }
     )
 
-    it.each(["never-rules", "target-never-taken", "compensated-target", "undeclared-failure"])(
+    it.each(["never-rules", "target-never-taken", "undone-branch", "undeclared-failure"])(
       "a message of Sluice's own is printed once, on a single line (file: %s)",
       (name) => {
         const messages = diagnostics.filter(
@@ -81,7 +81,7 @@ describe("Sluice installed from its npm tarball", () => {
       }
     )
 
-    it.each(["activity", "perform", "phase-one-error", "wrong-transition-in-every-form"])(
+    it.each(["activity", "perform", "phase-one-error", "removed-compensate", "wrong-transition-in-every-form"])(
       "each mistake gets one error (file: %s)",
       (name) => {
         const lines = diagnostics.filter(({ file }) => file === `cases/${name}.ts`).map(({ line }) => line)

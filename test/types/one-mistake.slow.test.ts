@@ -86,12 +86,12 @@ const mistakes: Readonly<Record<string, Mistake>> = {
     "'Other'"
   ),
   "an unknown target of an undo": inHandlers(
-    "{ Charge: ({ payload }) =>",
-    "{ Chrge: ({ payload }) =>",
-    "'Chrge'",
+    '_tag === "Charge" && Stock.use((_) => _.release(result.payload.n))',
+    '_tag === "Chrge" && Stock.use((_) => _.release(1))',
+    '"Chrge"',
     '"Charge"'
   ),
-  "an unknown branch of an undo": inHandlers("compensate({ local:", "compensate({ lokal:", "'lokal'", '"local"'),
+  "an unknown branch of an undo": inHandlers("undo({ local:", "undo({ lokal:", "'lokal'", '"local"'),
   "an unknown branch of a journal": inHandlers("journal({ local:", "journal({ lokal:", "'lokal'", '"local"'),
   "a wrong schema of a journal": inHandlers("local: Schema.Number", "local: Schema.String", "'local'"),
   "an unknown signal": inHandlers("Approval: ({ signal, to })", "Aproval: ({ signal, to })", "'Aproval'", '"Approval"'),
@@ -104,11 +104,11 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   ),
 
   // Mistakes in the contexts, arguments and options of a handler.
-  "'to' in an undo": inHandlers("Charge: ({ payload }) =>", "Charge: ({ payload, to }) =>", "'to'"),
-  "'to' in the undo of a branch": inHandlers("local: ({ value }) =>", "local: ({ value, to }) =>", "'to'"),
+  "'to' in an undo": inHandlers(".undo(({ result }) =>", ".undo(({ result, to }) =>", "'to'"),
+  "'to' in the undo of a branch": inHandlers("local: ({ result }) =>", "local: ({ result, to }) =>", "'to'"),
   "'to' in an async undo": inHandlers(
-    "Charge: ({ payload }) => Stock.use((_) => _.release(payload.n))",
-    "Charge: async ({ to }) => {}",
+    '({ result }) => result?._tag === "Charge" && Stock.use((_) => _.release(result.payload.n))',
+    "async ({ to }) => {}",
     "'to'"
   ),
   "an unknown result": inHandlers("to.Poll(results.local)", "to.Poll(results.lokal)", "'lokal'"),
@@ -134,8 +134,8 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   "a number for a retry": inHandlers("retry({ times: 2 })", "retry(2)", "'number'", "RetryPolicy"),
   "a misspelt option of a poll": inHandlers("schedule: Sch", "schedul: Sch", "'schedul'"),
   "a misspelt option of an undo": inHandlers(
-    "_.release(payload.n)) }",
-    '_.release(payload.n)) }, { timout: "1 second" }',
+    "_.release(result.payload.n))",
+    '_.release(result.payload.n)), { timout: "1 second" }',
     "'timout'"
   ),
   "a guard that returns no Effect": inHandlers(

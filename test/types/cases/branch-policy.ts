@@ -17,7 +17,7 @@ export const cannot = split.policy({ paid: (branch) => branch.catchTag("OutOfSto
 export const late = split.policy({ stock: (branch) => branch.catch(() => [Promise.resolve(0)]) }) // expect: 'the catch of a branch returns an array of Promises'
 export const nothing = split.policy({ stock: () => undefined }) // expect: 'undefined', 'Branch<'
 export const called = split.policy({ stock: Effect.retry({ times: 2 }) }) // expect: 'Branch<'
-export const undone = split.policy({ stock: (branch) => branch.compensate({}) }) // expect: "'compensate'"
+export const undone = split.policy({ stock: (branch) => branch.undo({}) }) // expect: "'undo'"
 
 const timed = split
   .policy({ stock: (branch) => branch.timeout("80 millis") })

@@ -23,13 +23,13 @@ class Undeclared extends Workflow.define("Undeclared")
   .state("Begin", Schema.Void, ["End"])
   .exit("End", Schema.Void)
   .start("Begin") {}
-const Begin = Undeclared.task("Begin", ({ to }) => to.End()).compensate({ End: () => Effect.void })
+const Begin = Undeclared.task("Begin", ({ to }) => to.End()).undo(() => Effect.void)
 export const layer = Workflow.layer(Undeclared.implement({ Begin })) // expect: "'CompensationFailed'"
 export const branches = Workflow.layer(
   // expect: "'CompensationFailed'"
   Undeclared.implement({
     Begin: Undeclared.split("Begin", { one: () => 1 })
-      .compensate({ one: () => Effect.void })
+      .undo({ one: () => Effect.void })
       .join(Join.all, ({ to }) => to.End())
       .catch(({ to }) => to.End())
   })
@@ -42,7 +42,7 @@ export const items = Workflow.layer(
       () => [1],
       ({ item }) => item
     )
-      .compensate(() => Effect.void)
+      .undo(() => Effect.void)
       .join(Join.all, ({ to }) => to.End())
   })
 )

@@ -1,5 +1,6 @@
 /** Rejects invalid arguments to `.retry`. */
 import { Effect, Schedule } from "effect"
+import { Purchase } from "../right/purchase.ts"
 import { Charge } from "../right/rollback.ts"
 
 const again = Charge.timeout("1 second")
@@ -20,11 +21,11 @@ export const none = again.retry() // expect: 'Expected 1 arguments, but got 0'
 // A rejected argument causes no further errors later in the chain.
 export const caught = again.retry(3).catchTag("StateTimeout", ({ to }) => to.Cancelled("late")) // expect: "'number'"
 
-// The options of a compensation, including its retry, are checked too.
-const undone = { Review: () => Effect.void }
-const undoing = Charge.catch(({ to }) => to.Cancelled("late"))
-export const misspeltOption = undoing.compensate(undone, { timeout: "1 second", retyr: { times: 1 } }) // expect: "'retyr' is not an option"
-export const misspeltRetry = undoing.compensate(undone, { retry: { tims: 1 } }) // expect: "'tims'"
+// The options of an undo, including its retry, are checked too.
+const task = Purchase.task("Rest", ({ to }) => to.Done(""))
+const undone = () => Effect.void
+export const misspeltOption = task.undo(undone, { timeout: "1 second", retyr: { times: 1 } }) // expect: "'retyr' is not an option"
+export const misspeltRetry = task.undo(undone, { retry: { tims: 1 } }) // expect: "'tims'"
 
 // A function for the delay receives the errors of the state, and returns a duration.
 export const chosen = again.retry({ delay: ({ _tag }, attempt) => (_tag === "StateTimeout" ? "1 second" : attempt) })

@@ -55,7 +55,7 @@ declare const order: Workflow.Workflow<typeof Order, never, never>
 export const parts = [
   Order.wait("Check", { Approval: logged(({ to }) => to.Typo()) }), // expect: "'Typo'"
   Check.catchTags({ Empty: logged(({ to }) => to.Typo()) }), // expect: "'Typo'"
-  Check.compensate({ Paid: logged(({ payload }) => payload.typo) }), // expect: "'typo'"
+  Check.undo(logged(({ payload }) => payload.typo)), // expect: "'typo'"
   Testing.run(order, "", { stubs: { Check: logged(({ to }) => to.Typo()) } }) // expect: "'Typo'"
 ]
 

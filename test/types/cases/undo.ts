@@ -42,6 +42,7 @@ export const beforeCatch = task
 export const afterOrDie = task.orDie().undo(() => refund())
 export const afterSignal = task.on({ Stop: ({ to }) => to.Unpaid() }).undo(() => refund())
 export const afterCatch = task.catch(({ to }) => to.Unpaid()).undo(() => refund()) // expect: ".undo after a catch would miss the failed work of state 'Charge': put it before the catch"
+export const inMemory = draft.catch(({ to }) => to.Paid()).undo(() => refund()) // expect: "put it before the catch"
 export const afterTag = caught.undo(() => refund()) // expect: "put it before the catch"
 export const afterTags = task.catchTags({ Rejected: ({ to }) => to.Unpaid() }).undo(() => refund()) // expect: "put it before the catch"
 export const afterRetry = caught
@@ -65,8 +66,8 @@ export const afterItems = items.join(Join.all, ({ to }) => to.Paid()).undo(() =>
 
 // Rejects a second `.undo`, also with `define`.
 export const withDefine = draft.undo(() => refund())
-export const twice = task.undo(() => refund()).undo(() => refund()) // expect: "state 'Charge' already has .undo or .compensate: remove one"
-export const afterCompensate = draft.compensate({ Paid: () => refund() }).undo(() => refund()) // expect: "already has .undo or .compensate"
+export const twice = task.undo(() => refund()).undo(() => refund()) // expect: "state 'Charge' already has .undo: remove one"
+export const twiceWithDefine = withDefine.undo(() => refund()) // expect: "already has .undo"
 export const branchTwice = split.undo({ card: () => refund() }).undo({ card: () => refund() }) // expect: "state 'Charge' compensates 'card' twice"
 export const itemsTwice = items.undo(() => refund()).undo(() => refund()) // expect: "'undo' does not exist"
 export const noBranch = split.undo({ crad: () => refund() }) // expect: "state 'Charge' has no branch 'crad'"
@@ -95,7 +96,6 @@ export const options = task.undo(() => Effect.void, {
   retry: { times: 3, delay: "1 second" },
   timeout: "5 seconds"
 })
-export const unfinished = task.undo(() => refund(), { grace: 0, unfinished: true }) // expect: "'unfinished' is not an option"
 export const uncalled = task.undo(() => refund) // expect: "the function of .undo returns a function, which nothing calls"
 
 // Only an undo or a catch has other work to refer to.

@@ -24,14 +24,14 @@ export const numbers = Inherited.implement({
 })
 
 export const twice = Batch.split("Work", { a: () => 1, b: () => 2 })
-  .compensate({ a: () => {} })
-  .compensate({ b: () => {}, a: () => {} }) // expect: "'Work'", "'a' twice"
+  .undo({ a: () => {} })
+  .undo({ b: () => {}, a: () => {} }) // expect: "'Work'", "'a' twice"
 const each = Batch.forEach(
   "Work",
   ({ payload }) => payload,
   ({ item }) => item
-).compensate(() => {})
-export const twiceEach = each.compensate(() => {}) // expect: "'compensate' does not exist"
+).undo(() => {})
+export const twiceEach = each.undo(() => {}) // expect: "'undo' does not exist"
 export const numberOfAnotherType = Inherited.implement({
   constructor: wait,
   toString: split,

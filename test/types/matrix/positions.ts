@@ -208,8 +208,6 @@ export const positions = {
     whole: "Order.implement({ Ship, Pay: calm }, $)"
   },
   undo: { ...taskUndo, covers: ["Task.undo"], handler: "calm.undo($)" },
-  compensate: { ...taskUndo, covers: ["Task.compensate"], record: { key: "Done" }, handler: "calm.compensate($)" },
-  unfinished: { ...undo, record: { key: "unfinished" }, handler: "calm.compensate({ Done: () => 1 }, $)" },
 
   // Phases
 
@@ -275,12 +273,6 @@ export const positions = {
     partType: splitType,
     handler: `$${join()}`
   },
-  "branch compensation": {
-    ...undo,
-    covers: ["SplitNeedingJoin.compensate"],
-    record: { key: "a" },
-    handler: `split.compensate($)${join()}`
-  },
   "signal filter": {
     ...condition,
     covers: ["Workflow.signal"],
@@ -319,7 +311,6 @@ export const positions = {
     handler: itemPolicy("catch(() => Effect.fail({ payload: input })).retry({ while: $ }).orDie()")
   },
   "item undo": { ...undo, covers: ["ForEachNeedingJoin.undo"], handler: `each.undo($)${join()}` },
-  "item compensation": { ...undo, covers: ["ForEachNeedingJoin.compensate"], handler: `each.compensate($)${join()}` },
   "join function of items": { covers: ["UndoableForEachNeedingJoin.join"], handler: "each.join(Join.all, $)" },
 
   // Activities
@@ -479,6 +470,7 @@ export const withoutPosition = {
     "CompleteActivity.policy",
     "CompleteActivity.undo",
     "CompleteActivity.undo.compensate",
+    "WithoutCompensate.compensate",
     "Unstarted.handlers",
     "Unstarted.implement",
     "Unstarted.run"

@@ -19,7 +19,7 @@ export const computedKeys = (signal: "Publish" | "Skip", sites: Record<string, (
   Post.wait("Draft", { [signal]: (context) => finish(context) })
   Post.task("Draft", finish).on({ [signal]: (context) => finish(context) })
   Post.split("Draft", sites).policy({ [name]: (branch) => branch.timeout("1 second") })
-  Post.split("Draft", sites).compensate({ [name]: ({ value }) => value.toFixed() })
+  Post.split("Draft", sites).undo({ [name]: ({ result }) => result?.toFixed() })
   Post.split("Draft", sites).undo({ [name]: ({ run }) => run.workKey })
   Post.implement({ ...{ Draft: finish }, [name]: (context) => finish(context) })
   const failing = Post.task("Draft", () => Effect.fail({ _tag: name }))

@@ -17,12 +17,11 @@ export const wait = Inherited.wait("constructor", {
   other: ({ signal, to: { hasOwnProperty, toString } }) => (signal === "" ? toString(signal) : hasOwnProperty(signal))
 })
 export const split = Inherited.split("toString", { constructor: () => 1, hasOwnProperty: () => 2, other: () => 3 })
-  .compensate({ other: ({ value }) => Effect.log(value) })
-  .compensate({ constructor: ({ value }) => Effect.log(value) })
+  .undo({ other: ({ result }) => Effect.log(result) })
+  .undo({ constructor: ({ result }) => Effect.log(result) })
   .join(Join.all, ({ results, to: { 1: one, hasOwnProperty } }) =>
     results.constructor > 1 ? one("") : hasOwnProperty(`${results.hasOwnProperty}`)
   )
-  .compensate({ 1: ({ payload }) => Effect.log(payload.length) })
 
 export const inherited = Inherited.implement({ constructor: wait, toString: split, 1: ({ to }) => to.valueOf("") })
 export const outcomes = [

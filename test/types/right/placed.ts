@@ -8,8 +8,8 @@ import { CardRefused, Mixed, Order1, Order2, Parcels, Strange } from "./places.t
 export const Charge = Order2.task("Charge", ({ payload, to }) =>
   payload.sum > 0 ? Effect.succeed(to.Review()) : Effect.fail(new CardRefused())
 )
+  .undo(({ input }) => Effect.log(input))
   .catchTag("CardRefused", ({ to }) => to.Check("refused"))
-  .compensate({ Review: ({ input }) => Effect.log(input), Check: () => Effect.void })
 
 export const Check = Order2.split("Check", { one: () => 1, two: () => Effect.succeed(2) }).join(
   Join.all,

@@ -31,7 +31,7 @@ export const each = <A, E, R>(work: (item: string) => Effect.Effect<A, E, R>, un
     ({ payload }) => payload,
     ({ item }) => work(item)
   )
-    .compensate(({ value }) => undo(value))
+    .undo(({ result }) => (result === undefined ? undefined : undo(result)))
     .join(Join.all, ({ results, to }) => to.Done(results.length))
 export const eachValue = <A>(items: ReadonlyArray<A>, work: (item: A) => A) =>
   Batch.forEach(
@@ -46,10 +46,10 @@ export const branches = <A, E, R>(work: Effect.Effect<A, E, R>, undo: (value: A)
       return yield* work
     }
   })
-    .compensate({ effect: ({ value }) => undo(value) })
+    .undo({ effect: ({ result }) => (result === undefined ? undefined : undo(result)) })
     .join(Join.any, ({ to }) => to.Done(1))
 export const undone = <A, E>(work: Effect.Effect<A, E>) =>
-  Batch.task("Work", ({ to }) => Effect.as(work, to.Done(1))).compensate({ Done: () => Effect.ignore(work) })
+  Batch.task("Work", ({ to }) => Effect.as(work, to.Done(1))).undo(() => Effect.ignore(work))
 
 export const values = Batch.split("Work", {
   any: () => sdk.get(),
@@ -67,17 +67,17 @@ export const values = Batch.split("Work", {
   fiber: () => Effect.forkChild(Effect.void),
   stream: () => Stream.make(1)
 })
-  .compensate({ any: () => sdk.release(), unknown: () => unknown, exit: () => Effect.exit(release(1)) })
+  .undo({ any: () => sdk.release(), unknown: () => unknown, exit: () => Effect.exit(release(1)) })
   .join(Join.all, ({ to }) => to.Done(1))
 
-export const undo = Batch.task("Work", ({ to }) => to.Done(1)).compensate({ Done: () => sdk.release() })
+export const undo = Batch.task("Work", ({ to }) => to.Done(1)).undo(() => sdk.release())
 
 export const items = [
   Batch.forEach(
     "Work",
     ({ payload }) => new Map(payload.map((item) => [item, 1])),
     ({ item: [key, count] }) => key.length + count
-  ).compensate(() => sdk.release()),
+  ).undo(() => sdk.release()),
   Batch.forEach(
     "Work",
     function* ({ payload }) {

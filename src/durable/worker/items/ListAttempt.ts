@@ -1,6 +1,5 @@
 /** Converts between a step's stored items and the branches of one attempt. */
 import { Effect, Function, Predicate } from "effect"
-import { deepCopy, maxItemDepth } from "../../../core/base/deepCopy.ts"
 import { tryOr } from "../../../core/base/tryOr.ts"
 import { ItemNames, stripDuplicateSuffix } from "../../../core/engine/idempotency/itemNames.ts"
 import type { Label, NamedItem } from "../../../core/engine/model/work.ts"
@@ -13,7 +12,8 @@ import {
   type StreamSource
 } from "../../../core/engine/split/branchSources.ts"
 import type { UserCall } from "../../../core/engine/userCode/UserCall.ts"
-import { type ItemRoots, type ListEntry, type ListRow, lazyRoots } from "../../encoding/listRows.ts"
+import { deepCopy, maxItemDepth } from "../../../core/base/deepCopy.ts"
+import { type ItemRoots, lazyRoots, type ListEntry, type ListRow } from "../../encoding/listRows.ts"
 import { type StoredValue, UnstorableValue, ValueReader, ValueWriter } from "../../encoding/storedValues.ts"
 import type { AmbiguousWorkDetector } from "../idempotency/AmbiguousWorkDetector.ts"
 import { quotingItems } from "../owned/BlockReason.ts"
