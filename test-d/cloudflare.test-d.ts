@@ -20,7 +20,7 @@ interface Env {
 
 class Bank extends Context.Service<Bank, string>()("Bank") {}
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: "1 day" })
   .state("Charge", Schema.Int, ["Paid"])
   .exit("Paid", Schema.String)
   .start("Charge") {}

@@ -6,7 +6,7 @@ import * as Http from "sluice/http"
 import { expectError, expectType } from "tsd"
 import type { IsEqual, KeysOfUnion } from "type-fest"
 
-class Payout extends Workflow.define("Payout")
+class Payout extends Workflow.durable("Payout", { timeout: "1 day" })
   .signal("Approval")
   .signal("Withdrawal")
   .state("Approve", Schema.Int, ["Paid"])

@@ -25,7 +25,10 @@ expectType<ReadonlyArray<never>>(requirementsOf(layer({ url: "postgres://db.exam
 expectType<ReadonlyArray<never>>(requirementsOf(withUrl({ url: "postgres://db.example.com/shop" })))
 
 // Every option accepts a plain value, so users of `open` and `work` do not need to import Effect.
-class Job extends Workflow.define("Job").state("Do", Schema.String, ["Done"]).exit("Done").start("Do") {}
+class Job extends Workflow.durable("Job", { timeout: "1 day" })
+  .state("Do", Schema.String, ["Done"])
+  .exit("Done")
+  .start("Do") {}
 const job = Job.implement({ Do: ({ to }) => to.Done() })
 declare const url: string | undefined
 declare const pem: string | undefined

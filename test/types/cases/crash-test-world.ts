@@ -11,7 +11,10 @@ const effects = Bank.useSync((charges) => charges.length)
 const process = Layer.effectDiscard(effects)
 const onBlocked = () => Effect.as(effects, "retry" as const)
 
-class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid").start("Charge") {}
+class Pay extends Workflow.durable("Pay", { timeout: "1 day" })
+  .state("Charge", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
 const pay = Pay.implement({ Charge: ({ to }) => Effect.as(effects, to.Paid()) })
 
 const merged = Testing.crashes(pay, 1, { world: Layer.merge(bank, mail), effects })

@@ -44,7 +44,7 @@ class Stored extends Workflow.durable("Stored", { timeout: "1 day" })
 export const durable = Stored.implement({ Dial: ({ to }) => to.Closed() }, { hold: { Dial: { until: [] } } })
 
 type Options = WorkflowOptions<typeof Stored, never, never, never, never, never>
-export const forwarded = (options: Omit<Options, "onFailure" | "policy" | "rollback">) =>
+export const forwarded = (options: Omit<Options, "policy">) =>
   Stored.implement({ Dial: ({ to }) => to.Closed() }, options)
 
 export const generic = <Socket>(isHeld: boolean) =>

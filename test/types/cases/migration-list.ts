@@ -11,11 +11,11 @@ class Third extends Workflow.define("Parcel", { version: 3 })
   .state("Weigh", Schema.Struct({ customer: Schema.String }), ["Sent"])
   .exit("Sent", Schema.Void)
   .start("Weigh") {}
-class Fourth extends Workflow.define("Parcel", { version: 4 })
+class Fourth extends Workflow.durable("Parcel", { timeout: "1 day", version: 4 })
   .state("Weigh", Schema.Struct({ customer: Schema.String }), ["Sent"])
   .exit("Sent", Schema.Void)
   .start("Weigh") {}
-class Letter extends Workflow.define("Letter", { version: 4 })
+class Letter extends Workflow.durable("Letter", { timeout: "1 day", version: 4 })
   .state("Weigh", Schema.Struct({ customer: Schema.String }), ["Sent"])
   .exit("Sent", Schema.Void)
   .start("Weigh") {}

@@ -60,8 +60,6 @@ base.exit("Undone", { rollback: true }) // expect: "Options come third"
 base.event("Packed", { keep: true }) // expect: "Options come third"
 
 // These are still rejected, because no earlier error has reported them.
-declare const unknownSchemas: Workflow.Workflow<Workflow.AnyDefinition, never, never>
-open(unknownSchemas, { journal }) // expect: "StorageProblem<AnyDefinition>"
 const either = Math.random() < 0.5 ? Schema.String : Workflow.type<string>()
 base.signal("Go", either).start("Pack") // expect: "the signal 'Go' has a payload without a schema"
 base.signal("Go", Workflow.type<any>()).start("Pack") // expect: "the signal 'Go' has a payload without a schema"

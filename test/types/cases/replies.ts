@@ -1,7 +1,6 @@
 /** Rejects a reply that is missing, unexpected or of the wrong type. */
 import { Effect, Schema } from "effect"
 import { type RunNotFound, Workflow } from "sluice"
-import * as Durable from "sluice/durable"
 
 class Onboarding extends Workflow.define("Onboarding")
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Schema.Literals(["welcome", "wrong token"]) })
@@ -46,10 +45,3 @@ export const noSchema = Workflow.define("NoSchema").signal("Go", Schema.Void, { 
 declare const onboarding: Workflow.Workflow<typeof Onboarding, never, never>
 export const unhandled: Effect.Effect<string, RunNotFound> = onboarding.signal("ada", "Confirm", { token: "" }) // expect: 'NotWaiting'
 export const otherReply: Effect.Effect<number, unknown> = onboarding.signal("ada", "Confirm", { token: "" }) // expect: 'number'
-
-class InMemory extends Workflow.define("InMemory")
-  .signal("Ask", Schema.Void, { reply: Workflow.type<Date>() })
-  .state("Wait", Schema.Void, ["Done"])
-  .exit("Done", Schema.Void)
-  .start("Wait") {}
-export const notStorable = Durable.layer(InMemory.implement({ Wait: ({ to }) => to.Done() })) // expect: "'Ask'", 'without a schema'

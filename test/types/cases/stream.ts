@@ -4,9 +4,10 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Runs } from "sluice/promise"
 
-const table = Workflow.define("Chat").state("Think", Schema.Void, ["Done"]).exit("Done", Schema.Void)
+const table = Workflow.durable("Chat", { timeout: "1 day" })
+  .state("Think", Schema.Void, ["Done"])
+  .exit("Done", Schema.Void)
 class Quiet extends table.event("Progress", Schema.Int, { keep: true }).start("Think") {}
-class Blobs extends table.event("Piece", Workflow.type<Blob>(), { keep: "all" }).start("Think") {}
 class Chat extends table
   .event("Token", Schema.String, { keep: "all" })
   .events({ Cost: { payload: Schema.Int, keep: "all" }, Plain: { payload: Schema.Int } })
@@ -24,7 +25,6 @@ export const withPromises = quiet.stream("c") // expect: "'stream' does not exis
 export const endpoint = quiet.handler({ api: "/chats", endpoints: ["stream"] }) // expect: '"stream"'
 export const name = entry._tag === "Emitted" && entry.event === "Plain" // expect: '"Plain"', '"Token"'
 export const unread = entry._tag === "Emitted" && entry.payload // expect: "'payload' does not exist"
-export const unstorable = Durable.layer(Blobs.implement({ Think: ({ to }) => to.Done() })) // expect: "the event 'Piece' has a payload without a schema"
 
 // Runs that a test builds by hand need `stream` only if their definition has one.
 export const byHand = (fake: Omit<Runs<typeof Quiet>, "stream">): Runs<typeof Quiet> => fake

@@ -29,8 +29,7 @@ export const shown = Order.implement({ Pay: ({ to }) => to.Paid() }, { telemetry
 export const unset = Order.implement({ Pay: ({ to }) => to.Paid() }, { telemetry: undefined })
 
 type Options = WorkflowOptions<typeof Order, never, never, never, never, never>
-export const forwarded = (options: Omit<Options, "onFailure" | "policy" | "rollback">) =>
-  Order.implement({ Pay: ({ to }) => to.Paid() }, options)
+export const forwarded = (options: Omit<Options, "policy">) => Order.implement({ Pay: ({ to }) => to.Paid() }, options)
 
 export const generic = <Socket>() =>
   Workflow.define("Generic")

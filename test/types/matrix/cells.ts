@@ -26,8 +26,8 @@ export const imports = [
   'import * as Scheduler from "sluice/scheduler"',
   'import * as Testing from "sluice/testing"',
   'import type * as T from "sluice/types"',
-  'import { Bank, Busy, Child, Down, Mail, NextOrder, Order, PhasedOrder, Ship } from "./fixture.ts"',
-  'import { bank, busy, calm, done, down, each, failing, fine, flag } from "./fixture.ts"',
+  'import { Bank, Busy, Child, Down, DurableOrder, Mail, NextOrder, Order, PhasedOrder, Ship } from "./fixture.ts"',
+  'import { bank, busy, calm, done, down, durable, each, failing, fine, flag } from "./fixture.ts"',
   'import { input, logged, lost, mail, mailLayer, nextDone, order, phased, split } from "./fixture.ts"',
   "type D = typeof Order"
 ].join("; ")

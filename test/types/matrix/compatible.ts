@@ -475,9 +475,6 @@ const harmlessTypes = {
   "another state's whole context"() {
     Order.implement({ Ship, Pay: ({ to }: T.Context<D, "Ship">) => to.Done(1) })
   },
-  "the context of a catch, reused"() {
-    Order.implement({ Ship, Pay: ({ to }: T.CatchContext<D, "Pay", unknown>) => to.Done(1) })
-  },
   "more targets than the state has"() {
     Order.implement({ Ship, Pay: ({ to }: { to: T.Targets<D, "Done" | "Lost"> }) => to.Done(1) })
   },

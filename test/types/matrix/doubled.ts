@@ -17,7 +17,6 @@ import { Context, Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { layer as journal } from "sluice/durable/memory"
-import * as Http from "sluice/http"
 import { open } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { scenarios } from "sluice/testing/fast-check"
@@ -195,18 +194,13 @@ Workflow.phase(Order, "Open", { Pay: ${done} }, (step) => step)`,
 }
 
 const inCallers: Record<string, Kind> = {
-  ...Object.fromEntries(
-    ["Workflow.layer(order)", "Durable.layer(order)", "open(order, { journal })"].map((call): [string, Kind] => [
-      `an undeclared error, in ${call}`,
-      {
-        write: (names) => `${order()}const order = Order.implement({ Pay: ${failsOrEnds(names)} })\n${call}`,
-        says: (name) => `can fail with '${name}', which is not declared`
-      }
-    ])
-  ),
+  "an undeclared error, in Workflow.layer": {
+    write: (names) => `${order()}Workflow.layer(Order.implement({ Pay: ${failsOrEnds(names)} }))`,
+    says: (name) => `can fail with '${name}', which is not declared`
+  },
   "a missing child, in open": {
     write: (names) =>
-      `${order()}${each(names, (name) => `const child${name} = Workflow.durable("${name}", { timeout: "1 day" })${pay}.start("Pay")\n`)}const calls = Effect.orDie(Effect.all([${each(names, (name) => `child${name}.run()`, ", ")}]))
+      `${order("", "durable")}${each(names, (name) => `const child${name} = Workflow.durable("${name}", { timeout: "1 day" })${pay}.start("Pay")\n`)}const calls = Effect.orDie(Effect.all([${each(names, (name) => `child${name}.run()`, ", ")}]))
 open(Order.implement({ Pay: ({ to }) => Effect.as(calls, to.Done()) }), { journal })`,
     says: (name) => `add '${name}' to 'provide'`
   },
@@ -226,7 +220,7 @@ open(Order.implement({ Pay: ({ to }) => Effect.as(calls, to.Done()) }), { journa
   },
   "a migration of another workflow": {
     write: (names) =>
-      `${order()}${each(
+      `${order("", "durable")}${each(
         names,
         (name) =>
           `const from${name} = Durable.migrate(Workflow.define("${name}")${pay}.start("Pay"), Workflow.define("${name}", { version: 2 })${pay}.start("Pay"))\n`
@@ -260,28 +254,19 @@ const unstorable: Record<string, string> = {
   Secret: "whose schema needs a service"
 }
 
-const declared = "declare const order: Workflow.Workflow<typeof Order, never, never>\n"
-
-/** Each call that checks what a journal must store. */
-const storageChecks: Record<string, (declarations: string) => string> = {
-  ".start": (declarations) => order(declarations, "durable"),
-  "Durable.layer": (declarations) => `${order(declarations)}${declared}Durable.layer(order)`,
-  "Durable.group": (declarations) => `${order(declarations)}${declared}Durable.group().add(order)`,
-  "Http.group": (declarations) => `${order(declarations)}Http.group(Order, { endpoints: [] })`,
-  open: (declarations) => `${order(declarations)}${declared}open(order, { journal })`
-}
-
 const inStorage: Record<string, Kind> = Object.fromEntries(
-  Object.entries(storageChecks).flatMap(([check, write]) =>
-    Object.entries(stored).flatMap(([holder, { declare, subject }]) =>
-      Object.entries(unstorable).map(([schema, reason]): [string, Kind] => [
-        `${holder} with ${schema}, in ${check}`,
-        {
-          write: (names) => write(each(names, (name) => declare(name, schema))),
-          says: (name) => `${subject.replace("%", name)} ${reason}`
-        }
-      ])
-    )
+  Object.entries(stored).flatMap(([holder, { declare, subject }]) =>
+    Object.entries(unstorable).map(([schema, reason]): [string, Kind] => [
+      `${holder} with ${schema}, in .start`,
+      {
+        write: (names) =>
+          order(
+            each(names, (name) => declare(name, schema)),
+            "durable"
+          ),
+        says: (name) => `${subject.replace("%", name)} ${reason}`
+      }
+    ])
   )
 )
 

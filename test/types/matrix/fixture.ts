@@ -37,6 +37,15 @@ export class PhasedOrder extends Workflow.define("Order")
   .phase("Shipping", ["Ship"], ["Done", "Lost"])
   .start("Pay", "Ship") {}
 
+export class DurableOrder extends Workflow.durable("Order", { timeout: "1 day" })
+  .signal("Go")
+  .signal("Stop")
+  .state("Pay", Cents, ["Done"])
+  .state("Ship", Order.payload("Ship"), ["Done", "Lost"])
+  .exit("Done", Schema.Number)
+  .exit("Lost", Schema.Number)
+  .start("Pay", "Ship") {}
+
 export class Child extends Workflow.define("Child").state("Work", Schema.Number, ["End"]).exit("End").start("Work") {}
 
 export declare const flag: boolean
@@ -66,6 +75,13 @@ export const each = Order.forEach(
   () => [1],
   () => busy
 )
+
+/** The same values for `DurableOrder`. */
+export declare const durable: {
+  readonly done: Transition<typeof DurableOrder, "Done">
+  readonly lost: Transition<typeof DurableOrder, "Lost">
+  readonly Ship: Handler<typeof DurableOrder, "Ship", "Done" | "Lost", never, never>
+}
 
 /** The same values for `PhasedOrder`. */
 export declare const phased: {

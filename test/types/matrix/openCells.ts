@@ -11,9 +11,7 @@ export const whyMistakesCompile: Causes = {
     mistake === "missing field" && way === "named, whole context",
   "The record's annotation hides the types of its functions": ({ way }) => way === "annotated record",
   "The stub is optional": ({ position, way }) => position === "stubs" && way.startsWith("optional"),
-  "The split is annotated before its join": ({ position, way }) => position === "branch policy" && way.includes("part"),
-  "A durable Layer accepts any generic error": ({ mistake, position, way }) =>
-    ["Durable.layer", "group"].includes(position) && mistake === "undeclared error" && way === "generic factory"
+  "The split is annotated before its join": ({ position, way }) => position === "branch policy" && way.includes("part")
 }
 
 export const whyTwinsAreRejected: Causes = {

@@ -80,7 +80,13 @@ const signal = { context: 'T.SignalContext<D, $N, "Go">', record: { key: "Go", t
 const childExit: Position = { record: { key: "End", isRequired: true }, service: "Child" }
 const states: Position = { record: { key: "Pay", others: "Ship,", type: "T.Handlers<D>", isRequired: true } }
 const layer: Position = { wholeType: "Layer.Layer<never, never, $R>" }
-const durableLayer: Position = { ...layer, service: "Layer.Success<typeof Memory.layer>" }
+// An error blocks a durable run, so it need not be declared.
+const durable: Position = {
+  before:
+    "type D = typeof DurableOrder; type Order = DurableOrder; const Order = DurableOrder; const { done, lost, Ship } = durable;",
+  aspects: ["target", "result", "context", "service"]
+}
+const durableLayer: Position = { ...layer, ...durable, service: "Layer.Success<typeof Memory.layer>" }
 // These functions may go to every exit, so they belong to a definition without `Lost`.
 const nextOrder: Position = { before: "type D = typeof NextOrder; const done = nextDone;" }
 const test: Position = { wholeType: "Effect.Effect<unknown, never, $R>" }
@@ -114,7 +120,7 @@ export const positions = {
 
   implement: { ...states, covers: ["Definition.implement"], whole: "Order.implement($)" },
   "implement, beside an inline function": { whole: `Order.implement({ ${inlineShip} Pay: $ })` },
-  "implement, with options": { whole: 'Order.implement({ Ship, Pay: $ }, { onFailure: "block" })' },
+  "implement, with options": { whole: "Order.implement({ Ship, Pay: $ }, { check: true })" },
   "implement, with a policy": {
     whole: "Order.implement({ Ship, Pay: $ }, { policy: (step) => step.retry({ times: 1 }) })"
   },
@@ -359,6 +365,7 @@ export const positions = {
     whole: "$.layer()"
   },
   open: {
+    ...durable,
     covers: ["promise.open"],
     whole: `open(${implement}, { journal: Memory.layer, provide: [mailLayer] })`,
     wholeType: "Promise<Runs<D>>"

@@ -36,8 +36,14 @@ export const endlessPolls: ReadonlyArray<Workflow.Workflow<typeof Post, never, n
 const post = Post.implement({ Draft: finish })
 for (const stubs of [{ Draft: finish }, {}]) {
   Testing.run(post, undefined, { stubs })
-  Testing.crashes(post, undefined, { stubs })
 }
+
+class Stored extends Workflow.durable("Stored", { timeout: "1 day" })
+  .state("Draft", z.void(), ["Done"])
+  .exit("Done")
+  .start("Draft") {}
+const end = ({ to }: Workflow.Context<typeof Stored, "Draft">) => to.Done()
+for (const stubs of [{ Draft: end }, {}]) Testing.crashes(Stored.implement({ Draft: end }), undefined, { stubs })
 
 // A choice between signals needs no payload if none of them requires one.
 const Leave = Workflow.define("Leave")

@@ -9,7 +9,10 @@ export interface Env {
 
 export class Bank extends Context.Service<Bank, string>()("Bank") {}
 
-export class Pay extends Workflow.define("Pay").state("Charge", Schema.Int, ["Paid"]).exit("Paid").start("Charge") {}
+export class Pay extends Workflow.durable("Pay", { timeout: "1 day" })
+  .state("Charge", Schema.Int, ["Paid"])
+  .exit("Paid")
+  .start("Charge") {}
 
 export const pay = Durable.layer(Pay.implement({ Charge: ({ to }) => Effect.as(Bank, to.Paid()) }))
 export const bank = (env: Env) => Layer.succeed(Bank, env.BANK)

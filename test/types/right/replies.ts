@@ -5,7 +5,7 @@ import * as Durable from "sluice/durable"
 
 export const Reply = Schema.Union([Schema.TaggedStruct("Welcome", {}), Schema.TaggedStruct("WrongToken", {})])
 
-export class Onboarding extends Workflow.define("Onboarding")
+export class Onboarding extends Workflow.durable("Onboarding", { timeout: "1 day" })
   .signal("Confirm", Schema.Struct({ token: Schema.String }), { reply: Reply })
   .signal("Resend", Schema.Void, { reply: Schema.Void })
   .state("Confirm", Schema.String, ["Confirm", "Created"])
