@@ -33,6 +33,12 @@ export const upgradeSteps: ReadonlyArray<UpgradeStep> = [
     files: "docs/docs-production-cron-*.ts",
     before: /Scheduler\.job\(Report, \{/g,
     after: '$& missed: "all", overlap: "queue",'
+  },
+  {
+    heading: "`.undo` replaces `.compensate`",
+    files: "docs/{docs-coming-from-effect-workflow,src-testing-scenarios}-*.ts",
+    before: /\.compensate\(\{ \w+: \(\{ payload \}\) => (.*)\bpayload\b(.*) \}\)/g,
+    after: ".undo(({ result }) => result && $1result.payload$2, { grace: 0, retry: { times: 0 } })"
   }
 ]
 
