@@ -3,10 +3,10 @@ import { Effect, Layer, Schema } from "effect"
 import { Rejected } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
+import { declare, inMemoryLayer } from "../support/bothWays.ts"
 
 const defineForm = (isDurable: boolean) =>
-  defineEither("Form", isDurable)
+  declare("Form", isDurable)
     .signals({ Open: {}, Submit: { early: "dropInTurn", reply: Schema.String } })
     .state("Closed", Schema.Void, ["Loading"])
     .state("Loading", Schema.Void, ["Editing"])

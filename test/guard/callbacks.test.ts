@@ -7,11 +7,11 @@ import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Guard from "sluice/guard"
 import type { Guard as AnyGuard, Handler } from "sluice/types"
-import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
+import { declare, inMemoryLayer } from "../support/bothWays.ts"
 import { passing } from "../support/processes.ts"
 
 describe.each(["in-memory", "durable"])("a guard's callbacks (%s run)", (mode) => {
-  class Quote extends defineEither("Quote", mode === "durable")
+  class Quote extends declare("Quote", mode === "durable")
     .failure(Schema.Unknown)
     .state("Ask", Schema.Void, ["Done"])
     .exit("Done", Schema.Int)

@@ -7,10 +7,10 @@ import { PollExhausted } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Metrics from "sluice/metrics"
-import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
+import { declare, inMemoryLayer } from "../support/bothWays.ts"
 
 const defineJob = (isDurable: boolean) =>
-  defineEither("Job", isDurable)
+  declare("Job", isDurable)
     .failure(Schema.Union([Schema.String, PollExhausted]))
     .signal("Go")
     .state("Begin", Schema.Boolean, ["Work"])

@@ -8,7 +8,7 @@ import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Scheduler from "sluice/scheduler"
 import { MemoryDatabase, make } from "../../src/durable/backends/memory/MemoryJournal.ts"
-import { defineEither, inMemoryLayer } from "../support/eitherKind.ts"
+import { declare, inMemoryLayer } from "../support/bothWays.ts"
 
 class Report extends Workflow.durable("Report", { timeout: Infinity })
   .failure(Schema.String)
@@ -342,15 +342,12 @@ describe.each(["in memory", "durable"])("a manually triggered job's input (workf
   const isDurable = kind === "durable"
   // JSON cannot tell `null` from `undefined`, so each gets its own workflow.
   const Maybe = Schema.UndefinedOr(Schema.Union([Schema.Finite, Schema.String]))
-  class Any extends defineEither("Any", isDurable).state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
+  class Any extends declare("Any", isDurable).state("Echo", Maybe, ["Done"]).exit("Done", Maybe).start("Echo") {}
   const any = Any.implement({ Echo: ({ payload, to }) => to.Done(payload) })
   const OrNull = Schema.NullOr(Schema.String)
-  class Null extends defineEither("Null", isDurable)
-    .state("Echo", OrNull, ["Done"])
-    .exit("Done", OrNull)
-    .start("Echo") {}
+  class Null extends declare("Null", isDurable).state("Echo", OrNull, ["Done"]).exit("Done", OrNull).start("Echo") {}
   const orNull = Null.implement({ Echo: ({ payload, to }) => to.Done(payload) })
-  class Text extends defineEither("Text", isDurable)
+  class Text extends declare("Text", isDurable)
     .state("Write", Schema.String, ["Sent"])
     .exit("Sent", Schema.String)
     .start("Write") {}

@@ -2,6 +2,8 @@
 import type { Layer } from "effect"
 import { Workflow } from "sluice"
 import type { AnyDefinition, ServiceOf } from "sluice/types"
+import { type AnyWorkflow, assemble, PartsKey } from "../../src/core/builder/Implementation.ts"
+import { serviceOf, workflowLayer } from "../../src/core/builder/service.ts"
 import { untyped } from "./loose.ts"
 
 /** Begins a definition with `Workflow.durable` or `Workflow.define`. Both get the stricter types of the first. */
@@ -10,10 +12,15 @@ export const declare = <const Name extends string>(name: Name, isDurable: boolea
   return isDurable ? durable : untyped<typeof durable>(Workflow.define(name))
 }
 
-/**
- * `Workflow.layer` for a workflow that has durable types. It may also be durable, if a test shares its handlers between
- * both ways, because only the types keep a durable definition from running in memory.
- */
+/** Returns the workflow that the same states and handlers would make with `Workflow.define`. */
+const asInMemory = <D extends AnyDefinition, E, R>(workflow: Workflow.Workflow<D, E, R>) => {
+  const parts = untyped<AnyWorkflow>(workflow)[PartsKey]
+  const { durable, ...definition } = parts.definition
+  return durable === undefined ? untyped<AnyWorkflow>(workflow) : assemble({ ...parts, definition })
+}
+
+/** Provides a workflow's service in memory, even if its definition is durable. */
 export const inMemoryLayer = <D extends AnyDefinition, E, R>(
   workflow: Workflow.Workflow<D, E, R>
-): Layer.Layer<ServiceOf<D>, never, R> => untyped(Workflow.layer(untyped<never>(workflow)))
+): Layer.Layer<ServiceOf<D>, never, R> =>
+  untyped(workflowLayer(serviceOf(untyped<AnyWorkflow>(workflow)[PartsKey].definition), asInMemory(workflow)))

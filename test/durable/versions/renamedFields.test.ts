@@ -69,11 +69,8 @@ const billing = ({ schema, spot, value }: Bills) => {
     const bill = Bill.implement({
       First: ({ to }) => to.Begin(),
       Begin: ({ store, to }) => Effect.as(store.set("kept", valueAt("store")), to.Charge()),
-      Charge: Bill.task("Charge", ({ to }) => to.Charged(valueAt("step"))).compensate(
-        {
-          Charged: ({ payload }) => Effect.sync(() => use({ step: payload }))
-        },
-        { uninterruptible: true }
+      Charge: Bill.task("Charge", ({ to }) => to.Charged(valueAt("step"))).undo(({ result }) =>
+        Effect.sync(() => result && use({ step: result.payload }))
       ),
       Charged: ({ to }) => to.Open(valueAt("payload")),
       Open: spot === "item" ? untyped<typeof branches>(items) : branches,

@@ -6,6 +6,7 @@ import { Join, NotWaiting, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import type { Stay } from "sluice/types"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { boot, Down, play } from "../../../support/business.ts"
 import { playIn } from "./places.ts"
 
@@ -234,8 +235,7 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
 
 describe("in memory", () => {
   const fork = <E>(workflow: Workflow.Workflow<typeof Call, E, never>) =>
-    // @ts-expect-error Only the types keep a durable definition from running in memory.
-    workflow.fork()
+    Effect.provide(Call.fork(), inMemoryLayer(workflow))
 
   it.effect("a signal is dropped even if the work ends before the scheduler's next task", () =>
     Effect.gen(function* () {

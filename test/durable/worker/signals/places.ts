@@ -3,6 +3,7 @@ import { Effect, Fiber, Latch, Layer, Logger, Schema, type Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { encodedJournal } from "../../../../src/durable/journal/encodedJournal.ts"
+import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { abruptly, boot } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { passing } from "../../../support/processes.ts"
@@ -51,9 +52,11 @@ const makePlayer = (signal: Send, stored: Latch.Latch | undefined): Pick<Player,
   return { replies, send: (...names) => Effect.forEach(names, sendOne, { discard: true }) }
 }
 
-const playInMemory = Effect.fnUntraced(function* <A>({ workflow }: Program, script: Script<A>) {
-  // @ts-expect-error Only the types keep a durable definition from running in memory.
-  const { signal, state } = yield* untyped<typeof some>(workflow).fork()
+const playInMemory = Effect.fnUntraced(function* <A>({ Definition, workflow }: Program, script: Script<A>) {
+  const { signal, state } = yield* Effect.provide(
+    untyped<typeof Some>(Definition).fork(),
+    inMemoryLayer(untyped<typeof some>(workflow))
+  )
   const duringShutdown: Player["duringShutdown"] = (effect) => Effect.asVoid(Effect.delay(effect, 500))
   const player = { ...makePlayer(signal, undefined), state, whileDown: Effect.asVoid, duringShutdown }
   return yield* Effect.gen(() => script(player))
