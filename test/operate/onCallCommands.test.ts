@@ -78,6 +78,6 @@ it("`--reason` does not match the last error of a pending retry, and `retry` say
   const { runs } = await setUp("bug")
   expect((await runs("list")).stdout).toContain("last error: TypeError")
   expect((await runs("cancel --reason TypeError")).stdout).toBe("0 runs changed\n")
-  const stderr = "No run that is failed or blocked matches the filters\n"
+  const stderr = "No run that is blocked matches the filters\n"
   expect(await runs("retry --state Charge --dry-run")).toEqual({ code: 0, stdout: "", stderr })
 })

@@ -153,7 +153,7 @@ it("a bulk action lists the runs that it could not change, each with a reason", 
   expect(await command("retry", "--status", "done")).toEqual({
     code: 0,
     stdout: "0 runs changed, 1 skipped\n",
-    stderr: expect.stringMatching(/^Skipped run 'a\S+cover' of workflow 'Page': .*failed, blocked or cancelled\n$/)
+    stderr: expect.stringMatching(/^Skipped run 'a\S+cover' of workflow 'Page': `retry` needs a run that is blocked\n$/)
   })
 })
 

@@ -1,7 +1,7 @@
 /** Cuts off an Effect or an async function that has `.undo`, and tells its undo how long to wait. */
 import { Clock, Duration, Effect } from "effect"
 import { hasTimedOutBeforeRetry } from "../model/frame.ts"
-import { graceEndAfter, gracePeriodsOf } from "../undo/GracePeriods.ts"
+import { graceEndAfter, gracePeriodsOf } from "../visit/GracePeriods.ts"
 import type { CompensatedCall } from "../visit/Visit.ts"
 
 /** Whether an interrupted call must stop now, to make way for the next attempt. An infinite grace period stops nothing. */

@@ -1,6 +1,6 @@
 /** A request of a process that crashed may still be in flight, so the undo of its work waits out a grace period. */
 import { findUndo, graceOf } from "../../../core/engine/undo/compensations.ts"
-import { graceEndAfter } from "../../../core/engine/undo/GracePeriods.ts"
+import { graceEndAfter } from "../../../core/engine/visit/GracePeriods.ts"
 import { metadataEntryName } from "../../journal/storedNames.ts"
 import { readCrash } from "../../records/crashes.ts"
 import { readLateWork } from "../../records/metadata.ts"

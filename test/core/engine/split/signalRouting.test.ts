@@ -10,8 +10,8 @@ import * as MemoryJournal from "sluice/durable/memory"
 import * as Observer from "sluice/observer"
 import type { Task } from "sluice/types"
 import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
-import { say, storyOf } from "../../../support/story.ts"
 import { untyped } from "../../../support/loose.ts"
+import { say, storyOf } from "../../../support/story.ts"
 
 const declareBallot = (isDurable: boolean) =>
   declare("Ballot", isDurable)
@@ -44,7 +44,7 @@ const sending = (schedule: string, send: (name: Name, payload: string) => Effect
 
 const [InMemory, InJournal] = [declareBallot(false), declareBallot(true)]
 
-const play = Effect.fnUntraced(function* (Ballot: Ballot, Ask: Ask, schedule: string) {
+const playBallot = Effect.fnUntraced(function* (Ballot: Ballot, Ask: Ask, schedule: string) {
   const ballot = Ballot.implement({ Ask, Tidy: tidying(Ballot) })
   const context = yield* Layer.build(
     Ballot === InMemory ? inMemoryLayer(ballot) : Layer.provide(Durable.layer(ballot), MemoryJournal.layer)
@@ -339,7 +339,9 @@ describe.each([
   ["in a journal", InJournal]
 ])("signals for branches %s", (_, Ballot) => {
   it.live.each(rowsOf(Ballot))("%s", ([, Ask, schedule, story]) =>
-    Effect.map(storyOf(play(Ballot, Ask, schedule)), (told) => expect(told.replace(/, \d+ Done$/, "")).toBe(story))
+    Effect.map(storyOf(playBallot(Ballot, Ask, schedule)), (told) =>
+      expect(told.replace(/, \d+ Done$/, "")).toBe(story)
+    )
   )
 })
 
@@ -357,7 +359,7 @@ describe("a guard's second attempt, while the first is in its join function", ()
     ["a signal", hedged(), "10 a1, 60 b1"],
     ["its deadline", hedged(30), "60 b1"]
   ] as const)("receives signals if %s has decided the first", ([, Ask, schedule]) =>
-    Effect.map(storyOf(play(InMemory, Ask, schedule)), (story) => expect(story).toContain("60 joined b1"))
+    Effect.map(storyOf(playBallot(InMemory, Ask, schedule)), (story) => expect(story).toContain("60 joined b1"))
   )
 })
 
@@ -370,7 +372,7 @@ describe("an observer is told that the run waits", () => {
         if (event._tag === "Waiting" && event.for === "signal" && event.state === "Ask")
           waits.push(`${event.time - 1} ${event.signals?.join(" ")}`)
       })
-      yield* storyOf(Effect.provide(play(InMemory, Ask, schedule), observer))
+      yield* storyOf(Effect.provide(playBallot(InMemory, Ask, schedule), observer))
       return [...new Set(waits)].join(", ")
     })
 
@@ -407,7 +409,7 @@ describe("the cost of signals for branches", () => {
         Workflow.signal("Vote", ({ item, signal }) => accepts(item, signal)),
         { concurrency: 2 }
       ).join(Join.all, all)
-      yield* storyOf(play(InMemory, Ask, "5 x, 10 b, 20 c, 30 d, 40 e, 50 a"))
+      yield* storyOf(playBallot(InMemory, Ask, "5 x, 10 b, 20 c, 30 d, 40 e, 50 a"))
       expect(offers.join("")).toBe("abcdeae")
     })
   )
@@ -416,7 +418,7 @@ describe("the cost of signals for branches", () => {
     Effect.gen(function* () {
       const items = () => untyped<Array<{}>>([{ toJSON: () => "a" }, { toJSON: () => expect.unreachable() }])
       const Ask = InMemory.forEach("Ask", items, Workflow.signal("Vote")).join(Join.atLeast(1), counted)
-      expect(yield* storyOf(play(InMemory, Ask, "10 a1"))).toBe("10 joined a1, 11 Done")
+      expect(yield* storyOf(playBallot(InMemory, Ask, "10 a1"))).toBe("10 joined a1, 11 Done")
     })
   )
 
@@ -427,7 +429,7 @@ describe("the cost of signals for branches", () => {
         .join(Join.all, all)
         .guard((work) => Effect.delay(work, 10))
       const schedule = votes.map((vote) => `5 ${vote}`).join(", ")
-      const story = yield* storyOf(play(InMemory, Ask, schedule))
+      const story = yield* storyOf(playBallot(InMemory, Ask, schedule))
       expect(story).toBe(`10 joined ${votes.join(" ")}, 11 Done`)
     })
   )

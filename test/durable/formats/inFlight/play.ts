@@ -108,7 +108,7 @@ const hasSettled = (id: string) =>
   )
 
 /** Plays one phase of all the situations of some workflows, concurrently. The runs in `begun` have had its first action. */
-export const play = (
+export const playRuns = (
   definitions: Readonly<Record<string, object>>,
   phase: "before" | "whileDown" | "after",
   begun: ReadonlyArray<string> = []

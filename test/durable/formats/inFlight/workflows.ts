@@ -3,7 +3,7 @@ import { Effect, Layer, Record, Schedule, Schema, Stream } from "effect"
 import { SqlClient } from "effect/sql"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { itemsOf, play, request } from "./play.ts"
+import { itemsOf, playRuns, request } from "./play.ts"
 
 /** The cast is sound because nothing depends on the type of a name. It gives the workflows of one shape one type. */
 const durable = (name: string) => Workflow.durable(name as "Any", { timeout: "100 days" }).signal("Go")
@@ -450,7 +450,7 @@ const finishWith = <R>(workflows: Record<string, (name: string) => Ported<R>>) =
   const definitions = Record.map(ported, ({ definition }) => definition)
   return Effect.andThen(
     Effect.forEach(cancelledFirst, cancel),
-    Effect.provide(play(definitions, "after", cancelledFirst), workers)
+    Effect.provide(playRuns(definitions, "after", cancelledFirst), workers)
   )
 }
 

@@ -11,7 +11,7 @@ class Trip extends Workflow.durable("Trip", { timeout: "1 day" })
   .exit("NoRoom")
   .start("Book") {}
 
-const play = playWith(Durable.client(Trip))
+const playWithTrips = playWith(Durable.client(Trip))
 
 const limits = { "a duration": () => 60_000, "a date": () => DateTime.makeUnsafe(60_000) }
 
@@ -37,7 +37,7 @@ const troubles = {
 describe.each(Object.entries(limits))("with %s as its timeout", (_, limit) => {
   describe.each(Object.entries(troubles))("a race whose loser's refund %s", (_, trouble) => {
     it.live.each([undefined, 30_000, 50_000, 90_000])("keeps its winner (restart after %s ms)", (restartAfter) =>
-      play(function* ({ bank }) {
+      playWithTrips(function* ({ bank }) {
         bank.slow.set("inn", 20_000).set("hotel", 600_000)
         trouble(bank)
         const stop = yield* boot(Durable.layer(tripOf(bank, limit), abruptly))

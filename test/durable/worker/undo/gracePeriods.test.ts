@@ -118,7 +118,7 @@ describe.each(forms)("%s with a timeout, retries and `.undo`", (form) => {
     "leaves no hold, wherever one or two kills strike (requests take %j seconds)",
     ([delays]) =>
       Effect.gen(function* () {
-        const play = (kills: ReadonlyArray<number>) =>
+        const playWithKills = (kills: ReadonlyArray<number>) =>
           playSale(function* ({ memory }) {
             const { holds, log, note, saga } = yield* makeService("an Effect", delays)
             const { boundaries } = yield* sellWithKills(memory, saleOf(form, saga), kills, () => note("kill"))
@@ -126,9 +126,10 @@ describe.each(forms)("%s with a timeout, retries and `.undo`", (form) => {
             expect(holds.size, `kills at ${kills}: ${log}`).toBe(0)
             return boundaries
           })
-        const boundaries = yield* play([])
+        const boundaries = yield* playWithKills([])
         expect(boundaries).toBeGreaterThan(5)
-        for (let kill = 1; kill <= boundaries; kill++) yield* Effect.all([play([kill]), play([kill, kill + 2])])
+        for (let kill = 1; kill <= boundaries; kill++)
+          yield* Effect.all([playWithKills([kill]), playWithKills([kill, kill + 2])])
       })
   )
 

@@ -21,7 +21,7 @@ class Payout extends Workflow.durable("Payout", { timeout: "1 day" })
   .exit("Sent")
   .start("Send") {}
 
-const play = playWith(Layer.merge(Durable.client(Order), Durable.client(Payout)))
+const playWithPayouts = playWith(Layer.merge(Durable.client(Order), Durable.client(Payout)))
 
 const payees = ["ada", "bob", "cyd"]
 const name = ({ item }: { readonly item: string }) => item
@@ -117,7 +117,7 @@ const disturbances = {
 
 /** The items end half a second apart, and a signal comes between them, so that every write has a close successor. */
 const playOrder = (kind: Kind, disturb: (commit: Commit, index: number) => Commit) =>
-  play(function* ({ bank, memory }) {
+  playWithPayouts(function* ({ bank, memory }) {
     const journal = connectTo(memory)
     const unanswered = new Set<Change>()
     let [writeCount, hasOverlapped] = [0, false]
@@ -173,7 +173,7 @@ describe.each(Object.keys(payments) as Array<Kind>)("a run with %s", (kind) => {
 })
 
 it.live("items that end while a write is in flight share the next one", () =>
-  play(function* ({ bank, memory }) {
+  playWithPayouts(function* ({ bank, memory }) {
     const journal = connectTo(memory)
     let writeCount = 0
     const commit = (change: Change) =>

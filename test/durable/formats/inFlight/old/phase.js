@@ -1,6 +1,6 @@
 import { Effect, Layer, Logger, Record } from "effect"
 import * as Durable from "sluice/durable"
-import { play, service, storyOf } from "../play.ts"
+import { playRuns, service, storyOf } from "../play.ts"
 import { needSql } from "../situations.ts"
 import { workflows } from "./workflows.js"
 
@@ -14,7 +14,7 @@ export const playPhase = (phase, hasSql) =>
     )
     const services = yield* Layer.build(Layer.mergeAll(...layers))
     const definitions = Record.map(chosen, ({ definition }) => definition)
-    const story = yield* Effect.provide(play(definitions, phase), services)
+    const story = yield* Effect.provide(playRuns(definitions, phase), services)
     // A join only parks after five seconds.
     if (phase !== "before") return story
     yield* Effect.sleep("7 seconds")

@@ -6,9 +6,9 @@ import { deepCopy } from "../../base/deepCopy.ts"
 import type { AnyFunction } from "../../types/Result.ts"
 import type { ActivityInput } from "../model/work.ts"
 import type { Named } from "../names/idempotencyKeys.ts"
-import { withInput } from "../userCode/contexts.ts"
-import { findRun } from "../userCode/findRun.ts"
 import type { Visit } from "../visit/Visit.ts"
+import { withInput } from "./contexts.ts"
+import { findRun } from "./findRun.ts"
 
 /** The context property through which an activity's work and undo receive their `ActivityInput`. */
 export const activityInputKey = "~sluice/input"

@@ -8,7 +8,7 @@
 import { Duration } from "effect"
 import { metadataNames, type RunMetadata } from "../names/runMetadata.ts"
 import { lastInstant } from "../time/time.ts"
-import type { Run } from "../visit/Visit.ts"
+import type { Run } from "./Visit.ts"
 
 /** `aborted`: this run stopped waiting for an answer. `crashed`: the process ended, by a crash or at a shutdown's timeout. */
 export type CutOff = "aborted" | "crashed"
