@@ -50,7 +50,7 @@ it.for<readonly [string, () => unknown, string | RegExp]>([
   ["`uninterruptible`", calling(each, "undo", undo, { uninterruptible: true }), "use { grace: Infinity }"],
   ["an undo of a join", calling(split.join(Join.all, done), "undo", undo), "put it before `.join`"],
   ["an undo of a catch", calling(task.catch(done), "undo", undo), "put it before the catch"],
-  ["a second undo", calling(task.undo(undo), "undo", undo), "already has `.undo`"],
+  ["a second undo", calling(task.undo(undo), "undo", undo), "two compensations for its work"],
   ["`Join.settled`", joining(Reflect.get(Join, "settled")), "is not a join rule"],
   ["an old join rule", joining({ _tag: "quorum", count: 1 }), "is not a join rule"],
   ["an old join rule with a function", joining({ _tag: "quorum", count: () => 1 }), "is not a join rule"],
