@@ -8,7 +8,7 @@ import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { serve } from "@hono/node-server"
 import { chromium } from "playwright-core"
-import { CompensationFailed, Join, Rejected, Workflow } from "sluice"
+import { Join, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import { z } from "zod"
@@ -16,7 +16,7 @@ import { findProgram } from "../test/support/programs.ts"
 
 const Cart = z.object({ item: z.string(), cents: z.int() })
 
-class Order extends Workflow.define("Order")
+class Order extends Workflow.durable("Order", { timeout: "7 days" })
   .tag("item", z.string())
   .signal("Decision", z.object({ approved: z.boolean(), by: z.string() }))
   .state("Quote", Cart, ["Charge"])
@@ -24,8 +24,6 @@ class Order extends Workflow.define("Order")
   .state("Approve", Cart, ["Shipped", "Cancelled"])
   .exit("Shipped")
   .exit("Cancelled", z.string(), { rollback: true })
-  .failure(Rejected)
-  .failure(CompensationFailed)
   .start("Quote") {}
 
 const order = Order.implement({

@@ -38,7 +38,6 @@ const loadBuild = async (root: string) => {
   )
 
   class Loop extends Workflow.durable("Loop", { timeout: "1 day" })
-    .failure(Schema.Unknown)
     .state("Step", Schema.Int, ["Step", "Done"])
     .exit("Done")
     .start("Step") {}
@@ -84,7 +83,10 @@ const loadBuild = async (root: string) => {
     const ownJournal = isApart ? Postgres.layer({ ...place, url: `${place.url}?application_name=children` }) : journal
     const children = await open(child, { journal: ownJournal })
     const caller = isApart ? await open.client(Child, { journal }) : children
-    const loops = await open(workflows[load], { journal, provide: [caller.layer] })
+    const loops = await open<typeof Loop, unknown, Child, [typeof caller.layer]>(workflows[load], {
+      journal,
+      provide: [caller.layer]
+    })
     return {
       run: async (steps: number) => loops.wait(await loops.start(steps)),
       close: async () => {

@@ -4,10 +4,11 @@ import { DateTime, Effect, Exit, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
+import { inMemoryLayer } from "../support/bothWays.ts"
 
 // Several clients send requests to one run. Each gets its own reply, in order of arrival, and none has to retry.
 const Job = Schema.Struct({ job: Schema.String })
-class Cluster extends Workflow.define("Cluster")
+class Cluster extends Workflow.durable("Cluster", { timeout: Infinity })
   .signal("Assign", Job, { reply: Schema.Array(Schema.Int), early: "keep" })
   .signal("Free", Job, { reply: Schema.Int, early: "keep" })
   .signal("Shutdown", Schema.Void)
@@ -35,7 +36,7 @@ const cluster = Cluster.implement({
 })
 
 // A task with a reminder, and a deadline that can be extended.
-class Delivery extends Workflow.define("Delivery")
+class Delivery extends Workflow.durable("Delivery", { timeout: Infinity })
   .signal("Extend", Schema.DateTimeUtc)
   .state("Deliver", Schema.Struct({ order: Schema.String, until: Schema.DateTimeUtc }), [
     "Deliver",
@@ -58,13 +59,13 @@ const makeDelivery = (deliver: Effect.Effect<void>, remind: (order: string) => E
   })
 
 // A media player with two parallel regions, modelled as two workflows that run in one scope.
-class Track extends Workflow.define("Track")
+class Track extends Workflow.durable("Track", { timeout: Infinity })
   .signal("Toggle", Schema.Void)
   .state("Paused", Schema.Void, ["Playing"])
   .state("Playing", Schema.Void, ["Paused"])
   .start("Paused") {}
 
-class Volume extends Workflow.define("Volume")
+class Volume extends Workflow.durable("Volume", { timeout: Infinity })
   .signal("Turn", Schema.Int)
   .signal("Mute", Schema.Void)
   .state("Loud", Schema.Int, ["Loud", "Muted"])
@@ -82,10 +83,13 @@ const volume = Volume.implement({
   }),
   Muted: Volume.wait("Muted", { Mute: ({ payload, to }) => to.Loud(payload), Turn: ({ stay }) => stay() })
 })
-const player = Effect.all({ track: track.fork(), volume: volume.fork(5) })
+const player = Effect.all({
+  track: Effect.provide(Track.fork(), inMemoryLayer(track)),
+  volume: Effect.provide(Volume.fork(5), inMemoryLayer(volume))
+})
 
 // An entry in a list of friends. It can be edited and saved, and the save can be cancelled while it is in progress.
-class Friend extends Workflow.define("Friend")
+class Friend extends Workflow.durable("Friend", { timeout: Infinity })
   .signal("Edit", Schema.String, { early: "drop" })
   .signal("Save", Schema.Void, { early: "drop" })
   .signal("Cancel", Schema.Void, { early: "drop" })
@@ -114,7 +118,7 @@ describe("examples with signals and timers", () => {
   // The requests arrive while the manager is still starting.
   it.effect("a cluster manager replies to concurrent requests in order", () =>
     Effect.gen(function* () {
-      const run = yield* cluster.fork(4)
+      const run = yield* Effect.provide(Cluster.fork(4), inMemoryLayer(cluster))
       const ask = (job: string) => Effect.forkChild(run.signal("Assign", { job }))
       const asked = yield* Effect.forEach(["a", "b", "c"], ask)
       yield* TestClock.adjust("10 seconds")
@@ -132,8 +136,8 @@ describe("examples with signals and timers", () => {
       const delivery = makeDelivery(Effect.sleep("10 days"), (order) => Effect.sync(() => void reminded.push(order)))
       const at = (day: number) =>
         Schema.decodeSync(Schema.DateTimeUtcFromString)(new Date(day * 86_400_000).toISOString())
-      const late = yield* delivery.fork({ order: "pen", until: at(3) })
-      const extended = yield* delivery.fork({ order: "book", until: at(3) })
+      const late = yield* Effect.provide(Delivery.fork({ order: "pen", until: at(3) }), inMemoryLayer(delivery))
+      const extended = yield* Effect.provide(Delivery.fork({ order: "book", until: at(3) }), inMemoryLayer(delivery))
       yield* TestClock.adjust("2 days")
       yield* extended.signal("Extend", at(20))
       yield* TestClock.adjust("10 days")
@@ -165,7 +169,7 @@ describe("examples with signals and timers", () => {
           "1 second"
         )
       )
-      const run = yield* friend.fork("Ada")
+      const run = yield* Effect.provide(Friend.fork("Ada"), inMemoryLayer(friend))
       for (const name of ["", "Ida"]) yield* run.signal("Edit", name)
       yield* run.signal("Save")
       yield* TestClock.adjust("0.5 seconds")

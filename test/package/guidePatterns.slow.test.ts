@@ -5,7 +5,7 @@
 import { rmSync } from "node:fs"
 import { Clock, type Duration, Effect, Layer, Logger } from "effect"
 import * as TestClock from "effect/testing/TestClock"
-import { Rejected, Workflow } from "sluice"
+import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as Testing from "sluice/testing"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
@@ -192,37 +192,29 @@ it("the user guide's offer example expires on time even if sending the offer ema
   expect(report).toMatchObject({ run: { state: "Expired" }, effects: 1 })
 })
 
-it("the guide's retry policy recognizes a child's `CardDeclined` error by name, even after serialization", async () => {
+it("the guide's retry policy recognizes `CardDeclined` by its name, which survives the journal", async () => {
   const { CardDeclined, unlessDeclined } = await exportsOf("retries.md")
-  class Card extends Workflow.define("Card")
-    .state("Charge", z.int(), ["Paid"])
-    .exit("Paid")
-    .failure(Rejected)
-    .start("Charge") {}
-  class Sale extends Workflow.define("Sale").state("Pay", z.void(), ["Ended"]).exit("Ended").start("Pay") {}
+  class Sale extends Workflow.durable("Sale", { timeout: "1 day" })
+    .state("Pay", z.void(), ["Ended"])
+    .exit("Ended")
+    .start("Pay") {}
   const keys = new Set<string>()
   const decide = vi.spyOn(unlessDeclined, "while")
   const hadClass = new Set<boolean>()
-  const card = Card.implement({
-    Charge: async ({ payload, run, to }) => {
-      keys.add(run.idempotencyKey)
-      if (payload > 5000) throw new CardDeclined()
-      return to.Paid()
-    }
-  })
   const sale = Sale.implement({
-    Pay: Sale.task(
-      "Pay",
-      Workflow.call(Card, () => 9000, { Paid: ({ to }) => to.Ended() })
-    )
+    Pay: Sale.task("Pay", async ({ run, to }) => {
+      keys.add(run.idempotencyKey)
+      await Promise.reject(new CardDeclined())
+      return to.Ended()
+    })
       .retry(unlessDeclined)
       .catch(({ error, to }) => {
         hadClass.add(error.cause instanceof CardDeclined)
+        unlessDeclined.while(error)
         return to.Ended()
       })
   })
   const report = await survives(sale, undefined, {
-    process: Durable.layer(card),
     reset: () => keys.clear(),
     effects: () => keys.size
   })

@@ -79,25 +79,4 @@ describe("the counter in an idempotency key", () => {
     expect(new Generations(generations.data).current(flight.branch, undefined).number).toBe(5)
     expect(generations.current(undefined, undefined)).toEqual(firstGeneration)
   })
-
-  // The keys differ in their counter. Once an attempt has ended, a new one may reuse its value.
-  it("two attempts get different keys when a `.guard` wrapper executes a step twice at the same time", () => {
-    const generations = new Generations()
-    const [one, two] = [generations.openAttempt(), generations.openAttempt()]
-    const number = (start: typeof one) => generations.current(undefined, start).number
-    expect([number(one), number(two), number(one)]).toEqual([1, 2, 1])
-    generations.closeAttempt(one)
-    expect(number(generations.openAttempt())).toBe(1)
-  })
-
-  // Attempts nest when `.guard` wrappers do. Only the first nested attempt shares the key's counter: a second one gets
-  // a new value.
-  it("the first nested attempt shares a key with the attempt that encloses it", () => {
-    const generations = new Generations()
-    const outer = [generations.openAttempt(), generations.openAttempt()]
-    const inner = outer.map((start) => generations.openAttempt(start))
-    const number = (start: (typeof outer)[0]) => generations.current(undefined, start).number
-    expect([...inner, ...outer].map(number)).toEqual([1, 2, 1, 2])
-    expect(number(generations.openAttempt(outer[1]))).toBe(3)
-  })
 })

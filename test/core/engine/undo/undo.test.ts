@@ -164,7 +164,7 @@ describe("compensating a step with `.undo`", () => {
     expect(() => Order.implement({ Charge: task.undo(bank.refund).undo(bank.refund as never), Ship })).toThrow(
       "two compensations"
     )
-    expect(() => implement({ grace: -1 })).toThrow("`grace` of the compensation of 'Ship' is less than zero")
+    expect(() => implement({ grace: -1 })).toThrow("`grace` of `.undo` is less than zero")
     expect(() => implement({ grace: "soon" as never })).toThrow(WorkflowDefinitionError)
     expect(() => task.orDie().undo(bank.refund)).not.toThrow()
   })

@@ -32,13 +32,9 @@ export const outcomes: Record<string, ReadonlyArray<string>> = {
     "Resolved-fork is done at Done",
     "Resolved-fork/0/1 is done at Done"
   ],
-  // The engine cannot continue this child in memory as a durable one yet.
-  Partly: ["Partly is blocked at Call: the child workflow of state 'Call' has begun in memory"],
-  Replaced: [
-    "answer: `retry` would do its work twice, because run '~/0/2' of workflow 'ReplacedChild' has repeated it",
-    "~/0/1 is failed at Ship",
-    "~/0/2 is failed at Ship"
-  ],
+  // The child in memory had undone a step, so a durable child would send a refunded key again.
+  Partly: ["Partly is blocked at Call: an earlier release began the child 'PartlyChild' of state 'Call' in memory"],
+  Replaced: ["answer: `retry` needs a run that is blocked", "~/0/1 is failed at Ship", "~/0/2 is failed at Ship"],
   Retried: ["~/0/1/2/refund release of ~/0/1/2", "Retried is cancelled at Call", "~/0/1 is undone at Done"],
   Refused: ["answer: NotWaiting", "Refused is failed at Open"],
   Started: ["answer: accepted", "~/0 send day 1", "Started is done at Done"],
