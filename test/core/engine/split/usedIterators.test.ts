@@ -49,7 +49,8 @@ const sources = {
   "async generator": async function* () {
     yield* [1, 2, 3, 4]
   },
-  "array's iterator": () => [1, 2, 3, 4].values()
+  "array's iterator": () => [1, 2, 3, 4].values(),
+  "Set's iterator": () => new Set([1, 2, 3, 4]).values()
 }
 
 const cases = Object.entries(sources).flatMap(([source, create]) =>
@@ -63,4 +64,30 @@ it.each(cases)("a retry rejects a shared $source ($where)", async ({ create, sen
 
 it.each(cases)("a retry gets every item of a $source that `items` creates ($where)", async ({ create, send }) => {
   expect(await send(create)).toBe(4)
+})
+
+it("a retry can read a shared iterator that redelivers the item that failed", async () => {
+  class Subscription {
+    readonly queue = [1, 2, 3, 4]
+    next(): IteratorResult<number> {
+      const [value] = this.queue
+      return value === undefined ? { done: true, value } : { done: false, value }
+    }
+    [Symbol.iterator]() {
+      return this
+    }
+  }
+  const subscription = new Subscription()
+  const send = failingOnce()
+  const sent: Array<number> = []
+  const Send = Mail.forEach(
+    "Send",
+    () => subscription,
+    (context) => Effect.map(send(context), () => sent.push(...subscription.queue.splice(0, 1))),
+    { concurrency: 1 }
+  )
+    .join(Join.all, ({ results, to }) => to.Sent(results.length))
+    .retry({ times: 1 })
+  await Effect.runPromise(Mail.implement({ Send }).run())
+  expect(sent).toEqual([1, 2, 3, 4])
 })
