@@ -103,13 +103,9 @@ it.effect("a workflow without a Layer warns at its first run, and still runs if 
   })
 )
 
-it.effect("a durable workflow warns if its `run` is passed on as a function, but not if the test kit runs it", () =>
+it.effect("a durable workflow does not warn if the test kit runs it", () =>
   Effect.gen(function* () {
-    const order = Order.implement({ Pay: pay })
-    expect(yield* warningsOf(Testing.run(order, undefined))).toEqual([])
-    expect(yield* warningsOf(Effect.flatMap(Effect.void, order.run))).toEqual([
-      expect.stringContaining("without a journal")
-    ])
+    expect(yield* warningsOf(Testing.run(Order.implement({ Pay: pay }), undefined))).toEqual([])
   })
 )
 

@@ -71,13 +71,13 @@ it.effect("the state's name is attached to a branch's log messages, but not to t
   })
 )
 
-it.effect("a split's timeout limits the combined time of its branches and its join handler", () =>
+it.effect("a split's join handler gets the whole timeout again after the branches", () =>
   Effect.gen(function* () {
     const Ask = Quote.split("Ask", { a: () => Effect.sleep(60) })
-      .join(Join.all, ({ to }) => Effect.as(Effect.sleep(60), to.Book()))
+      .join(Join.all, ({ to }) => Effect.as(Effect.sleep(120), to.Book()))
       .timeout(100)
     const fiber = yield* Effect.forkChild(Quote.implement({ Ask, Book: ({ to }) => to.Done() }).run())
-    yield* TestClock.adjust(99)
+    yield* TestClock.adjust(159)
     expect(fiber.pollUnsafe()).toBeUndefined()
     yield* TestClock.adjust(1)
     expect(yield* Effect.flip(Fiber.join(fiber))).toBeInstanceOf(JoinTimeout)

@@ -158,7 +158,7 @@ describe("compensating a step with `.undo`", () => {
     const split = Order.split("Charge", { card: () => 1 })
     const joined = split.join(Join.all, ({ to }) => to.Declined())
     const implement = (options: UndoOptions) => Order.implement({ Charge: task.undo(bank.refund, options), Ship })
-    expect(() => task.catch(({ to }) => to.Declined()).undo(bank.refund)).toThrow("put it before the catch")
+    expect(() => task.catch(({ to }) => to.Declined()).undo(bank.refund as never)).toThrow("put it before the catch")
     expect(() => joined.undo(bank.refund as never)).toThrow("put it before `.join`")
     expect(() => split.undo(bank.refund as never)).toThrow("`.undo` takes functions by branch")
     expect(() => Order.implement({ Charge: task.undo(bank.refund).undo(bank.refund as never), Ship })).toThrow(

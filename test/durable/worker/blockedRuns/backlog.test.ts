@@ -121,7 +121,7 @@ itForDays(
       yield* Effect.sleep(5000)
       const [child] = yield* Durable.list(Bill)
       expect((yield* Effect.flip(Durable.retry(Order, "o"))).message).toBe(
-        `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is failed, blocked or cancelled. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
+        `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is blocked. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
       )
     }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
   }

@@ -132,6 +132,8 @@ describe("run timeouts and their defaults", () => {
 
 it('implementing a `Workflow.durable` workflow throws if the options include `rollback` or `onFailure: "fail"`', () => {
   const Wait = Hold.wait("Wait", { Release: ({ to }) => to.Released() })
-  expect(() => Hold.implement({ Wait }, { onFailure: "fail" as never })).toThrow("remove `onFailure`")
-  expect(() => Hold.implement({ Wait }, { rollback: (() => true) as never })).toThrow("remove `rollback`")
+  expect(() => Hold.implement({ Wait }, { onFailure: "fail" as never })).toThrow("the option 'onFailure' is removed")
+  expect(() => Hold.implement({ Wait }, { rollback: (() => true) as never })).toThrow(
+    "the option 'rollback' is removed"
+  )
 })

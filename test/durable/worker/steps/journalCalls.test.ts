@@ -36,21 +36,21 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, b, c, parcel a, parcel b, parcel c",
-    "16 commit, 5 deletion, 3 entry, 3 find, 4 inbox, 12 row"
+    "15 commit, 6 deletion, 3 entry, 3 find, 4 inbox, 13 row"
   ],
   [
     "waits for all",
     "a cancellation",
     false,
     "cancelled, parcel a",
-    "30 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 16 row, 5 toUndo, 6 visits"
+    "29 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 17 row, 5 toUndo, 6 visits"
   ],
   [
     "waits for all",
     "a termination",
     false,
     "cancelled, a, b, c, parcel a",
-    "15 commit, 4 deletion, 2 entry, 3 find, 4 inbox, 12 row, 3 toUndo"
+    "14 commit, 4 deletion, 2 entry, 3 find, 4 inbox, 13 row, 3 toUndo"
   ],
   ["calls one child", "nothing", false, "Done, a, parcel a", "6 commit, 1 deletion, 2 find, 3 inbox, 3 row"],
   [
@@ -58,42 +58,42 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, parcel a",
-    "25 commit, 10 deletion, 2 entry, 9 find, 4 inbox, 17 row, 2 toUndo, 2 visits"
+    "24 commit, 11 deletion, 2 entry, 9 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
   ],
   [
     "has a timeout",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "29 commit, 13 deletion, 4 entry, 13 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timeout",
     "nothing",
     true,
     "GaveUp, parcel a",
-    "31 commit, 12 deletion, 5 entry, 16 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "29 commit, 13 deletion, 4 entry, 16 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timer",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "32 commit, 11 deletion, 5 entry, 13 find, 4 inbox, 16 row, 4 toUndo, 3 visits"
+    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ],
   [
     "has branch timeouts",
     "nothing",
     false,
     "Done, a, parcel a",
-    "26 commit, 12 deletion, 3 entry, 11 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
+    "25 commit, 13 deletion, 3 entry, 11 find, 4 inbox, 19 row, 2 toUndo, 2 visits"
   ],
   [
     "handles a signal",
     "a signal",
     false,
     "GaveUp, parcel a",
-    "29 commit, 10 deletion, 4 entry, 11 find, 4 inbox, 16 row, 4 toUndo, 3 visits"
+    "28 commit, 11 deletion, 4 entry, 11 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ]
 ])(
   "a cart that %s and meets %s makes a fixed number of calls (killed before: %s)",

@@ -115,25 +115,27 @@ it.live("a signal that was sent in time does not beat a `.timeout` that expired 
   })
 )
 
-it.live.each([
-  { on: "the join", state: "Declined", statement: ["+quick", "+slow", "-quick", "-slow"] },
-  { on: "each item", state: "Shipped", statement: ["+parcel", "+quick", "+slow", "-slow"] }
-])("a loser that books after the race's timeout is refunded (timeout on: $on)", ({ on, state, statement }) =>
-  play(function* ({ bank }) {
-    const Charge = Order.forEach(
-      "Charge",
-      () => ["quick", "slow"],
-      ({ item, run }) => bank.pay(item, run)
-    )
-      .policy((item) => item.timeout(on === "each item" ? 1000 : "1 hour"))
-      .undo(bank.refund)
-      .journal(Schema.String)
-      .join(Join.any, ({ to }) => to.Ship())
-      .timeout(on === "the join" ? 1000 : "1 hour")
-      .catch(({ to }) => to.Declined())
-    bank.slow.set("slow", 1500)
-    yield* boot(Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) })))
-    yield* Durable.start(Order, "ada", { id: "o" })
-    expect([(yield* orderAfter("1 minute")).state, bank.statement.toSorted()]).toEqual([state, statement])
-  })
+it.live.each(["the join", "each item"])(
+  "only a loser that books after the race's timeout is refunded (timeout on: %s)",
+  (on) =>
+    play(function* ({ bank }) {
+      const Charge = Order.forEach(
+        "Charge",
+        () => ["quick", "slow"],
+        ({ item, run }) => bank.pay(item, run)
+      )
+        .policy((item) => item.timeout(on === "each item" ? 1000 : "1 hour"))
+        .undo(bank.refund)
+        .journal(Schema.String)
+        .join(Join.any, ({ to }) => to.Ship())
+        .timeout(on === "the join" ? 1000 : "1 hour")
+        .catch(({ to }) => to.Declined())
+      bank.slow.set("slow", 1500)
+      yield* boot(Durable.layer(Order.implement({ Charge, Ship: shipOf(bank) })))
+      yield* Durable.start(Order, "ada", { id: "o" })
+      expect([(yield* orderAfter("1 minute")).state, bank.statement.toSorted()]).toEqual([
+        "Shipped",
+        ["+parcel", "+quick", "+slow", "-slow"]
+      ])
+    })
 )

@@ -52,7 +52,7 @@ const kinds = {
     ),
   "a timer handler": (shop, receipt) =>
     layerOf(
-      Order.task("Pay", () => Effect.never)
+      Order.wait("Pay", { Approval: ({ stay }) => stay() })
         .after(1, (c) => Effect.as(shop.bank.pay("card", c), c.to.Approve(receipt)))
         .undo((c) => shop.refund(c, () => c.result?.payload), promptly)
     ),
