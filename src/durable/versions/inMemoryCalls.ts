@@ -18,6 +18,7 @@ import type { ChildWorkflow } from "../../core/graph/HandlerSpec.ts"
 import { type ChildStep, isDurableChildCall, readChildStep } from "../encoding/childSteps.ts"
 import type { LoadedRun, Part } from "../journal/Journal.ts"
 import { finalStepPrefix, metadataEntryName } from "../journal/storedNames.ts"
+import { readFinalCalls } from "../records/finalCalls.ts"
 import { readMetadataMap } from "../records/metadata.ts"
 import { readGeneration } from "./completedParts.ts"
 
@@ -83,12 +84,17 @@ export const readInMemoryCall = (run: LoadedRun, seq: number, id: string, call: 
   if (inputHash === undefined && rows.length === 0) return undefined
   const facts = stored.facts.filter(({ origin }) => isWithin(id, origin))
   const hasFact = (kind: string) => facts.some((fact) => fact.kind === kind)
+  // A step that is left to undo may have followed a grandchild's final state, which this child's graph does not show.
+  // Once the durable child has its row, the record of a final call may be its own.
+  const hasStepAfterFinal =
+    rows.length > 0 && readFinalCalls(run).includes(id) && !run.parts.some(({ name }) => name === id)
+  const hasFinalStep = stored.usages.some(([name]) => name.startsWith(`${finalStepPrefix}${id}/`))
   const obstacles: ReadonlyArray<readonly [boolean, string]> = [
     [!isFirstGeneration(call.generation) || hasFact(childFactKinds.ended), "it had failed or undone a step"],
     [rows.some(({ workKey }) => !isWithin(id, workKey)), "it had the keys of an earlier call"],
     [inputHash !== undefined && inputHash !== fingerprintOf(call.input), "it had another input"],
     [hasFact(childFactKinds.holder) || rows.some(({ work }) => work === undefined), "it had waited for a signal"],
-    [stored.usages.some(([name]) => name.startsWith(`${finalStepPrefix}${id}/`)), "it had passed a final state"],
+    [hasFinalStep || hasStepAfterFinal, "it had passed a final state"],
     [rows.some(({ callee }) => callee !== undefined), "it had called a durable child"]
   ]
   const steps = [...facts.flatMap(stepOfFact), ...rows.flatMap(stepOfRow)]

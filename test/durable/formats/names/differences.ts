@@ -5,24 +5,26 @@ const replacing =
   (before: string, after: string): Difference =>
   ([end, ...requests]) => [end, ...requests.map((request) => request.replace(before, after))]
 
-/** The failure now blocks the run, which the test then cancels. */
-const cancelledInstead: Difference = ([end, ...requests]) =>
-  withKeysOfUndo([end.replace("failed", "cancelled"), ...requests])
+/** The run blocks before it repeats any work. The test cancels it, which must undo all that the ledger undoes. */
+const onlyUndone: Difference = ([end, ...requests]) =>
+  withKeysOfUndo([end.replace("failed", "cancelled"), ...requests.filter((request) => request.includes("/undo/"))])
 
 /** A catch now has a `workKey`. It keeps the key that an earlier release gave it before the retry. */
 const withWorkKey = replacing("catch again", "catch again of ~/15")
 
 export const differences: Readonly<Record<string, Difference>> = {
-  "p-Settled": cancelledInstead,
-  "p-Steps": cancelledInstead,
+  // These children had passed a wait in memory. A durable child starts again, and could leave that wait another way.
+  // `p-Settled` keeps the settlement, which a final state followed, but its later payment is refunded.
+  "p-Settled": onlyUndone,
+  "p-Steps": onlyUndone,
   "p-cancelled": withKeysOfUndo,
   "w-Stayed": withKeysOfUndo,
   "r-rewound": replacing("~/17 catch again", "~/17/catch catch again of ~/17"),
   // The ledger retries these runs, which have ended.
   "r-failed": staying("failed at Ship"),
   "t-signal": staying("failed at Ship"),
-  // The engine cannot continue these children in memory as durable ones yet. It blocks their parents, and the test
-  // cancels the first and skips the call of the second.
+  // These children had failed in memory, so a durable child would send their requests under other keys. That blocks
+  // their parents. The test cancels the first, whose steps were already undone, and skips the call of the second.
   "p-Repeated": staying("cancelled at Repeated"),
   "r-early": ([end, ...requests]) => withWorkKey([end, ...requests.filter((request) => !request.includes("order"))])
 }
