@@ -29,11 +29,13 @@ const requestsOf = (id: string) =>
     .filter((request) => request.startsWith(`${id}/`))
     .map((request) => request.replace(/[\w-]+\/[0-9a-z]{8}\b/g, "~"))
 
+const refusal = { _tag: "RunNotReady", needs: expect.stringContaining("`retry` needs") }
+
 const statesOf = (visits: ReadonlyArray<{ readonly state?: string | undefined }>) =>
   visits.map(({ state }) => state).join(" ")
 
 describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
-  it.live("a failed run keeps its history and failure, and its fork gets new keys", () =>
+  it.live("a failed run keeps its history and failure, cannot be retried, and its fork gets new keys", () =>
     Effect.gen(function* () {
       const checking = Effect.gen(function* () {
         yield* begin
@@ -41,7 +43,9 @@ describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
           "Hold Open Quote Price Excuse Check Parts Object Book Close Ship"
         )
         expect(yield* Effect.flip(Durable.wait(Repair, "r-failed"))).toBe("ship is down")
+        expect(yield* Effect.flip(Durable.retry(Repair, "r-failed"))).toMatchObject({ ...refusal, status: "failed" })
         for (const id of ["t-signal", "t-work"]) {
+          expect(yield* Effect.flip(Durable.retry(Tally, id))).toMatchObject({ ...refusal, status: "failed" })
           expect(statesOf(yield* Durable.history(Tally, id))).toBe("Hold Count Round Ship")
           expect(yield* Effect.flip(Durable.wait(Tally, id))).toBe("ship is down")
         }
@@ -68,13 +72,19 @@ describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
 })
 
 describe.each(copiesFrom("marks", age, server))("database: %s", (_, copy) => {
-  it.live("a failed and a terminated run keep their histories, and their forks get new keys", () =>
+  it.live("a failed and a terminated run keep their histories, cannot be retried, and their forks get new keys", () =>
     Effect.gen(function* () {
       const checking = Effect.gen(function* () {
         yield* begin
         expect(statesOf(yield* Durable.history(Mark, "failed"))).toBe("Plan Hold Approve Ship")
         expect(yield* Effect.flip(Durable.wait(Mark, "failed"))).toBe("refused")
         expect(statesOf(yield* Durable.history(Mark, "terminated"))).toBe("Plan Call")
+        for (const [id, status] of [
+          ["failed", "failed"],
+          ["terminated", "cancelled"]
+        ] as const)
+          for (const options of [{}, { from: 1 }])
+            expect(yield* Effect.flip(Durable.retry(Mark, id, options))).toMatchObject({ ...refusal, status })
         for (const id of ["failed", "terminated"]) yield* Durable.fork(Mark, id, { from: 1, id: `${id}-again` })
         yield* Durable.signal(Mark, "failed-again", { signal: "Approval" })
         yield* workUntilIdle(marks.live)
