@@ -7,7 +7,7 @@ import { continuedBy } from "./continued.ts"
 import { upgradedCopyOf, inFile, inServer, inStorage, textOf } from "./copies.ts"
 import { readLedger, staying } from "./ledgers.ts"
 import { savedAs, savedFrom } from "./manifest.ts"
-import { resume } from "./marks/runs.ts"
+import { resume, resumeWithUndos } from "./marks/runs.ts"
 import { journalAt } from "./place.ts"
 import { startObject } from "./withObject.ts"
 
@@ -19,7 +19,8 @@ const expected = readLedger("marks/continued.txt", {
   // The ledger retries these runs, which have ended.
   failed: staying("failed at Ship"),
   terminated: staying("cancelled at Call"),
-  // The engine cannot continue these children in memory as durable ones yet.
+  // These children had failed in memory. The retry's child would have another id, so it would pay each item under a
+  // second key. `child-rows` is blocked in the ledger too, because its item has changed.
   "child-aab": staying("blocked at Child"),
   "child-aabc": staying("blocked at Child"),
   "child-abab": staying("blocked at Child")
@@ -48,6 +49,15 @@ describe.each(savedFrom("marks"))("unfinished runs from an earlier release (fixt
     expect(await object.call("continueMarks")).toEqual(expected)
   })
 })
+
+// An item that had only started has no row if it had no undo or a plain `.compensate`, whatever its handler is today.
+it.live.each(savedFrom("marks"))(
+  "a changed list still blocks if its items now have an undo (fixture: $name)",
+  (stored) =>
+    Effect.gen(function* () {
+      expect(yield* Effect.provide(continuedBy(resumeWithUndos), yield* inFile(stored, age))).toEqual(expected)
+    }).pipe(Effect.scoped)
+)
 
 // This proves that the tests above would catch an accidental rename of each string.
 it.live.each(["/item.", "/value.", "/sample ", "/equal.", "signals behind"])(

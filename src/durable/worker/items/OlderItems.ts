@@ -16,7 +16,7 @@ import { readData, writeData } from "../../encoding/schemalessCodec.ts"
 import { hasItem, nameOfBranch, readItem } from "../../encoding/storedBranches.ts"
 import type { Part } from "../../journal/Journal.ts"
 import { readDuplicateItemNames, readNameSample } from "../../records/metadata.ts"
-import type { Data } from "../../records/parts.ts"
+import { type Data, readUnsettled } from "../../records/parts.ts"
 import { quotingItems } from "../owned/BlockReason.ts"
 import { type ItemHost, type ListAttempt, toLabel } from "./ListAttempt.ts"
 
@@ -46,12 +46,14 @@ export class OlderItems {
   private constructor(host: ItemHost, attempt: ListAttempt) {
     this.host = host
     this.attempt = attempt
-    for (const [name, part] of startedRows(host)) if (attempt.stored.find(name) === undefined) this.addRow(name, part)
+    const rows = [...startedRows(host)].filter(([name]) => attempt.stored.find(name) === undefined)
+    for (const [name, part] of rows) this.addRow(name, part)
     const { earlier, run } = host.owned
-    const { callsChild, unfinished } = attempt.list.kind
     const usages = usagesForVisit(run.metadata, run.seq)
-    // With an `.undo`, the rows show every item that has started and was not undone.
-    const mayLackRows = callsChild || unfinished === undefined
+    // With an `.undo`, the rows show every item that has started and was not undone. But today's `.undo` may have
+    // replaced a `.compensate`, which stored only finished items. So only a row can prove that the old code had one.
+    const hadUndo = rows.some(([, part]) => part?.kind === "unfinished" && readUnsettled(part) === undefined)
+    const mayLackRows = attempt.list.kind.callsChild || !hadUndo
     for (const name of contentNames(usages)) this.addUnnamed(name, mayLackRows, mayLackRows)
     for (const name of contentNames(earlier?.usagesAt(run.seq) ?? [])) {
       const work = { ...firstGeneration, branch: { name } }
