@@ -70,6 +70,25 @@ it.for<readonly [string, ReturnType<(typeof dying)[string]>, RegExp]>([
   ]
 ])("%s dies", ([, use, message]) => expect(Effect.runPromise(Effect.scoped(use))).rejects.toThrow(message))
 
+it.effect.each([
+  ["value", "use `result`"],
+  ["workKey", "use `run.workKey`"]
+] as const)("an undo that reads the old field `%s` fails", ([field, advice]) => {
+  class Pay extends Workflow.define("Pay")
+    .state("Charge", Schema.Void, ["Refused"])
+    .exit("Refused", Schema.Void, { rollback: true })
+    .start("Charge") {}
+  const Charge = Pay.task("Charge", ({ to }) => to.Refused()).undo((context) => void Reflect.get(context, field))
+  return Effect.map(Effect.flip(Pay.implement({ Charge }).run(undefined)), ({ failures }) =>
+    expect(Cause.pretty(failures[0]!.cause)).toContain(advice)
+  )
+})
+
+it("`.undo` with a function for each target says what to write", () => {
+  const Pay = Reflect.apply(task.undo, task, [{ Done: undo }])
+  expect(() => Order.implement({ Pay })).toThrow("`.undo` takes one function for all targets")
+})
+
 it.effect("no `.catch` hides that an async handler has read `run.key`", () => {
   class Pay extends Workflow.define("Pay")
     .state("Charge", Schema.Void, ["Paid", "Declined"])

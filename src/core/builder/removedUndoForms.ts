@@ -1,6 +1,6 @@
 /** The advice for code that still uses `.compensate` or its options. The compiler and JavaScript give the same sentence. */
 import { Predicate } from "effect"
-import type { CheckedOptions, Problem, Unchecked } from "../types/Problem.ts"
+import type { Problem, Unchecked } from "../types/Problem.ts"
 
 export const compensateAdvice =
   ".compensate was removed: use .undo(({ result }) => ...), where result is undefined if the work did not finish"
@@ -17,9 +17,12 @@ export const removedOptionProblems = (options: unknown): ReadonlyArray<string> =
     Predicate.hasProperty(options, name) && options[name] !== undefined ? advice : []
   )
 
-/** Rejects each key of `O` that is not in `Options`, with advice if it is a removed option. */
-export type CheckedUndoOptions<O, Options> = CheckedOptions<O, Options & OptionAdvice> & {
-  readonly [Name in keyof O & keyof OptionAdvice]: Problem<OptionAdvice[Name]>
+/** Types each removed option as its advice, so that the compiler prints only that sentence. */
+export interface RemovedUndoOptions {
+  /** @deprecated Removed. `.undo` also undoes unfinished work. */
+  readonly unfinished?: Problem<OptionAdvice["unfinished"]> | undefined
+  /** @deprecated Removed. Use `grace: Infinity`. */
+  readonly uninterruptible?: Problem<OptionAdvice["uninterruptible"]> | undefined
 }
 
 export interface WithoutCompensate {
