@@ -1,8 +1,8 @@
 /** Cuts off an Effect or an async function that has `.undo`, and tells its undo how long to wait. */
 import { Clock, Duration, Effect } from "effect"
 import { hasTimedOutBeforeRetry } from "../model/frame.ts"
-import { graceEndAfter, gracePeriodsOf } from "../visit/GracePeriods.ts"
-import type { CompensatedCall } from "../visit/Visit.ts"
+import { GracePeriods, graceEndAfter } from "../visit/GracePeriods.ts"
+import type { CompensatedCall, Run } from "../visit/Visit.ts"
 
 /** Whether an interrupted call must stop now, to make way for the next attempt. An infinite grace period stops nothing. */
 export const isAbortedForRetry = ({ frame, grace }: CompensatedCall): boolean =>
@@ -48,4 +48,13 @@ export class Abort {
         )
     })
   }
+}
+
+/** A child in memory shares its parent's periods, because the parent takes over its steps. */
+export const gracePeriodsOf = (run: Run): GracePeriods => {
+  if (run.undoLog !== undefined) return run.undoLog.gracePeriods
+  // The cast is safe because `callingRun` is the parent run.
+  const parent = run.settings?.callingRun as Run | undefined
+  run.extras.gracePeriods ??= parent === undefined ? new GracePeriods() : gracePeriodsOf(parent)
+  return run.extras.gracePeriods
 }

@@ -8,7 +8,6 @@
 import { Duration } from "effect"
 import { metadataNames, type RunMetadata } from "../names/runMetadata.ts"
 import { lastInstant } from "../time/time.ts"
-import type { Run } from "./Visit.ts"
 
 /** `aborted`: this run stopped waiting for an answer. `crashed`: the process ended, by a crash or at a shutdown's timeout. */
 export type CutOff = "aborted" | "crashed"
@@ -99,12 +98,3 @@ export class GracePeriods {
 /** Returns when the grace period ends for work that is cut off at `at`, in epoch milliseconds. */
 export const graceEndAfter = (at: number, grace: Duration.Duration): number =>
   Math.min(at + (Duration.isFinite(grace) ? Duration.toMillis(grace) : infiniteGraceAfterCrashMillis), lastInstant)
-
-/** A child in memory shares its parent's periods, because the parent takes over its steps. */
-export const gracePeriodsOf = (run: Run): GracePeriods => {
-  if (run.undoLog !== undefined) return run.undoLog.gracePeriods
-  // The cast is safe because `callingRun` is the parent run.
-  const parent = run.settings?.callingRun as Run | undefined
-  run.extras.gracePeriods ??= parent === undefined ? new GracePeriods() : gracePeriodsOf(parent)
-  return run.extras.gracePeriods
-}
