@@ -130,6 +130,8 @@ export class Cluster {
   }
 
   private clientOf(Order: Definition, journal: Layer.Layer<Journal>): AnyLayer {
+    // Runs in memory have no client, so their calls go to the worker's process.
+    if (this.business.world.life.noJournal) return Layer.empty
     const orders = Durable.client(Order, tagsOf(this.business.world.life))
     return Layer.provide(this.line ? Layer.merge(orders, Durable.client(this.line.definition)) : orders, journal)
   }
