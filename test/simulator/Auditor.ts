@@ -5,6 +5,7 @@
 import { Effect, Fiber, Layer, Stream } from "effect"
 import { Journal as Service } from "sluice/durable"
 import type { LoadedRun } from "../../src/durable/journal/Journal.ts"
+import { untyped } from "../support/loose.ts"
 import type { Entry } from "../support/streams.ts"
 import type { Cluster } from "./Cluster.ts"
 import { allSteps } from "./life/Life.ts"
@@ -135,7 +136,11 @@ export class Auditor {
 
   /** Runs an API call with a client for the given definition. */
   ask<A>(definition: Definition, call: Call<A>): Effect.Effect<A> {
-    const client = Durable.client(definition, definition === this.root ? tagsOf(this.business.world.life) : {})
+    const { life } = this.business.world
+    // Without a journal, `business.api` answers the call, and needs no client.
+    const client = life.noJournal
+      ? untyped<never>(Layer.empty)
+      : Durable.client(definition, definition === this.root ? tagsOf(life) : {})
     return Effect.orDie(Effect.provide(call, Layer.provide(client, this.journal)))
   }
 
