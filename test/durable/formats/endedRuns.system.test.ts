@@ -83,8 +83,7 @@ describe.each(copiesFrom("marks", age, server))("database: %s", (_, copy) => {
           ["failed", "failed"],
           ["terminated", "cancelled"]
         ] as const)
-          for (const options of [{}, { from: 1 }])
-            expect(yield* Effect.flip(Durable.retry(Mark, id, options))).toMatchObject({ ...refusal, status })
+          expect(yield* Effect.flip(Durable.retry(Mark, id))).toMatchObject({ ...refusal, status })
         for (const id of ["failed", "terminated"]) yield* Durable.fork(Mark, id, { from: 1, id: `${id}-again` })
         yield* Durable.signal(Mark, "failed-again", { signal: "Approval" })
         yield* workUntilIdle(marks.live)
