@@ -4,9 +4,9 @@ import { CompensationFailed, Rejected, Workflow } from "sluice"
 import { Down } from "./World.ts"
 
 const define = <const Name extends string>(name: Name, version: 1, isDurable: boolean) => {
-  const plain = Workflow.define(name, { version })
-  // Durable and in-memory workflows share their handlers, and so need one type. The two builders have the same methods.
-  return isDurable ? (Workflow.durable(name, { version, timeout: "1 day" }) as unknown as typeof plain) : plain
+  const durable = Workflow.durable(name, { version, timeout: "1 day" })
+  // Both get the stricter types of the durable builder.
+  return isDurable ? durable : (Workflow.define(name, { version }) as unknown as typeof durable)
 }
 
 /**

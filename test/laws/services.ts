@@ -3,7 +3,8 @@
  * runs. DurableService.ts has the durable one.
  */
 import { Cause, Effect, Exit, Layer, type Scope } from "effect"
-import { type NotWaiting, type RunNotFound, Workflow } from "sluice"
+import type { NotWaiting, RunNotFound } from "sluice"
+import { inMemoryLayer } from "../support/bothWays.ts"
 import { inMemoryCatalog } from "./Catalog.ts"
 import type { Cell } from "./cells.ts"
 import type { Sending } from "./circumstances.ts"
@@ -35,15 +36,13 @@ export interface Service {
 
 export const startInMemory = (world: World, scenario: Cell): Effect.Effect<Service, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const { callee, order } = implement(
-      world,
-      scenario,
-      inMemoryCatalog.order(1, false),
-      inMemoryCatalog.callee,
-      new AbortController().signal
+    const Order = inMemoryCatalog.order(1, false)
+    const { callee, order } = implement(world, scenario, Order, inMemoryCatalog.callee, new AbortController().signal)
+    const services = yield* Layer.build(inMemoryLayer(callee))
+    const run = yield* Effect.provide(
+      Order.fork(1, { from: { Open: undefined } }),
+      yield* Layer.build(Layer.provide(inMemoryLayer(order), Layer.succeedContext(services)))
     )
-    const services = yield* Layer.build(Workflow.layer(callee))
-    const run = yield* Effect.provide(order.fork(1, { from: { Open: undefined } }), services)
     const impossible = () => Effect.die("this disturbance needs a journal")
     return {
       // All signals have the same payload type.

@@ -238,9 +238,7 @@ describe("the subscription recipe", () => {
       charge: (_: string, key: string) => answers[keys.push(key) - 1],
       refund: () => Effect.void
     })
-    const report = yield* testing
-      .run(subscription, plan, { startTime: since })
-      .pipe(Effect.provide(testing.inMemory(payment)))
+    const report = yield* testing.runDurable(subscription, plan, { startTime: since, process: durable.layer(payment) })
     testing.assertReport(report, { outcome: { _tag: "Lapsed", payload: { ...plan, paid: 1 } }, duration: "28 days" })
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3])
   })
@@ -256,9 +254,7 @@ describe("the subscription recipe", () => {
         ),
       refund: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
     })
-    const report = yield* testing
-      .run(subscription, plan, { startTime: since })
-      .pipe(Effect.provide(testing.inMemory(payment)))
+    const report = yield* testing.runDurable(subscription, plan, { startTime: since, process: durable.layer(payment) })
     testing.assertReport(report, { outcome: "Lapsed", duration: "3 days" })
     expect([...ledger.values()]).toEqual([9, -9])
   })
@@ -310,7 +306,7 @@ describe("the recipe for adding a state", () => {
   test("the new definition can undo a step that the old definition completed", function* () {
     const ledger = new Map<string, number>()
     const { live, Order } = yield* withBank(ledger)
-    class Older extends Workflow.define("Order")
+    class Older extends Workflow.durable("Order", { timeout: Infinity })
       .signal("Approval")
       .state("Charge", Schema.Int, ["Approve"])
       .state("Approve", Schema.Void, ["Accepted"])

@@ -458,7 +458,7 @@ describe("two Layers for one SQLite file", () => {
     ["no codec", undefined],
     ["a codec with a different secret", codecWith("older")],
     ["a codec with a different key name", codecWith("old", "1")],
-    ["an additional codec", [old, fresh]]
+    ["an additional codec", [fresh, old]]
   ] as const)("the second Layer is rejected if it specifies a different codec (first Layer has: %s)", ([, codec]) =>
     Effect.gen(function* () {
       const filename = yield* newFile
