@@ -105,6 +105,7 @@ export class Auditor {
     return Effect.gen({ self: this }, function* () {
       const { world } = this.business
       const all: Array<Statement> = []
+      if (world.life.noJournal) return all
       for (const step of allSteps(world.life.steps).filter(({ child }) => child)) {
         const definition = this.cachedDefinition(step, () => defineChild(world, step))
         for (const run of yield* this.ask(definition, Durable.list(definition, { limit: 10_000 })))

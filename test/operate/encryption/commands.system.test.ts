@@ -92,7 +92,7 @@ const commands: ReadonlyArray<Command> = [
   ["done", 'start orders.ts --id ID --input "qq_done"', "fails", ""],
   ["hold", 'signal ID Tell "qq_signal"', "fails", "", "done"],
   ["hold", 'signal ID Ask "qq_ask"', "fails", "qq_reply"],
-  ["break", "skip-signal ID", "fails", "", "waiting"],
+  ["break", "skip-signal ID", "works", "", "waiting"],
   ["hold", "cancel ID --by qq_operator", "works", "", "cancelled"],
   ["hold", "terminate ID", "works", "", "cancelled"],
   ["hold", "pause ID", "works", "", "paused"],
