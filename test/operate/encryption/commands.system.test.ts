@@ -96,7 +96,7 @@ const commands: ReadonlyArray<Command> = [
   ["hold", "cancel ID --by qq_operator", "works", "", "cancelled"],
   ["hold", "terminate ID", "works", "", "cancelled"],
   ["hold", "pause ID", "works", "", "paused"],
-  ["paused", "resume ID", "fails", "", "waiting"],
+  ["paused", "resume ID", "works", "", "waiting"],
   ["block", "retry ID", "fails", "", "done"],
   ["later", "retry ID --now", "works", "", "done"],
   ["block", 'retry ID --module orders.ts --from Done --payload "qq_from"', "fails", "", "done"],

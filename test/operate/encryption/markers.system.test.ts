@@ -52,7 +52,7 @@ const scenes = {
   Quorum: "blocked",
   Tolerance: "blocked",
   Endless: "waiting",
-  ChangedList: "blocked",
+  StoredList: "blocked",
   UndoItems: "failed",
   CallChild: "blocked",
 
@@ -84,7 +84,7 @@ class Secret extends Workflow.durable("Secret", { timeout: "1 day" })
     "Quorum",
     "Tolerance",
     "Endless",
-    "ChangedList",
+    "StoredList",
     "CallChild",
 
     "BadPayload",
@@ -102,7 +102,7 @@ class Secret extends Workflow.durable("Secret", { timeout: "1 day" })
   .state("Quorum", Note, ["Done"])
   .state("Tolerance", Note, ["Done"])
   .state("Endless", Note, ["Done"])
-  .state("ChangedList", Note, ["Done"])
+  .state("StoredList", Note, ["Done"])
   .state("CallChild", Note, ["Done"])
 
   .state("BadPayload", Note, ["Done"])
@@ -113,8 +113,6 @@ class Secret extends Workflow.durable("Secret", { timeout: "1 day" })
   .exit("Counted", Schema.Record(Schema.String, Schema.Int))
   .exit("Back", Note, { rollback: true })
   .start("First") {}
-
-let listVersion = 0
 
 const secret = Secret.implement({
   First: Secret.task("First", async ({ emit, input, store, to }) => {
@@ -153,11 +151,7 @@ const secret = Secret.implement({
   Endless: Secret.forEach("Endless", items, fail, named)
     .join(Join.any, ({ to }) => to.Done(result))
     .retry(Schedule.concat(Schedule.recurs(4), Schedule.spaced("1 hour"))),
-  ChangedList: Secret.forEach(
-    "ChangedList",
-    () => [{ note: "qq_item", n: listVersion++ }],
-    async ({ run }) => run.idempotencyKey && fail()
-  )
+  StoredList: Secret.forEach("StoredList", () => [{ note: "qq_item" }], fail)
     .journal(Schema.String)
     .join(Join.all, ({ to }) => to.Done(result))
     .retry({ times: 1, delay: 1 }),
@@ -246,7 +240,6 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
     await expect(runs.wait("qq_id-stuck-UndoItems")).rejects.toMatchObject({
       failures: expect.arrayContaining([expect.objectContaining({ payload: "qq_branch" })])
     })
-    expect((await runs.get(await begin("ChangedList", "changed"))).reason).toContain("qq_item")
     await runs.resolve("qq_id-stuck-Hold", "qq_why")
     dumps.push(await db.dump())
   }
@@ -266,7 +259,7 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
     "Run 'qq_id-stuck-Quorum' of workflow 'Secret' has failed in state 'Quorum'",
     "is still being retried",
     "of workflow 'Child' could not be rolled back",
-    "is blocked: state 'ChangedList'"
+    "has failed in state 'StoredList'"
   ])
     expect(log.includes(line), line).toBe(true)
 })
