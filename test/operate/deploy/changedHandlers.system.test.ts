@@ -126,7 +126,7 @@ describe("checking changed timers and parallel branches", () => {
 })
 
 describe("checking work that moves into or out of a child workflow", () => {
-  const child = `const Payment = Workflow.define("Payment").state("Charge", Schema.Void, ["Paid"]).exit("Paid").start("Charge")
+  const child = `const Payment = Workflow.durable("Payment", { timeout: "1 day" }).state("Charge", Schema.Void, ["Paid"]).exit("Paid").start("Charge")
 const child = Workflow.call(Payment, () => {})
 const call = Workflow.call(Payment, () => {}, { Paid: done })
 export const order`
