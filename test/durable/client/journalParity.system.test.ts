@@ -118,7 +118,7 @@ const applicationOf = (isDurable: boolean) => {
       .timeout("20 millis")
       .catch(({ error, to }) => Effect.as(record("caught"), to.Pay(error._tag))),
     Split: Trip.split("Split", {
-      map: () => Effect.as(Effect.delay(record("map"), "5 millis"), 2),
+      map: () => Effect.delay(Effect.succeed(2), "5 millis"),
       car: () => Effect.as(record("car"), 1)
     })
       .journal({ car: Schema.Number })
