@@ -121,7 +121,7 @@ describe.each(["async functions", "Effect"])("the user guide's examples (code st
   })
 })
 
-it("a charge that succeeds after its timeout is refunded, so the customer does not overpay", async () => {
+it("a charge that succeeds after its timeout is repeated under its key, so the customer pays once", async () => {
   const page = await money()
   const balance = () => page.books.effects().reduce((sum: number, cents: number) => sum + cents, 0)
   const refund = vi.spyOn(page.bank, "refund")
@@ -147,7 +147,7 @@ it("a charge that succeeds after its timeout is refunded, so the customer does n
     world: lateBank(page, "11 seconds")
   })
   expect(report).toMatchObject({ run: { state: "Credited", payload: 4000 }, effects: 4000 })
-  expect(refund).toHaveBeenCalled()
+  expect(refund).not.toHaveBeenCalled()
 })
 
 it("in the guide's billing workflow, a charge that fails during a bank outage is retried, but a declined charge in the same run is not", async () => {

@@ -91,10 +91,14 @@ const [firstScan, secondScan] = [
   scanning(() => Effect.succeed(""))
 ]
 
+/** Another row holds the list of items. */
+const countResults = (run: { readonly parts: ReadonlyArray<{ readonly kind: string }> } | undefined) =>
+  run?.parts.filter(({ kind }) => kind === "item").length
+
 const storeBranches = Effect.gen(function* () {
   yield* Durable.start(Scan, 10, { id: "large" })
   const journal = yield* Journal
-  yield* until(Effect.delay(journal.find("Scan", "large"), 300), (run) => run?.parts.length === 10)
+  yield* until(Effect.delay(journal.find("Scan", "large"), 300), (run) => countResults(run) === 10)
 })
 
 const branches = (journals: Journals) =>
@@ -147,7 +151,7 @@ describe("a run larger than the 16 MiB limit of the application's `PgClient`", (
           journal.within(undefined, journal.find("Scan", "large"))
         )
         const found = yield* run(sql.withTransaction(again))
-        expect(found?.parts.length).toBe(10)
+        expect(countResults(found)).toBe(10)
         expect(isDeepStrictEqual(found, yield* journal.find("Scan", "large"))).toBe(true)
       }),
     minutes
