@@ -7,3 +7,5 @@ import * as analysis from "../../src/core/engine/userCode/sourceAnalysis.ts"
 export const analyzeContextUsage = (f) => analysis.analyzeContextUsage(f.bind(undefined))
 
 export const onlyDestructuresSecondParameter = (f) => analysis.onlyDestructuresSecondParameter(f.bind(undefined))
+
+export const { originalFunctions } = analysis

@@ -9,6 +9,7 @@ import { Predicate, Redacted } from "effect"
 import { isError } from "./formatErrorLine.ts"
 import { hash, StringHasher } from "./hash.ts"
 import { isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.ts"
+import { tryOr } from "./tryOr.ts"
 
 /**
  * Caches each object's identity string. While we traverse an object, it maps to `""`, so that cycles do not loop
@@ -85,8 +86,12 @@ const contentOf = (value: object): Content => {
   if (isMap(value) || isSet(value)) return { children: Array.from<unknown>(value), order: "sorted" }
   // Ignore an error's stack trace, because it differs between processes.
   if (isError(value)) return { children: [value.name, value.message, { ...value, stack: undefined }], order: "given" }
-  if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON))
-    return { children: [value.toJSON()], order: "given" }
+  if (Predicate.hasProperty(value, "toJSON") && Predicate.isFunction(value.toJSON)) {
+    const { toJSON } = value
+    // An item of a run in memory need not be serializable, so its `toJSON` may throw.
+    const children = tryOr(() => [toJSON.call(value)], undefined)
+    if (children !== undefined) return { children, order: "given" }
+  }
   const children: Array<unknown> = []
   for (const [key, child] of Object.entries(value)) children.push(key, child)
   return { children, order: "pairs" }

@@ -82,15 +82,14 @@ it("a retried `forEach` does not mistake an unfinished item for a completed item
   expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
 })
 
-// An idempotency key is derived from its item, so this handler must not read one.
 it("retrying a `forEach` does not require its items to be serializable", async () => {
-  const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => expect.unreachable() }]
+  const items = [undefined, null, 1n, Symbol("a"), Number.NaN, { toJSON: () => JSON.parse("") }]
   const Work = Job.forEach(
     "Work",
     () => items,
-    ({ attempt }) => (attempt === 1 ? Effect.fail("busy") : Effect.void)
+    ({ attempt, run }) => (attempt === 1 ? Effect.fail("busy") : Effect.succeed(run.idempotencyKey))
   )
-    .join(Join.all, ({ results, to }) => to.Done(results.length))
+    .join(Join.all, ({ results, to }) => to.Done(new Set(results).size))
     .retry({ times: 1 })
   expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 6, warnings: [] })
 })
