@@ -25,5 +25,6 @@ it(`the engine violates no invariant under random crashes, deploys and operator 
     )
     // An engine that blocked every run or paid nothing would violate no invariant, so rule that out too.
     expect(search.completed).toBeGreaterThan(lives / 5)
-    expect(search.payments).toBeGreaterThan(5 * lives)
+    // A scenario pays five times on average, and the median is three.
+    expect(search.payments).toBeGreaterThan(2 * lives)
   }))
