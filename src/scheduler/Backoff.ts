@@ -9,7 +9,7 @@ import { delayProblems, exponentialBackoff } from "../core/graph/delays.ts"
 export type Delays = {
   /** The delay after the first failure, zero or more. It doubles with each further failure. */
   readonly delay: Duration.Input
-  /** The maximum delay, at least `delay`. Default: no limit. */
+  /** The maximum delay, at least `delay`. Default: 300 times `delay`. */
   readonly maxDelay?: Duration.Input | undefined
 }
 

@@ -753,7 +753,7 @@ it.effect(
           return to.Booked(payload)
         })
       )
-        .retry({ times: 1 })
+        .retry({ times: 1, delay: 0 })
         .catchTag("SqlError", Effect.die)
       const booked = Effect.provideService(Booking.implement({ Book }).run(7), SqlClient.SqlClient, client)
       expect(yield* booked).toEqual({ _tag: "Booked", payload: 7 })

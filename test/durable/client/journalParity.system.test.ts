@@ -111,7 +111,7 @@ const applicationOf = (isDurable: boolean) => {
       .retry({ times: 3, schedule: Schedule.spaced("5 millis") })
       .undo(undo),
     Catch: Trip.task("Catch", () => busy)
-      .retry({ times: 1 })
+      .retry({ times: 1, delay: 0 })
       .undo(undo)
       .catch(({ attempt, error, to }) => Effect.as(record("caught"), to.Pay(`${error} after ${attempt}`))),
     TimeOut: Trip.wait("TimeOut", { Go: ({ signal, to }) => to.Pay(signal) })

@@ -20,7 +20,7 @@ export const implementPayment = ({ write }: Ledger["Service"], timeoutMillis: nu
     write({ kind: "done", run: run.id, key: run.idempotencyKey, what })
   const chargeAsync = async (...args: Parameters<typeof charge>) => charge(...args)
   const box = Workflow.activity(isAsync ? chargeAsync : charge, Schema.Void)
-    .policy((work) => work.timeout(timeoutMillis).retry({ times: 100 }))
+    .policy((work) => work.timeout(timeoutMillis).retry({ times: 100, delay: 0 }))
     .undo(({ input, run }) => write({ kind: "undone", run: run.id, key: run.workKey, what: input }))
   const boxes = { small: box.with(() => "small"), medium: box.with(() => "medium"), large: box.with(() => "large") }
   return Payment.implement({

@@ -43,7 +43,7 @@ const trip = Trip.implement({
     hotel: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.delay(down(outage), 20)),
     car: ({ payload }) => (mended.has(payload) ? Effect.void : Effect.never)
   })
-    .policy({ hotel: (branch) => branch.retry({ times: 2 }) })
+    .policy({ hotel: (branch) => branch.retry({ times: 2, delay: 0 }) })
     .join(Join.all, ({ to }) => to.Booked())
 })
 

@@ -1,7 +1,7 @@
 /**
  * Logs the error of durable work that keeps failing under a retry. The journal does not store the message, so a
  * `TypeError` in a handler would otherwise look like an ordinary wait. A retry with `times` can seem endless too: twenty
- * doubling delays from 200 ms add up to 58 hours.
+ * doubling delays from one minute add up to more than two days.
  */
 import { Cause, Duration, Effect, Schedule } from "effect"
 import { getErrorKind } from "../../base/errorKind.ts"

@@ -201,7 +201,7 @@ const rowsOf = (
   ],
   [
     "a branch keeps its signal when the state is retried",
-    together.timeout(20).retry({ times: 1 }),
+    together.timeout(20).retry({ times: 1, delay: 0 }),
     "10 a1, 30 b1",
     "30 joined a1 b1"
   ],

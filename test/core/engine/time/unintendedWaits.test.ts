@@ -5,7 +5,6 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
-import type { RetryPolicyOptions } from "../../../../src/core/types/RetryPolicyOptions.ts"
 import { untyped } from "../../../support/loose.ts"
 
 const day = 86_400_000
@@ -37,42 +36,6 @@ const warningsOf = Effect.fnUntraced(function* <E>(run: Effect.Effect<unknown, E
   for (const _ of [1, 2]) yield* Effect.forkChild(Effect.provide(Effect.exit(run), Logger.layer([logger])))
   yield* TestClock.adjust("1 second")
   return warnings
-})
-
-describe("a retry whose delay doubles", () => {
-  const retrying = (options: RetryPolicyOptions<unknown>) => {
-    const Job = defineJob()
-    return warningsOf(Job.implement({ Work: Job.task("Work", done).retry(options) }).run())
-  }
-  const tooLong = [expect.stringMatching(/state 'Work': .* more than a year in all.*set `maxDelay`$/)]
-
-  it.effect.each([
-    { times: 30, delay: "2 seconds" },
-    { times: 25, delay: "1 second" },
-    { times: 2, delay: "200 days" },
-    { times: 5000, delay: 1 }
-  ] as const)("warns if it adds up to more than a year: %j", (options) =>
-    Effect.map(retrying(options), (warnings) => expect(warnings).toEqual(tooLong))
-  )
-
-  it.effect.each([
-    { times: 24, delay: "1 second" },
-    { times: 30, delay: "2 seconds", maxDelay: "1 minute" },
-    { times: 30, delay: () => 2000 },
-    { times: 5000, delay: 0 },
-    { times: 1, delay: "400 days" },
-    { delay: "1 second" }
-  ] as const)("is silent otherwise: %j", (options) =>
-    Effect.map(retrying(options), (warnings) => expect(warnings).toEqual([]))
-  )
-
-  it.effect("warns in a compensation too", () =>
-    Effect.gen(function* () {
-      const Job = defineJob()
-      const Work = Job.task("Work", done).undo(() => Effect.void, { retry: { times: 30, delay: "2 seconds" } })
-      expect(yield* warningsOf(Job.implement({ Work }).run())).toEqual(tooLong)
-    })
-  )
 })
 
 const places: Record<string, (Job: Job, limit: number) => Workflow.Workflow<Job, unknown, never>> = {

@@ -17,7 +17,7 @@ export const tours = Durable.layer(
       rail: () => Effect.fail("strike"),
       road: () => Effect.never
     })
-      .policy({ rail: (branch) => branch.retry({ times: 1 }) })
+      .policy({ rail: (branch) => branch.retry({ times: 1, delay: 0 }) })
       .join(Join.any, ({ to }) => to.Approve())
       .catch(({ to }) => to.Approve()),
     Approve: Tour.split("Approve", { check: () => Effect.sleep(20), vote: Workflow.signal("Vote") })

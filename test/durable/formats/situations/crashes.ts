@@ -77,7 +77,7 @@ export const overduePayment = (name: string): Situation => {
   })
     .undo((c) => c.result && request(c, "refund"), immediately)
     .timeout(() => (service.isLeaving ? "1 second" : "1 hour"))
-    .retry({ times: 1 })
+    .retry({ times: 1, delay: 0 })
   const live = Durable.layer(Order.implement({ ...usual, Pay }))
   /** Only a run with an owner shows what it waits for. This owner stands for the process of the release. */
   const whyStalled = Effect.gen(function* () {

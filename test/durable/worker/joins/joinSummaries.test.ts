@@ -68,7 +68,10 @@ describe("the summary of a join's branches in `lastJoin`", () => {
       car: () => takes(9000),
       boat: () => failAfter(20, "storm")
     })
-      .policy({ hotel: (branch) => branch.retry({ times: 2 }), boat: (branch) => branch.catch(() => undefined) })
+      .policy({
+        hotel: (branch) => branch.retry({ times: 2, delay: 0 }),
+        boat: (branch) => branch.catch(() => undefined)
+      })
       .join(Join.allSettled({ within: 1000 }), done)
     yield* world.work(Trip.implement({ Book }))
     expect(yield* lines).toEqual([

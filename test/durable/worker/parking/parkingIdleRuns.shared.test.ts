@@ -174,7 +174,7 @@ describe.each(
           )
         )
           .undo(refund, { retry: hourly, grace: 0 })
-          .retry({ times: 1 })
+          .retry({ times: 1, delay: 0 })
           .catchTag("Declined", ({ error, to }) => to.Ship(`code ${error.code}`))
         const { calls, end } = yield* workWhenDue(Durable.layer(Order.implement({ Pay, Ship }), { keep }))
         expect(lines).toEqual(["charge 1: 0", "refund 0", "refund 1", "charge 2: 1", "refund 1", "refund 2"])
@@ -503,7 +503,7 @@ local.it.effect.each(
               failed.push(item)
               yield* Effect.fail("down")
             },
-            { retry: { times } }
+            { retry: { times, delay: 0 } }
           )
           .join(Join.all, ({ to }) => (why === "a failed join" ? Effect.fail("no") : Effect.succeed(to.Ship("")))),
         Ship: ({ to }) => (why === "an exit" ? Effect.succeed(to.SoldOut()) : Effect.as(Effect.fail("no"), to.Done("")))

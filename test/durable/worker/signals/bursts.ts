@@ -196,7 +196,7 @@ export const build = ({ shared, signals, states }: Machine, calls: Array<string>
         ),
       route: () =>
         next.speed === "slow"
-          ? Definition.task(name, moveOn).timeout("1 minute").retry({ times: 1 })
+          ? Definition.task(name, moveOn).timeout("1 minute").retry({ times: 1, delay: 0 })
           : Definition.task(name, atSpeed(next.speed, moveOn)),
       work: () => Definition.task(name, (context: Context) => Effect.as(Effect.sleep("300 millis"), moveOn(context))),
       delay: () => Definition.task(name, ({ to }: Context) => to[next.to]!.after("300 millis"))
