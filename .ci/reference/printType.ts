@@ -20,10 +20,10 @@ const wrappers: Readonly<Record<string, number>> = {
 
 /** Checks that are intersected with a type. */
 const addedChecks =
-  /^(AlwaysBlocking|BlockOrRollback|Checked(BeforePhases|Events|Options|Places|Retry|Signals)|Enforce|HandlerContexts|HasGraph|Misnamed\w*|MissingMembers|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught)\b/
+  /^(AlwaysBlocking|BlockOrRollback|Checked(BeforePhases|Events|Options|Places|Retry|Signals)|Enforce|HandlerContexts|HasGraph|Misnamed\w*|MissingMembers|NoProblem|NumberedHandlers|One(Place|Signal)|(Exit|Option|Signal|State)Keys|StillCaught|(Still)?Listening)\b/
 
 /** Members of a union that only add advice to an error, or guide the compiler's inference. */
-const addedAlternatives = /^(Problem|WorkBeforeInference)</
+const addedAlternatives = /^(CallIn|Problem|Unretried|WorkBeforeInference)</
 
 export const unwrap = (node: ts.Node): ts.Node => {
   if (!ts.isTypeReferenceNode(node)) return node

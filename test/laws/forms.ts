@@ -19,7 +19,7 @@ const retry = { times: 3, schedule: Schedule.spaced("6 seconds") }
 
 export const patientRetry = { ...retry, times: 1 }
 
-export const formOf = ({ disturbance, journal }: Cell) => {
+export const formOf = ({ disturbance, journal }: Cell, callsChild: boolean) => {
   const { isPatient, policy }: Disturbance = disturbances[disturbance]
 
   /** Adds the policies that the disturbance needs. */
@@ -36,9 +36,9 @@ export const formOf = ({ disturbance, journal }: Cell) => {
   return {
     guarded,
     undoable: <H>(handler: H, refund: object) => undo(handler as Step, refund) as H,
-    /** `Workflow.durable` rejects a `.retry` after the join of such branches, so there each branch gets the policies. */
+    /** If a `.retry` after the join is rejected, as in `Workflow.durable` or beside a call, each branch gets the policies. */
     undoableBranches: <B>(branches: B, refunds: object) => {
-      if (journal === "none") return undo(branches as Step, refunds) as B
+      if (journal === "none" && !callsChild) return undo(branches as Step, refunds) as B
       const guard = (branch: Step) => guarded(branch)
       const policies = typeof refunds === "function" ? guard : Record.map({ ...refunds }, () => guard)
       return undo((branches as Step).policy(policies), refunds) as B

@@ -20,7 +20,12 @@ export const implement = (world: World, scenario: Cell, Order: Order, Callee: Ca
   const isWork = place.endedBy === "work"
   // Handling a backlog of signals takes until after the deadline, unless the state has work that must finish before
   // then.
-  const parts = makeParts(world, scenario, Order, Callee, { abort: place.abort, death, perSignal: isWork ? 0.05 : 1 })
+  const parts = makeParts(world, scenario, Order, Callee, {
+    abort: place.abort,
+    callsChild: place.callsChild,
+    death,
+    perSignal: isWork ? 0.05 : 1
+  })
   const { charge, due, guarded, isSent, undoable } = parts
   const { expire, others, own, refund } = place.abort === undefined ? parts : parts.promised
   world.time.hasPromises = place.abort !== undefined
@@ -33,13 +38,16 @@ export const implement = (world: World, scenario: Cell, Order: Order, Callee: Ca
 
   // Every handler has the methods of `Step`.
   let step = place.handler(parts) as Step
-  if (scenario.journal === "none" || !place.hasUndoableBranches) step = guarded(step, isWork ? 40 : 400)
+  if (!place.callsChild && (scenario.journal === "none" || !place.hasUndoableBranches))
+    step = guarded(step, isWork ? 40 : 400)
   if (!place.refundsItself && place.charges !== 0) step = undoable(step, refund)
   step = listening(step)
   if (!place.isWait && place.endedBy !== "deadline") step = step.after(deadline * 1000, expire)
   const failure = place.abort === undefined ? "Down" : "Rejected"
   if (policy === "catch") step = step.catchTag(failure, ({ to }: Workflow.Context<Order, "Pay">) => to.Expired())
 
+  // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
+  const retried = <H>(handler: H) => guarded(handler as Step) as H
   const Ship = Order.task("Ship", ({ run, to }) =>
     Effect.as(
       world.ask("notice", "shipment", run.idempotencyKey, 1),
@@ -53,14 +61,20 @@ export const implement = (world: World, scenario: Cell, Order: Order, Callee: Ca
   const order = Order.implement({
     Open: ({ to }) => Effect.as(openAt(10), to.Pay(Order.graph.version)),
     Hold: ({ payload, to }) => Effect.as(openAt(payload), to.Shipped()),
-    // The casts are safe because policies do not change a handler's state, and a retry absorbs every timeout.
+    // The cast is safe because policies do not change a handler's state.
     Pay: step as never,
-    Ship: guarded(Ship as unknown as Step) as unknown as typeof Ship
+    Ship: retried(Ship)
   })
   const callee = Callee.implement({
-    Announce: ({ run, to }) => Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge()),
+    Announce: retried(
+      Callee.task("Announce", ({ run, to }) =>
+        Effect.as(world.ask("notice", "announcement", run.idempotencyKey, 1), to.Charge())
+      )
+    ),
     Charge: undoable(
-      Callee.task("Charge", (context) => Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged())),
+      retried(
+        Callee.task("Charge", (context) => Effect.as(Effect.andThen(due(), charge(context)), context.to.Charged()))
+      ),
       parts.refund
     )
   })

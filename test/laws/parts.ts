@@ -14,6 +14,7 @@ type TransitionContext = Context & Pick<Workflow.Context<Order, "Pay">, "to">
 type SignalContext<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
 
 interface Options {
+  readonly callsChild: boolean | undefined
   /** How long it takes to handle each signal of a backlog, in seconds. */
   readonly perSignal: number
   readonly abort: Abort | undefined
@@ -25,7 +26,7 @@ export const makeParts = (
   scenario: Cell,
   Order: Order,
   Callee: Callee,
-  { abort, death, perSignal }: Options
+  { abort, callsChild = false, death, perSignal }: Options
 ) => {
   const circumstance: Circumstance = circumstances[scenario.circumstance]
   const { signals, works } = circumstance
@@ -74,7 +75,7 @@ export const makeParts = (
 
   return {
     ...{ Order, Callee, world, charge, confirm, work, pay, refund, isSent },
-    ...formOf(scenario),
+    ...formOf(scenario, callsChild),
     promised,
     /** The retry options for a branch. */
     again: isPatient ? patientRetry : { times: 0 },

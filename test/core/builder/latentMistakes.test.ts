@@ -74,16 +74,6 @@ it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, u
   })
 )
 
-it.effect("a shared retry around a join with compensations causes a warning, unless the state is exempt", () =>
-  Effect.gen(function* () {
-    const Pay = items.undo(() => {}).join(Join.all, done)
-    const layer = (except: ReadonlyArray<"Pay">) =>
-      Durable.layer(Order.implement({ Pay }, { except, policy: (step) => step.retry({ times: 3 }) }))
-    expect(yield* warningsAtStartup(layer([]))).toEqual([expect.stringContaining("undoes and repeats every branch")])
-    expect(yield* warningsAtStartup(layer(["Pay"]))).toEqual([])
-  })
-)
-
 it.effect("a rule whose `without` is part of its `after` causes a warning", () =>
   Effect.gen(function* () {
     const Ruled = unstarted.never({ reach: "Pay", after: "Pay -> Done", without: "Pay -> Done" }).start("Pay")

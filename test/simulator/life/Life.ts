@@ -353,8 +353,15 @@ export const mixedPart = "2"
 export const callsChild = ({ child, kind, mixed }: Step, part: string): boolean =>
   child !== undefined && !(mixed && kind === "split" && part === mixedPart)
 
-/** `Workflow.durable` rejects a retry after a join whose branches have an undo. */
+/** No retry may cover a call or its join. In a `mixed` split, `each` covers only the branch that pays by itself. */
+export const withoutRetriedCall = (step: Step): Step => {
+  if (!step.child) return step
+  const { each, retry: _, ...rest } = step
+  return each && !callsChild(step, mixedPart) ? { ...rest, each } : rest
+}
+
+/** `Workflow.durable` also rejects a retry after a join whose branches have an undo. */
 export const withoutRejectedRetry = (step: Step): Step => {
   const { retry: _, ...rest } = step
-  return hasBranches(step) && step.undo && (!step.child || step.mixed) ? rest : step
+  return withoutRetriedCall(hasBranches(step) && step.undo ? rest : step)
 }

@@ -10,7 +10,7 @@ import { withFirstDeadline } from "./firstDeadlines.ts"
 import { withBlocks } from "./blocks.ts"
 import { withJoinConditions } from "./joinConditions.ts"
 import { withKillsInUndos } from "./killsInUndos.ts"
-import { type Job, type Life, mapSteps, withoutRejectedRetry } from "./Life.ts"
+import { type Job, type Life, mapSteps, withoutRejectedRetry, withoutRetriedCall } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
 import { withPhaseDelay } from "./phaseDelays.ts"
 import { withPhases } from "./phases.ts"
@@ -106,12 +106,14 @@ const stages: ReadonlyArray<(life: Life, dice: Dice) => Life> = [
   withMixedFleet
 ]
 
+const withAllowedRetries = (life: Life): Life => ({ ...life, steps: mapSteps(life.steps, withoutRetriedCall) })
+
 export const generate = (seed: number, { journal = journalOf(seed), without = [] }: Choices = {}): Life => {
   // Several stages replace the random program with a shop, so few random programs would be left without this.
   const leftOut = new Dice(~seed, []).next() < 0.5 ? [...without, "shop"] : without
   return stages.reduce(
-    (life, stage, index) => stage(life, new Dice(seed ^ Math.imul(index + 1, 0x2545f491), leftOut)),
-    generateBase(seed, journal, without)
+    (life, stage, index) => withAllowedRetries(stage(life, new Dice(seed ^ Math.imul(index + 1, 0x2545f491), leftOut))),
+    withAllowedRetries(generateBase(seed, journal, without))
   )
 }
 

@@ -154,7 +154,8 @@ const paidParts = ({ program, step }: State, context: Context): ReadonlyArray<st
 }
 
 const policyOf = ({ program, step }: State, part: string) => {
-  const { each, eachTimeout } = step
+  const { eachTimeout } = step
+  const each = callsChild(step, part) ? undefined : step.each
   const catches = step.fallback && !readsUnpaid(step)
   if (!(each || eachTimeout || step.sharedRate || step.guardedBy || catches)) return undefined
   const millis = branchTimeoutOf(step, part)

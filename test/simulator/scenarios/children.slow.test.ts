@@ -3,44 +3,7 @@ import { expect, it } from "vitest"
 import type { Life } from "../life/Life.ts"
 import { simulate } from "../play.ts"
 import { withStorages } from "../world/storages.ts"
-import { itHolds, itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
-
-itHolds({
-  "the items of a retried child keep their idempotency keys when their properties arrive in a different order": {
-    steps: [
-      {
-        id: "S0",
-        kind: "split",
-        child: { steps: [{ id: "S0a", kind: "forEach", catch: "next", voucher: true, source: "stream" }] },
-        retry: "short"
-      }
-    ],
-    keyOrder: true,
-    noJournal: true,
-    faults: [{ step: "S0", times: 99 }]
-  },
-  "an in-memory run warns when a retried child with a different payload repeats the timer of an undone step": {
-    steps: [
-      {
-        id: "S1",
-        child: {
-          steps: [
-            { id: "S1a", undo: true, receipt: true },
-            { id: "S1b", undo: true, retry: "long", remind: true }
-          ]
-        },
-        retry: "long"
-      }
-    ],
-    noJournal: true,
-    faults: [{ step: "S1b", times: 99 }]
-  },
-  "an in-memory run warns when a retried child repeats a step with a different payload": {
-    steps: [{ id: "S1", child: { steps: [{ id: "S1a", undo: true, receipt: true }, { id: "S1b" }] }, retry: "long" }],
-    noJournal: true,
-    faults: [{ step: "S1b", how: "after" }]
-  }
-})
+import { itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
   "a run may stay blocked if every child polls for longer than its branch's timeout": {
@@ -50,7 +13,6 @@ itHoldsWithPayments({
         id: "S1",
         kind: "forEach",
         child: { steps: [{ id: "S1a", kind: "poll", undo: true }] },
-        retry: "short",
         concurrency: 1,
         name: true
       }
@@ -102,9 +64,7 @@ it("child workflows do not start over when a worker unloads their parent from me
     ]
   } as const
   const life: Life = {
-    steps: [
-      { id: "S0", kind: "forEach", child, undo: true, retry: "short", timeout: "all", catch: "refuse", name: true }
-    ],
+    steps: [{ id: "S0", kind: "forEach", child, undo: true, timeout: "all", catch: "refuse", name: true }],
     lag: 40,
     work: 2000,
     faults: [{ step: "S0b", times: 99 }]
@@ -117,8 +77,7 @@ it.each([
   { guard: "again" },
   { guard: "hedge" },
   { guard: "again", kind: "split" },
-  { guard: "hedge", kind: "forEach", join: "any" },
-  { guard: "again", retry: "long" }
+  { guard: "hedge", kind: "forEach", join: "any" }
 ] as const)(
   "a child workflow performs the same number of side effects whether or not its waiting parent stays in memory (step: %j)",
   (features) =>

@@ -52,10 +52,10 @@ itHolds({
         kind: "split",
         each: "long",
         retry: "long",
-        child: { steps: [{ id: "S0a", retry: "long", timeout: "attempt" }] }
+        eachTimeout: "attempt"
       }
     ],
-    faults: [{ step: "S0a", how: "late", times: 99 }],
+    faults: [{ step: "S0", how: "late", times: 99 }],
     noJournal: true
   },
   "a scheduled job need not run the ticks from before it was first stored in the journal": {
@@ -113,13 +113,11 @@ itHoldsWithPayments({
           steps: [
             {
               id: "S1a",
-              child: { steps: [{ id: "S1aa", kind: "once", retry: "long" }] },
-              retry: "long",
+              child: { steps: [{ id: "S1aa", kind: "once", retry: "long", guard: "again" }] },
               guard: "again"
             }
           ]
-        },
-        retry: "short"
+        }
       }
     ],
     faults: [{ step: "S1a", times: 99 }]

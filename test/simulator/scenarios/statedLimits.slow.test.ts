@@ -32,21 +32,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "a retried child sends a reminder again after a deploy changed its duration",
-    {
-      steps: [
-        {
-          id: "S0",
-          child: { steps: [{ id: "S0b", child: { steps: [{ id: "S0ba" }] }, remind: true }] },
-          retry: "long",
-          timeout: "attempt"
-        }
-      ],
-      faults: [{ step: "S0b", times: 99 }],
-      events: [{ act: "deploy", change: "laterTimer", of: "S0b", step: "S0b" }]
-    }
-  ],
-  [
     "an undo by hand, for work that was not stored before a deploy",
     {
       steps: [{ id: "S0", kind: "forEach", name: true, sharedRate: true }, { id: "S1" }],
@@ -86,8 +71,8 @@ it.each<[string, Life]>([
           child: {
             steps: [{ id: "S2a", child: { steps: [{ id: "S2aa", kind: "split", undo: true }] } }]
           },
-          retry: "short",
-          timeout: "attempt"
+          timeout: "attempt",
+          catch: "next"
         }
       ],
       faults: [{ step: "S2aa" }],

@@ -129,34 +129,6 @@ it("a late parent with a failed function does not silently refund its punctual c
   expect(ledger).toContain("o-1/S0:/0/S0z:/x to child is paid")
 })
 
-it("a parent warns if a child ships while the state's timeout waits for a sibling's refund", async () => {
-  const steps = [
-    { id: "S0a", ...undoable, undoRetry: "long" },
-    { id: "S0z", date: true }
-  ] as const
-  const { trace } = await played({
-    steps: [
-      {
-        id: "S0",
-        kind: "split",
-        child: { steps },
-        join: "allSettled",
-        each: "short",
-        eachTimeout: "attempt",
-        timeout: "long",
-        catch: "next"
-      }
-    ],
-    faults: [
-      { step: "S0", part: 0, refund: true, how: "slow", times: 2 },
-      { step: "S0", part: 1, refund: true, how: "slow" },
-      { step: "S0", part: 1, refund: true, times: 2 },
-      { step: "S0", part: 1, refund: true, how: "slow" }
-    ]
-  })
-  expect(trace.join("\n")).toMatch(/Run 'o-1' .* has stopped its branches \d+s late, and undoes its child/)
-})
-
 it("a child gives up if a crash before its first write loses the answer, and it is recovered after its timer", async () => {
   const { trace } = await played({
     slowReads: 3,

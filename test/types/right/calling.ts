@@ -10,7 +10,7 @@ export const paying = Purchase.forEach(
 )
 
 export const Pay = paying
-  .policy((item) => item.timeout("1 minute").retry({ times: 1 }))
+  .policy((item) => item.timeout("1 minute"))
   .join(Join.allSettled, ({ results, to }) =>
     to.Done(
       results.successes.map(({ value }) => (value._tag === "Paid" ? value.payload.receipt : value.payload)).join()

@@ -62,7 +62,7 @@ describe("`Workflow.call` as a state's handler", () => {
     expect(Diagram.mermaid(order)).toContain("call: Payment")
   })
 
-  it.effect("`retry` and `catchTag` policies can be applied to a child call", () =>
+  it.effect("`catchTag` handles the failure of a child call", () =>
     Effect.gen(function* () {
       attempts = 0
       const patient = Order.implement({
@@ -75,14 +75,12 @@ describe("`Workflow.call` as a state's handler", () => {
             },
             Declined: ({ to }) => to.Kept("")
           })
-        )
-          .retry({ times: 2 })
-          .catchTag("Refused", ({ error, to }) => to.Kept(`${error.sum} was refused`)),
+        ).catchTag("Refused", ({ error, to }) => to.Kept(`${error.sum} was refused`)),
         Pack
       })
       expect((yield* valueOf(Effect.provide(patient.run(20), payment))).payload).toBe("20 paid")
       expect((yield* valueOf(Effect.provide(patient.run(-1), payment))).payload).toBe("-1 was refused")
-      expect(attempts).toBe(4)
+      expect(attempts).toBe(2)
     })
   )
 

@@ -246,40 +246,12 @@ describe("calling a child workflow", () => {
 
   it("the parent's graph records the child's name and the policies around the call", () => {
     expect(order.graph.places[0]?.work).toEqual({ kind: "call", callee: "Payment", policies: [] })
-    const caught = Order.implement({ Pay: Pay.retry({ times: 1 }).catch(({ to }) => to.Kept("")) })
-    expect(caught.graph.places[0]?.work?.policies).toEqual([{ kind: "retry" }, { kind: "catch" }])
+    const caught = Order.implement({ Pay: Pay.timeout(5).catch(({ to }) => to.Kept("")) })
+    expect(caught.graph.places[0]?.work?.policies.map(({ kind }) => kind)).toEqual(["timeout", "catch"])
   })
 })
 
 describe("policies around a child call", () => {
-  it.effect("`retry` recomputes the child's input and restarts the child from its first state", () =>
-    Effect.gen(function* () {
-      const seen: Array<string> = []
-      const flaky = Workflow.layer(
-        Payment.implement({
-          Check: ({ payload, run, to }) => {
-            seen.push(`${run.id} ${payload}`)
-            if (payload < 3) return Effect.fail(new Refused({ amount: payload }))
-            return Effect.succeed(payload > 100 ? to.Declined(payload) : to.Charge(payload))
-          },
-          Charge
-        })
-      )
-      const retried = Order.implement({
-        Pay: Order.task(
-          "Pay",
-          Workflow.call(Payment, ({ attempt }) => attempt, {
-            Paid: ({ attempt, to }) => to.Shipped(`at attempt ${attempt}`),
-            Declined: ({ to }) => to.Kept("")
-          })
-        ).retry({ times: 2 })
-      })
-      const outcome = yield* valueOf(Effect.provide(retried.run(cheap, { id: "a" }), flaky))
-      expect(outcome.payload).toBe("at attempt 3")
-      expect(seen).toEqual(["a/Pay 1", "a/Pay 2", "a/Pay 3"])
-    })
-  )
-
   const slow = (time: Timeline) =>
     Workflow.layer(
       Payment.implement({

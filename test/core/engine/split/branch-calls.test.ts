@@ -124,12 +124,12 @@ describe("child workflows in a `forEach`", () => {
     })
   )
 
-  it.effect("each retry of a failed or timed-out item starts a new child run", () =>
+  it.effect("a join gets the failure or the timeout of each item's child", () =>
     Effect.gen(function* () {
       const log: Array<string> = []
       const patient = Report.implement({
         Ask: asking
-          .policy((item) => item.timeout(10).retry({ times: 1 }))
+          .policy((item) => item.timeout(10))
           .join(Join.allSettled, ({ results, to }) =>
             to.Print([
               ...wordsOf(results.successes.map(({ value }) => value)),
@@ -144,7 +144,7 @@ describe("child workflows in a `forEach`", () => {
         "lost Lost",
         "much too slow BranchTimeout"
       ])
-      expect(log.filter((line) => line.endsWith("reads")).length).toBe(5)
+      expect(log.filter((line) => line.endsWith("reads")).length).toBe(3)
     })
   )
 

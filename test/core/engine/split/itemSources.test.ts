@@ -4,7 +4,7 @@
  */
 import { Readable } from "node:stream"
 import { Effect, Stream } from "effect"
-import { Join, Workflow } from "sluice"
+import { Join } from "sluice"
 import { describe, expect, it } from "vitest"
 import { done, Job, runLogged } from "../../../support/job.ts"
 
@@ -47,15 +47,7 @@ describe("retrying a `forEach`", () => {
     expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["b", "c"])
   })
 
-  describe.each(["by itself", "by its parent"])("item lists across attempts (workflow retried: %s)", (by) => {
-    class Parent extends Workflow.define("Parent")
-      .state("Call", Workflow.type<void>(), ["Done"])
-      .exit("Done")
-      .start("Call") {}
-    const Call = Parent.task(
-      "Call",
-      Workflow.call(Job, () => 0, { Done: ({ to }) => to.Done() })
-    ).retry({ times: 1 })
+  describe("item lists across attempts", () => {
     const paying = (keys: Array<string>) => {
       let calls = 0
       return Job.forEach(
@@ -68,17 +60,12 @@ describe("retrying a `forEach`", () => {
         }
       ).join(Join.all, done)
     }
-    const warningsOf = async (Work: ReturnType<typeof paying>) => {
-      const called = Effect.provide(Parent.implement({ Call }).run(), Workflow.layer(Job.implement({ Work })))
-      return (await runLogged(by === "by itself" ? Job.implement({ Work: Work.retry({ times: 1 }) }).run(0) : called))
-        .warnings
-    }
 
     // One item succeeds in the first attempt, and the other in the second.
     it("two equal items in a list do not share an idempotency key after a retry", async () => {
       const keys: Array<string> = []
-      const Work = paying(keys)
-      expect(await warningsOf(Work)).toEqual([])
+      const Work = paying(keys).retry({ times: 1 })
+      expect((await runLogged(Job.implement({ Work }).run(0))).warnings).toEqual([])
       expect(new Set(keys).size).toBe(2)
     })
   })

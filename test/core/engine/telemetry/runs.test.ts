@@ -61,22 +61,6 @@ describe("events seen by handles and observers", () => {
     })
   )
 
-  it.effect("an observer sees a new child run each time the parent retries its call to a child workflow", () =>
-    Effect.gen(function* () {
-      let calls = 0
-      const layer = sub((to) => succeedAfter(10, ++calls < 3 ? to.Two(8) : to.Good(9)))
-      const call = Trial.task(
-        "Work",
-        Workflow.call(Sub, () => 7, { Good: ({ result, to }) => to.Next(result) })
-      )
-      const events = yield* eventsOf(Effect.provide(trial(call.retry({ times: 5 })), layer))
-      const callees = events.filter(({ _tag, workflow }) => workflow === "Sub" && _tag === "RunFinished")
-      expect(callees.map(({ time }) => time)).toEqual([18, 36, 46])
-      expect(events.map(step).filter((text) => text.startsWith("Retried"))).toEqual(["Retried 2", "Retried 3"])
-      expect(problemsOf(events)).toEqual([])
-    })
-  )
-
   // No observer is installed in this test.
   it.effect("the event stream of a forked run omits the events of child workflows", () =>
     Effect.gen(function* () {

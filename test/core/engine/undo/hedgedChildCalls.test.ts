@@ -157,36 +157,6 @@ describe("racing or repeating child workflow calls", () => {
     })
   )
 
-  // The child's first handler is interrupted and replaced by a second attempt. It reads its key only afterwards.
-  it.effect("a child's handler cannot get a new idempotency key after a retry replaces it", () =>
-    Effect.gen(function* () {
-      const late: Array<() => string> = []
-      const keys = new Set<string>()
-      const lookup = Lookup.implement({
-        Ask: ({ run, to }) =>
-          late.push(() => run.idempotencyKey) === 1
-            ? Effect.never
-            : Effect.sync(() => to.Use(keys.add(run.idempotencyKey).size)),
-        Use: ({ payload, to }) => to.Found(payload)
-      })
-      class Twice extends Workflow.define("Twice")
-        .state("Find", Schema.Void, ["Rest"])
-        .state("Rest", Schema.Void, ["Done"])
-        .exit("Done")
-        .start("Find") {}
-      const call = Twice.task(
-        "Find",
-        Workflow.call(Lookup, () => undefined, { Found: ({ to }) => to.Rest() })
-      )
-      const twice = Twice.implement({
-        Find: call.timeout("1 second").retry({ times: 1 }),
-        Rest: ({ to }) => Effect.as(Effect.ignore(Effect.try(() => keys.add(late[0]!()))), to.Done())
-      })
-      yield* passing(Effect.provide(twice.run(), inMemoryLayer(lookup)))
-      expect([late.length, keys.size]).toEqual([2, 1])
-    })
-  )
-
   // A guard starts the second attempt. One branch calls the child, and the other waits for a signal.
   it.effect("a run does not hang when it races two attempts of a `split` that calls a child workflow", () =>
     Effect.gen(function* () {

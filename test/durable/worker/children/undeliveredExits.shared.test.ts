@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, everySecond, play } from "../../../support/business.ts"
 import { everywhere, keepUp } from "../../../support/processes.ts"
-import { local, shareOneIn, system } from "../../../support/shares.ts"
+import { local, shareOneIn } from "../../../support/shares.ts"
 
 class Seat extends Workflow.durable("Seat", { timeout: "30 seconds" })
   .state("Begin", Schema.Number, ["Notify", "Pay"])
@@ -52,7 +52,6 @@ const items = Trip.forEach(
   () => ["a"],
   Workflow.call(Seat, () => 0)
 )
-const undoneItems = items.undo(() => Effect.void, { grace: 0 }).journal(Schema.Any)
 const findResult = (results: unknown) => /no need|12A/.exec(JSON.stringify(results))?.[0] ?? "none"
 const workerOf = (Book: unknown) =>
   // The cast is sound because every caller passes a handler of `Book` that needs only `Seat`.
@@ -62,24 +61,11 @@ const forms = {
   "a task": task(),
   "a task with a changing input": task(Math.random),
   "a guarded task": task().guard((effect) => effect),
-  "a task with an undo": task().undo(() => Effect.void, { grace: 0 }),
-  "a retried task": task().timeout("1 hour").retry(everySecond(3)),
+  "a task with a timeout": task().timeout("1 hour"),
   "an item": items.join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
-  "an item with an undo": undoneItems.join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
-  "a tolerated item with an undo": undoneItems.join(Join.allSettled, ({ results, to }) => to.Done(findResult(results))),
-  "a racing item with an undo": undoneItems.join(Join.any, ({ results, to }) => to.Done(findResult(results))),
-  "a retried item with an undo": undoneItems
-    .policy((item) => item.retry(everySecond(3)))
-    .join(Join.all, ({ results, to }) => to.Done(findResult(results))),
-  "a caught join with an undo": undoneItems
+  "a caught join": items
     .join(Join.all, ({ results, to }) => to.Done(findResult(results)))
     .catch(({ to }) => to.Done("caught")),
-  "a caught task with an undo": task()
-    .undo(() => Effect.void, { grace: 0 })
-    .catch(({ to }) => to.Done("caught")),
-  "a retried item": items
-    .policy((item) => item.retry(everySecond(3)))
-    .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload)),
   "an item of a tolerant join": items.join(Join.allSettled, ({ results, to }) => to.Done(findResult(results))),
   "an item of a race": items.join(Join.any, ({ results, to }) => to.Done(findResult(results))),
   "a task with a catch": task().catch(({ to }) => to.Done("caught")),
@@ -147,84 +133,11 @@ local.it.live("a child with final steps that timed out is still not called again
   })
 )
 
-local.it.live("a crash during the undo of a failed call does not replace the child that has succeeded since", () =>
-  play(function* ({ bank, memory }) {
-    const live = liveOf(forms["an item with an undo"], seatOf(bank, "timeout"))
-    yield* keepUp(memory, live, undefined, everywhere([true, false, false]))
-    expect(yield* repairTrip(bank)).toBe("12A")
-    expect(bank.statement).toEqual(["+seat", "-seat", "+seat"])
-  })
-)
-
-local.it.live.each(["a retried task", "a retried item"] as const)("%s gets the exit of its second attempt", (form) =>
-  play(function* ({ bank }) {
-    yield* boot(liveOf(forms[form], seatOf(bank, "timeout", "abort")))
-    expect(yield* repairTrip(bank)).toBe("no need")
-  })
-)
-
 local.it.live.each(repairs)("a child that timed out is called again after %s", (repair) =>
   play(function* ({ bank }) {
     yield* boot(liveOf(task(), seatOf(bank, "timeout")))
     expect(yield* repairTrip(bank, repair)).toBe("12A")
   })
-)
-
-local.it.live("a policy calls a new child once the parent has received the exit and rejected it", () =>
-  play(function* ({ bank }) {
-    let rejections = 0
-    const Book = Trip.task(
-      "Book",
-      Workflow.call(Seat, () => 0, {
-        Booked: ({ result, to }) => to.Done(result),
-        Aborted: () => Effect.fail(++rejections)
-      })
-    )
-    yield* boot(liveOf(Book.retry(everySecond(1)), seatOf(bank, "abort")))
-    expect([yield* repairTrip(bank), rejections]).toEqual(["12A", 1])
-    expect(bank.statement).toEqual(["+seat", "-seat", "+seat"])
-  })
-)
-
-const retriedWithin = (seconds: number) => ({
-  "a task": task()
-    .timeout(seconds * 1000)
-    .retry(everySecond(9)),
-  "an item": items
-    .policy((item) => item.timeout(seconds * 1000).retry(everySecond(9)))
-    .join(Join.all, ({ results, to }) => to.Done(results[0]!.payload))
-})
-
-/** With the longer limit, the child's own timeout comes first. */
-const backlogCases = [10, 60].flatMap((limit) =>
-  Object.entries(retriedWithin(limit)).flatMap(([form, Book]) => [
-    { form, Book, limit, plan: "abort" as const, result: "no need" },
-    { form, Book, limit, plan: "timeout" as const, result: "12A" }
-  ])
-)
-
-system.it.live.each(backlogCases)(
-  "$form with a limit of $limit s gets $result after $plan, although attempts expire in a backlog",
-  ({ Book, limit, plan, result }) =>
-    play(function* ({ bank }) {
-      const seats = Durable.layer(seatOf(bank, plan), { ...abruptly, concurrency: 1 })
-      yield* boot(Layer.provide(workerOf(Book), seats))
-      yield* Effect.gen(function* () {
-        const id = yield* Durable.start(Trip, undefined)
-        expect((yield* Effect.delay(Durable.get(Trip, id), "3 minutes")).status).toBe("blocked")
-        bank.down.clear()
-        const [child] = yield* Durable.list(Seat)
-        yield* Durable.resolve(Seat, child!.id, "refunded by hand")
-
-        // Another customer takes the only slot. If its payment times out, its refund keeps the slot.
-        bank.slow.set("seat", limit * 2500).set("refund", 5000)
-        yield* Effect.andThen(Durable.start(Seat, 1), Effect.sleep("1 second"))
-        bank.slow.delete("seat")
-        yield* Durable.retry(Trip, id)
-
-        expect((yield* Durable.wait(Trip, id)).payload).toBe(result)
-      }).pipe(Effect.provide([Durable.client(Trip), Durable.client(Seat)]))
-    })
 )
 
 local.it.live("several items all get their exits", () =>

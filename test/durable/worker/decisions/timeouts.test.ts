@@ -3,10 +3,10 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import { boot, everySecond } from "../../../support/business.ts"
+import { boot } from "../../../support/business.ts"
 import { activity, asyncActivity, done, outcomeOf, playShop, Shop, shopsOf, startShop } from "../limits/shop.ts"
 import * as family from "../stopping/family.ts"
-import { bootUntil, mishaps, untilRequest } from "./mishaps.ts"
+import { bootUntil, mishaps } from "./mishaps.ts"
 
 const { Cart, eachSale, line, untilSecond } = family
 
@@ -45,50 +45,13 @@ describe.each(mishaps)("after %s", (mishap) => {
       expect([yield* outcomeOf(bank), bank.calls.length]).toEqual(["Done +a", 1])
     })
   )
-
-  const [timed, again] = [eachSale().policy((sale) => sale.timeout(8000)), everySecond(1)]
-  const needsOne = ({
-    results,
-    to
-  }: Parameters<typeof family.done>[0] & { results: { successes: ReadonlyArray<unknown> } }) =>
-    results.successes.length > 0 ? Effect.succeed(family.done({ to })) : Effect.fail("none")
-
-  it.live.each(
-    Object.entries({
-      "a branch's timeout and retry": Cart.implement({
-        Buy: eachSale()
-          .policy((sale) => sale.timeout(8000).retry(again))
-          .join(Join.all, family.done)
-      }),
-      "a branch's timeout and the join's retry": Cart.implement({
-        Buy: timed.join(Join.all, family.done).retry(again)
-      }),
-      "a tolerated timeout": Cart.implement({ Buy: timed.join(Join.allSettled, needsOne).retry(again) }),
-      "the join's timeout": Cart.implement({ Buy: family.allSales.timeout(8000).retry(again) }),
-      within: Cart.implement({
-        Buy: eachSale()
-          .join(Join.allSettled({ within: 8000 }), needsOne)
-          .retry(again)
-      })
-    })
-  )("the second attempt is not ended by the limit of the first: %s", ([, cart]) =>
-    family.playFamily(function* (world) {
-      const { bank } = world
-      bank.slow.set("a", 7500)
-      const restart = yield* bootUntil(mishap, world, family.bothOf(bank, cart))
-      yield* Effect.andThen(Durable.start(Cart, [line("a", 2)], { id: "c" }), untilRequest(world, "refund"))
-      bank.slow.clear()
-      yield* Effect.all([untilRequest(world, "a", 2), Effect.sleep(500), restart])
-      expect([(yield* family.resultOf(bank))[0], ...bank.statement]).toEqual(["Done", "+a", "-a", "+a", "+parcel a"])
-    })
-  )
 })
 
-it.live("items that retry after their stored timeouts do not each write the checkpoint", () =>
+it.live("items that time out together do not each write the checkpoint", () =>
   family.playFamily(function* (world) {
     const lines = Array.from({ length: 30 }, (_, n) => line(`a${n}`, 60))
     const Buy = eachSale(lines.length)
-      .policy((sale) => sale.timeout(8000).retry(everySecond(1)))
+      .policy((sale) => sale.timeout(8000))
       .join(Join.allSettled, family.done)
     const journal = yield* Durable.Journal
     const { commit } = journal
@@ -100,7 +63,7 @@ it.live("items that retry after their stored timeouts do not each write the chec
     Object.assign(journal, { commit: counting })
     yield* boot(family.bothOf(world.bank, Cart.implement({ Buy })))
     yield* Effect.andThen(Durable.start(Cart, lines, { id: "c" }), untilSecond(15))
-    expect(world.bank.timesOf("a29")).toHaveLength(2)
+    expect(world.bank.timesOf("a29")).toHaveLength(1)
     expect(checkpoints).toBeGreaterThan(0)
     expect(checkpoints).toBeLessThan(5)
   })

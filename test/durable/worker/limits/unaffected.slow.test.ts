@@ -25,13 +25,11 @@ const pauseAt = (second: number) => Effect.andThen(untilSecond(second), Durable.
 
 it.live.each([
   ["no child wins in time", 30, Effect.void],
-  ["the join function is too slow", 1, Effect.sleep(10_500)],
-  ["the join function fails in every attempt", 1, Effect.fail("down")]
+  ["the join function is too slow", 1, Effect.sleep(10_500)]
 ] as const)("a race times out and keeps no payment if %s", ([, seconds, joining]) =>
   playFamily(function* ({ bank }) {
     const Buy = eachSale()
       .join(Join.any, (context) => Effect.as(joining, done(context)))
-      .retry({ delay: 3000 })
       .timeout(10_000)
       .catch(giveUp)
     yield* Effect.all([start(seconds, 30), boot(bothOf(bank, Cart.implement({ Buy }))), untilSecond(13)])

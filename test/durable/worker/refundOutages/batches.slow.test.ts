@@ -15,7 +15,6 @@ import {
   Parcel,
   type ParcelOptions,
   Purchase,
-  parcels,
   playPurchase,
   retryAt,
   serve,
@@ -80,15 +79,6 @@ it.live("the refund of a child that has not timed out has only its own attempts"
     bank.down.add("refund")
     yield* Effect.all([boot(workersOf(bank, batch, { aborts: "slow" })), buy("slow")])
     expect([yield* statusAt(1200), bank.timesOf("refund").length]).toEqual(["blocked", 11])
-  })
-)
-
-it.live("a join's `.retry` calls an aborted item again", () =>
-  playPurchase(function* ({ bank }) {
-    const Buy = parcels().join(Join.all, done).timeout(60_000).retry({ times: 1 })
-    yield* boot(workersOf(bank, Purchase.implement({ Buy }), { aborts: "a" }))
-    yield* Effect.all([downUntil(bank, 70, "pack b"), buy("a", "b")])
-    expect([yield* statusAt(200), ledgerOf(bank)]).toEqual(["done", "+a +a +b +b +parcel a +parcel b -a -b"])
   })
 )
 

@@ -83,7 +83,6 @@ const sales = (bank: Bank) => {
       .undo({ card: refund })
       .join(Join.all, done),
     call: call.catch(apologize),
-    "call with retries": call.retry(everySecond(1)).catch(apologize),
     "call with a timeout": call.timeout(5).catch(apologize),
     "item that calls": calls.policy((item) => item.catch(voucher)).join(Join.all, done),
     "item that calls with a timeout": calls.policy((item) => item.timeout(5).catch(voucher)).join(Join.all, done),

@@ -141,19 +141,6 @@ describe("overdue reminders, restarts, retries and pauses", () => {
     })
   )
 
-  it.live("a retry calls no new child after the deadline", () =>
-    playFamily(function* ({ bank }) {
-      bank.down.add("report")
-      const Buy = eachSale()
-        .join(Join.all, ({ run, to }) => Effect.as(bank.pay("report", run), to.Done()))
-        .retry({ times: 3, delay: 100 })
-        .timeout(20_000)
-        .catch(giveUp)
-      const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10))
-      expect([result, bank.timesOf("a").length]).toEqual([["GaveUp", "parcel a"], 1])
-    })
-  )
-
   it.live("a child that ended while its parent was paused counts after the timeout", () =>
     playFamily(function* ({ bank }) {
       yield* Effect.andThen(
