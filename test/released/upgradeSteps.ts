@@ -39,6 +39,24 @@ export const upgradeSteps: ReadonlyArray<UpgradeStep> = [
     files: "docs/{docs-coming-from-effect-workflow,src-testing-scenarios}-*.ts",
     before: /\.compensate\(\{ \w+: \(\{ payload \}\) => (.*)\bpayload\b(.*) \}\)/g,
     after: ".undo(({ result }) => result && $1result.payload$2, { grace: 0, retry: { times: 0 } })"
+  },
+  {
+    heading: "A handle has `events` only if you ask for them",
+    files: "{docs/src-{core-builder-Builder,observe-timeline-index}-*,examples/ad-exchange/program}.ts",
+    before: /\.fork\(("Ada"|question|request)\)/g,
+    after: ".fork($1, { events: true })"
+  },
+  {
+    heading: "A handle has `events` only if you ask for them",
+    files: "examples/connection/connection.ts",
+    before: /\.fork\(\)/g,
+    after: ".fork(undefined, { events: true })"
+  },
+  {
+    heading: "A handle has `events` only if you ask for them",
+    files: "examples/order-fulfilment/fulfilment.ts",
+    before: /\.fork\(request, \{/g,
+    after: "$& events: true,"
   }
 ]
 

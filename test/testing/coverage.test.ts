@@ -122,7 +122,7 @@ describe("collecting coverage with a Layer", () => {
       const coverages = [Testing.coverage(checkout), Testing.coverage(Delivery)] as const
       const outside = Testing.coverage(checkout)
       const events = yield* Effect.gen(function* () {
-        const handle = yield* checkout.fork({ ...order, id: "huge" })
+        const handle = yield* checkout.fork({ ...order, id: "huge" }, { events: true })
         yield* handle.signal("Approval", { by: "Ada" })
         return yield* Stream.runCollect(handle.events)
       }).pipe(Effect.provide(Layer.merge(coverages[0].layer, coverages[1].layer)))

@@ -109,7 +109,7 @@ const run = Effect.fnUntraced(function* (code: string, widthPixels: number) {
   })
 
   send({ _tag: "Diagram", svg: yield* Diagram.svg(workflow, { direction }) })
-  const handle = yield* workflow.fork(input)
+  const handle = yield* workflow.fork(input, { events: true })
   pressButton = (label) =>
     Effect.suspend(() => buttons[label]!(handle.id)).pipe(
       Effect.map((reply) => reply === undefined || print(reply)),

@@ -65,7 +65,7 @@ const chat = Chat.implement({
 
 it.effect("the handle returned by `fork` can observe, signal and cancel a durable run", () =>
   Effect.gen(function* () {
-    const first = yield* Chat.fork("Hello", { id: "1" })
+    const first = yield* Chat.fork("Hello", { id: "1", events: true })
     yield* TestClock.adjust("1 hour")
     assert.strictEqual(yield* first.state, "Listen")
     yield* first.signal("Say", "Ada")

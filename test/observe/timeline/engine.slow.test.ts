@@ -238,7 +238,7 @@ const purchase = () => {
 describe("timelines from a run handle's events", () => {
   effectIt.effect("the timeline in the documentation matches the one generated from a real run", () =>
     Effect.gen(function* () {
-      const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1" })
+      const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1", events: true })
       yield* TestClock.adjust("1 second")
       const documentation = readFileSync(new URL("../../../docs/reference/diagrams.md", import.meta.url), "utf8")
       const [, shown] = /^```text\n(.*?)\n```$/ms.exec(documentation)!
@@ -256,7 +256,7 @@ describe("timelines from a run handle's events", () => {
         })
         .join(Join.all, ({ results, to }) => to.Pay(results.north))
       const workflow = Purchase.implement({ Compare, Pay: ({ payload, to }) => to.Bought(payload) })
-      const { events } = yield* workflow.fork([], { id: "p-1" })
+      const { events } = yield* workflow.fork([], { id: "p-1", events: true })
       yield* TestClock.adjust("1 second")
       const told = yield* Stream.runCollect(events)
       const notes = new Map(readTimeline(Timeline.svg(told)).lanes.map(({ label, notes }) => [label, notes]))
@@ -268,7 +268,7 @@ describe("timelines from a run handle's events", () => {
 
   effectIt.effect("the timeline leaves the lanes of an unfinished run and its current state open", () =>
     Effect.gen(function* () {
-      const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1" })
+      const { events } = yield* purchase().fork(["north", "south", "east", "west"], { id: "p-1", events: true })
       yield* TestClock.adjust("150 millis")
       const past = yield* Stream.runCollect(Stream.takeUntil(events, ({ _tag }) => _tag === "AttemptFailed"))
       const { lanes } = readTimeline(Timeline.svg(past))
@@ -285,7 +285,7 @@ describe("timelines from a run handle's events", () => {
       const loop = Loop.implement({
         Turn: ({ payload, to }) => Effect.as(Effect.sleep(1), payload > 0 ? to.Turn(payload - 1) : to.Done())
       })
-      const { events } = yield* loop.fork(999, { id: "l-1" })
+      const { events } = yield* loop.fork(999, { id: "l-1", events: true })
       yield* TestClock.adjust("10 seconds")
       const text = Timeline.text(yield* Stream.runCollect(events))
       expect(text).toMatch(/Loop l-1 .* 1 s {2}Done, oldest events missing/)

@@ -86,4 +86,4 @@ const rank = (entry: string) => ["", "types"].indexOf(entry)
 
 /** These types have functions inside, but a user does not write them. */
 const madeBySluice =
-  /^(Workflow|AnyDefinition|Graph|InMemory|Standard\w*|RunHandle|Report|Result|RunEvent|EventOf|TransitionOf|OnePlace|OneSignal|Coverage)$/
+  /^(Workflow|AnyDefinition|Graph|InMemory|Standard\w*|RunHandle\w*|Report|Result|RunEvent|EventOf|TransitionOf|OnePlace|OneSignal|Coverage)$/

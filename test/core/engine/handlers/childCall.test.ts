@@ -227,7 +227,7 @@ describe("calling a child workflow", () => {
   it.effect("observing a forked parent run does not reveal the states or events of its child", () =>
     Effect.gen(function* () {
       const events = Effect.gen(function* () {
-        const handle = yield* order.fork(cheap)
+        const handle = yield* order.fork(cheap, { events: true })
         yield* TestClock.adjust(15)
         expect(yield* handle.state).toBe("Pay")
         yield* TestClock.adjust(100)

@@ -14,7 +14,7 @@ const door = Door.implement({ Shut: Door.wait("Shut", { Push: ({ to }) => to.Ope
 
 it.effect("a handle can be spread, and its members keep their identity", () =>
   Effect.gen(function* () {
-    const run = yield* door.fork()
+    const run = yield* door.fork(undefined, { events: true })
     const copy = { ...run }
     for (const key of [
       "id",
@@ -33,9 +33,23 @@ it.effect("a handle can be spread, and its members keep their identity", () =>
   })
 )
 
+it.effect("a handle that was forked without `events` can be spread, and reading its events throws", () =>
+  Effect.gen(function* () {
+    for (const run of [yield* door.fork(), yield* door.fork(undefined, { events: false })]) {
+      expect(
+        Object.keys({ ...run })
+          .sort()
+          .join(" ")
+      ).toBe("await changes fiber id interrupt signal snapshot state")
+      // @ts-expect-error: JavaScript has no such check.
+      expect(() => run.events).toThrow("start the run with `fork(input, { events: true })`")
+    }
+  })
+)
+
 it.effect("a handle can be destructured and assigned to, and its streams can be read after the run", () =>
   Effect.gen(function* () {
-    const run = yield* door.fork()
+    const run = yield* door.fork(undefined, { events: true })
     const { signal, snapshot } = run
     expect((yield* snapshot).status).toBe("waiting")
     yield* Effect.andThen(signal("Push"), run.await)
@@ -61,7 +75,7 @@ it.effect("events that are read late are plain objects, with the time at which t
       On: Light.wait("On", { Toggle: ({ payload, to }) => to.Off(payload) })
         .after("30 seconds", ({ payload, to }) => to.Off(payload))
         .on({ Stop: ({ signal, to }) => to.Stopped(signal) })
-    }).fork(0, { id: "a" })
+    }).fork(0, { id: "a", events: true })
     yield* Effect.andThen(TestClock.adjust(5), run.signal("Toggle"))
     yield* Effect.andThen(TestClock.adjust(5), run.signal("Stop", "now"))
     yield* Effect.andThen(run.await, TestClock.adjust(5))

@@ -137,7 +137,7 @@ describe("the lifetime of a forked run", () => {
 describe("the `events` stream of a run handle", () => {
   it.effect("the stream contains every event of a successful run, in order", () =>
     Effect.gen(function* () {
-      const handle = yield* order.fork("book", { id: "run-1" })
+      const handle = yield* order.fork("book", { id: "run-1", events: true })
       const collecting = yield* Effect.forkChild(Stream.runCollect(handle.events))
       yield* TestClock.adjust(100)
       const signature = { workflow: "Order", runId: "run-1" }
@@ -173,7 +173,7 @@ describe("the `events` stream of a run handle", () => {
           ({ index, item }) => succeedAfter(10 - index, item)
         ).join(Join.all, ({ results, to }) => to.Done(results))
       )
-      const handle = yield* workflow.fork()
+      const handle = yield* workflow.fork(undefined, { events: true })
       yield* TestClock.adjust(100)
       expect((yield* briefs(handle.events)).filter((event) => event.includes("Branch"))).toEqual([
         "0 Work BranchStarted 0 in attempt 1",
@@ -194,7 +194,7 @@ describe("the `events` stream of a run handle", () => {
           loser: () => time.track("loser", Effect.never, 50)
         }).join(Join.any, ({ results, to }) => to.Done(results))
       )
-      const handle = yield* workflow.fork()
+      const handle = yield* workflow.fork(undefined, { events: true })
       yield* TestClock.adjust(100)
       const events = yield* Stream.runCollect(handle.events)
       expect(events.map(told)).toEqual([
@@ -222,7 +222,7 @@ describe("the `events` stream of a run handle", () => {
         Fan.split("Work", { deciding, other: () => Effect.never })
       const branchEvents = <E>(workflow: Workflow.Workflow<typeof Fan, E, never>) =>
         Effect.gen(function* () {
-          const handle = yield* workflow.fork()
+          const handle = yield* workflow.fork(undefined, { events: true })
           yield* TestClock.adjust(100)
           const events = yield* Stream.runCollect(handle.events)
           return events.filter((event) => event._tag.startsWith("Branch") && event._tag !== "BranchStarted").map(step)
@@ -257,7 +257,7 @@ describe("the `events` stream of a run handle", () => {
           ({ to }) => to.Done("never")
         )
       )
-      const handle = yield* workflow.fork()
+      const handle = yield* workflow.fork(undefined, { events: true })
       yield* TestClock.adjust(10)
       yield* Effect.forkChild(handle.interrupt)
       yield* TestClock.adjust(100)
@@ -279,7 +279,7 @@ describe("the `events` stream of a run handle", () => {
       const workflow = implement(
         Fan.task("Work", ({ run, to }) => (run.id === "" ? Effect.succeed(to.Done("never")) : Effect.fail(error)))
       )
-      const handle = yield* workflow.fork(undefined, { id: "run-1" })
+      const handle = yield* workflow.fork(undefined, { id: "run-1", events: true })
       const last = (yield* Stream.runCollect(handle.events)).at(-1)
       expect(last?._tag).toBe("RunFinished")
       const exit = last?._tag === "RunFinished" ? last.exit : Exit.void
@@ -289,7 +289,7 @@ describe("the `events` stream of a run handle", () => {
 
   it.effect("subscribers receive the same events whether they subscribe before, during or after the run", () =>
     Effect.gen(function* () {
-      const handle = yield* order.fork("book")
+      const handle = yield* order.fork("book", { events: true })
       const early = yield* Effect.forkChild(briefs(handle.events))
       yield* TestClock.adjust(15)
       const midway = yield* Effect.forkChild(briefs(handle.events))
@@ -304,7 +304,7 @@ describe("the `events` stream of a run handle", () => {
 
   it.effect("a slow subscriber does not delay the run, and still receives every event", () =>
     Effect.gen(function* () {
-      const handle = yield* order.fork("book")
+      const handle = yield* order.fork("book", { events: true })
       const seen: Array<string> = []
       const consuming = yield* Effect.forkChild(
         Stream.runForEach(handle.events, (event) =>
@@ -328,7 +328,7 @@ describe("the `events` stream of a run handle", () => {
       const workflow = Loop.implement({
         Again: ({ payload, to }) => (payload < 5_000 ? to.Again(payload + 1) : to.Done(payload))
       })
-      const handle = yield* workflow.fork(0)
+      const handle = yield* workflow.fork(0, { events: true })
       yield* Fiber.join(handle.fiber)
       const events = yield* Stream.runCollect(handle.events)
       expect(events).toHaveLength(1_024)
@@ -344,8 +344,8 @@ describe("the `events` stream of a run handle", () => {
 
   it.effect("each handle receives only the events of its own run", () =>
     Effect.gen(function* () {
-      const first = yield* order.fork("book", { id: "first" })
-      const second = yield* order.fork("magazine", { id: "second" })
+      const first = yield* order.fork("book", { id: "first", events: true })
+      const second = yield* order.fork("magazine", { id: "second", events: true })
       yield* TestClock.adjust(100)
       const ids = (handle: typeof first) =>
         Effect.map(Stream.runCollect(handle.events), (events) => new Set(events.map((event) => event.runId)))

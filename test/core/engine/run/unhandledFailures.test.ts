@@ -24,7 +24,7 @@ const booking = <E>(ship: Effect.Effect<string, E>, undo: Effect.Effect<unknown,
       Effect.map(payload === 0 ? ship : Effect.andThen(Effect.sleep(payload), ship), to.Shipped)
   })
 
-type Handle = Workflow.RunHandle<typeof Booking, unknown>
+type Handle = Workflow.RunHandleWithEvents<typeof Booking, unknown>
 
 const boom = new Boom({ id: "bad" })
 const noRefund = Effect.fail(new Error("no refund"))
@@ -101,7 +101,7 @@ describe("logging the failure of a forked run", () => {
     Effect.gen(function* () {
       const lines = yield* logged(
         Effect.gen(function* () {
-          const { events } = yield* booking(Effect.fail(boom), noRefund).fork(10, { id: "b-1" })
+          const { events } = yield* booking(Effect.fail(boom), noRefund).fork(10, { id: "b-1", events: true })
           const watching = yield* Effect.forkChild(Stream.runCollect(events))
           yield* TestClock.adjust(100)
           expect((yield* Fiber.join(watching)).at(-1)?._tag).toBe("RunFinished")
@@ -114,7 +114,7 @@ describe("logging the failure of a forked run", () => {
 
   /** Forks a run in a scope that closes as soon as `use` ends. Its rollback takes a while. */
   const loggedInScope = (input: number, use: (run: Handle) => Effect.Effect<unknown, unknown>) =>
-    Effect.flatMap(booking(Effect.fail(boom), Effect.sleep(5)).fork(input, { id: "b-1" }), use).pipe(
+    Effect.flatMap(booking(Effect.fail(boom), Effect.sleep(5)).fork(input, { id: "b-1", events: true }), use).pipe(
       Effect.scoped,
       settle,
       logged

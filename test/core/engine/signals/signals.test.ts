@@ -27,7 +27,7 @@ const Review = Request.wait("Review", {
 const request = Request.implement({ Draft, Review })
 
 /** Forks a run and advances the clock until the run is waiting. */
-const waiting = (id: string) => Effect.tap(request.fork("plan", { id }), TestClock.adjust(100))
+const waiting = (id: string) => Effect.tap(request.fork("plan", { id, events: true }), TestClock.adjust(100))
 
 /** The error for a signal to an unknown run. */
 const notFound = (runId: string) => new RunNotFound({ workflow: "Request", runId })

@@ -98,7 +98,8 @@ describe("memory used by a run handle", () => {
   it.effect("an idle forked run uses less than 12 kB, because its event buffer is not preallocated", () =>
     Effect.gen(function* () {
       const workflow = implement(Fan.task("Work", ({ to }) => Effect.as(Effect.never, to.Done("never"))))
-      const park = (count: number) => Effect.all(Array.from({ length: count }, () => workflow.fork()))
+      const park = (count: number) =>
+        Effect.all(Array.from({ length: count }, () => workflow.fork(undefined, { events: true })))
       yield* park(100)
       const before = heapInUse()
       const handles = yield* park(2_000)

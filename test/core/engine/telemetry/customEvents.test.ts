@@ -94,7 +94,7 @@ it.effect("a custom event is dropped if it is emitted after its step or its run 
         ),
       Check: ({ payload, to }) => succeedAfter(20, to.Done(payload))
     })
-    const handle = yield* late.fork("x")
+    const handle = yield* late.fork("x", { events: true })
     yield* TestClock.adjust(100)
     const events = yield* Stream.runCollect(handle.events)
     expect(events.at(-1)?._tag).toBe("RunFinished")
@@ -132,7 +132,7 @@ it.effect("a run's custom events can be streamed as the body of an HTTP response
       "/answers",
       Effect.gen(function* () {
         const question = yield* HttpServerRequest.HttpServerRequest.use((request) => request.text)
-        const { events } = yield* atOnce.fork(question)
+        const { events } = yield* atOnce.fork(question, { events: true })
         const tokens = events.pipe(
           Stream.filter((event) => event._tag === "Emitted" && event.event === "Token"),
           Stream.map(({ payload }) => `${payload}\n`)

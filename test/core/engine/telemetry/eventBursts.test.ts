@@ -25,7 +25,7 @@ const search = (...bursts: ReadonlyArray<readonly [wait: Effect.Effect<void>, of
         }
       }
     ).join(Join.all, ({ to }) => to.Done())
-    return yield* Search.implement({ Ask }).fork()
+    return yield* Search.implement({ Ask }).fork(undefined, { events: true })
   })
 
 const offersOf = ({ events }: Effect.Success<ReturnType<typeof search>>, handle: Effect.Effect<void> = Effect.void) =>

@@ -124,7 +124,7 @@ const now = { startImmediately: true }
 
 it.effect("each consumer of `events` gets everything after its subscription, and a late one gets the end", () =>
   Effect.gen(function* () {
-    const run = yield* link.fork()
+    const run = yield* link.fork(undefined, { events: true })
     const signals = Stream.runCount(Stream.filter(run.events, ({ _tag }) => _tag === "Signalled"))
     const sendBurst = Effect.forEach(Array(500), () => run.signal("Chunk", {}))
     yield* sendBurst
@@ -140,7 +140,7 @@ it.effect("each consumer of `events` gets everything after its subscription, and
 
 it.effect.each(["nobody", "a consumer", "a consumer that has left"])("payloads are not kept (read by: %s)", (reader) =>
   Effect.gen(function* () {
-    const run = yield* link.fork()
+    const run = yield* link.fork(undefined, { events: true })
     if (reader !== "nobody")
       yield* Effect.forkChild(Stream.runDrain(Stream.take(run.events, reader === "a consumer" ? Infinity : 1)), now)
     const sent: Array<WeakRef<object>> = []

@@ -151,7 +151,7 @@ describe("a run's `timeout` option", () => {
       const entered = workflow.run(undefined, { from: { Second: undefined }, timeout: "1 second" })
       expect(yield* failureOf(entered)).toBeInstanceOf(RunTimeout)
       expect(ledger.undone).toEqual(["second"])
-      const handle = yield* workflow.fork(undefined, { timeout: "1 second" })
+      const handle = yield* workflow.fork(undefined, { timeout: "1 second", events: true })
       yield* TestClock.adjust("2 seconds")
       expect(yield* Effect.flip(Fiber.join(handle.fiber))).toBeInstanceOf(RunTimeout)
       expect(ledger.undone).toEqual(["second", "second", "first"])
