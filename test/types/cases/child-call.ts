@@ -6,7 +6,7 @@ import { Shop } from "../right/shop.ts"
 import { shop } from "../right/workflow.ts"
 
 export const notCovered = Purchase.handlers({
-  // expect: 'Declined'
+  // expect: "the call has no function for exit 'Declined' of 'Payment': add one"
   Pay: Workflow.call(Payment, ({ payload }) => ({ sum: payload }), {
     Paid: ({ result, to }) => to.Done(result.receipt)
   })
@@ -104,3 +104,14 @@ const Calling = Purchase.task(
 )
 export const wrongTag = Calling.catchTag("Refused", ({ to }) => to.Cancelled("")) // expect: '"Refused"', '"OutOfStock"'
 export const handled = Calling.catchTag("OutOfStock", ({ to }) => to.Cancelled(""))
+export const noExits = Purchase.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => ({ sum: payload }), {}) // expect: "exit 'Declined'", "exit 'Paid'"
+)
+export const misspeltExit = Purchase.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => ({ sum: payload }), {
+    Paid: ({ result, to }) => to.Done(result.receipt),
+    Declind: ({ to }) => to.Cancelled("") // expect: "'Declind' is not an exit"
+  })
+)
