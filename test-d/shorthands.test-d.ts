@@ -121,7 +121,7 @@ Sale.task(
     Refused: ({ to }) => to.Cool.after("1 minute")
   })
 )
-  .retry({ times: 2 })
+  .timeout("1 hour")
   .catchTag("Declined", ({ error, to }) => to.Sold(error.reason))
 
 // As a state's handler, it needs a handler for each of the child's exits. As a branch, it cannot have exit handlers.

@@ -88,8 +88,12 @@ const reorder = ({ inner, kind, outer }: Chain): Chain => {
   const hasDeadline = kind === "wait" && inner[0]?.policy === "after"
   return {
     kind,
-    inner: followAdvice(inner, (link) => listens(link) && !(hasDeadline && link.policy === "after")),
-    outer: followAdvice(outer)
+    // A state's own retry may not come directly after a call, or after the join of calls.
+    inner:
+      kind === "call"
+        ? inner
+        : followAdvice(inner, (link) => listens(link) && !(hasDeadline && link.policy === "after")),
+    outer: kind === "callingBranch" ? outer : followAdvice(outer)
   }
 }
 

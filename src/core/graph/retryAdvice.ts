@@ -6,8 +6,10 @@
  * another order, and only where that changes no run.
  */
 import { Array, Predicate, Schedule } from "effect"
+import type { Graph } from "./Graph.ts"
 import type { HandlerSpec, Policy } from "./HandlerSpec.ts"
 import { hasTrait } from "./policyTraits.ts"
+import { isUnrepeatable } from "./unrepeatableWork.ts"
 
 /**
  * Whether this argument of `.retry` may remove errors from the type. A condition does so if it is a type predicate. Like
@@ -19,11 +21,15 @@ export const mayNarrowErrors = (options: unknown): boolean => {
 }
 
 export const findRetryAdvice = (
+  graph: Graph,
   specs: ReadonlyMap<string, HandlerSpec> = new Map(),
   shared: ReadonlyArray<Policy> = []
 ): ReadonlyArray<string> => [
   ...adviceFor("the shared `policy`", shared),
-  ...[...specs].flatMap(([state, spec]) => adviceFor(`state '${state}'`, advisablePolicies(spec)))
+  // A `.retry` must stay behind the handlers of unrepeatable work, and there it removes no error from the type.
+  ...[...specs].flatMap(([state, spec]) =>
+    isUnrepeatable(graph, spec.work) ? [] : adviceFor(`state '${state}'`, advisablePolicies(spec))
+  )
 ]
 
 /**

@@ -8,7 +8,7 @@
 import type { Effect } from "effect"
 import type { CompensationFailed, JoinTimeout } from "../base/Errors.ts"
 import type { IfDurable } from "./DurableRules.ts"
-import type { TimeoutOf } from "./Own.ts"
+import type { OwnTypes, TimeoutOf } from "./Own.ts"
 import type { IsUnchecked } from "./Problem.ts"
 import type { AnyDefinition } from "./Table.ts"
 
@@ -46,7 +46,7 @@ export type PolicyContext<Context, Call> = Context & ([Call] extends [never] ? u
 
 declare const ListeningKey: unique symbol
 
-/** Brands a handler that has a signal or timer handler, which a `.retry` may always follow. */
+/** Brands a handler on which `.retry` is always allowed: the shared step, or one that has a signal or timer handler. */
 export interface Listening {
   readonly [ListeningKey]?: true
 }
@@ -60,6 +60,17 @@ export type Unretried<D extends AnyDefinition, Handler, Own, E> = keyof Listenin
     ? never
     : E
   : never
+
+/** `true` if a shared `.retry` skips the work of one of the handlers `H`, otherwise `never`. */
+export type SkipsRetry<D extends AnyDefinition, H> = H extends (context: never) => infer Out
+  ? [CallIn<Out>] extends [never]
+    ? never
+    : true
+  : H extends { readonly [OwnTypes]: infer Own }
+    ? [RetryProblem<D, string, Own>] extends [never]
+      ? never
+      : true
+    : never
 
 /** Rejects a `.retry` that would cover nothing but unrepeatable work. */
 export type MisplacedRetry<D extends AnyDefinition, N extends string, Handler, Own> =

@@ -46,3 +46,16 @@ joined
   .retry({ times: 1 })
 const listening = call.on({ Poke: ({ stay }) => stay() }).retry({ delay: 5, maxDelay: 5 })
 listening satisfies Handler<typeof Trip, "Go", "Done", never, Seat> // expect: "'string' is not assignable to type 'never'"
+
+// A shared `.retry` skips these states too, so it removes no error.
+const endless = { delay: 5, maxDelay: 5 }
+type Infallible = Workflow.Workflow<typeof Trip, never, Seat>
+const shared = Trip.implement({ Go: call }, { policy: (step) => step.timeout(5).retry(endless) })
+shared satisfies Infallible // expect: "is not assignable to type 'never'"
+const sharedJoin = Trip.implement({ Go: joined }, { policy: (step) => step.retry(endless) })
+export const joinError: Workflow.Error<typeof sharedJoin> = 1
+const plain = Trip.implement(
+  { Go: Workflow.call(Seat, () => {}, { Booked: ({ to }) => to.Done() }) },
+  { policy: (step) => step.retry(endless) }
+)
+export const childError: Workflow.Error<typeof plain> = "full"

@@ -68,8 +68,13 @@ const handlersOf = (Link: ReturnType<typeof linkFor>) => ({
   "a join function": Link.split("Dial", { a: () => Effect.yieldNow }).join(Join.all, fail),
   "a quorum": Link.forEach("Dial", () => [1, 2], reject)
     .journal(Schema.Never)
-    .undo(async () => {})
     .join(Join.atLeast(1), up),
+  // A durable join with undos cannot be retried.
+  ...(Link !== linkFor("with a journal") && {
+    "a quorum with undos": Link.forEach("Dial", () => [1, 2], reject)
+      .undo(async () => {})
+      .join(Join.atLeast(1), up)
+  }),
   "a race without items": Link.forEach("Dial", (): Array<number> => [], fail).join(Join.any, up),
   "a stream of items": Link.forEach("Dial", () => Stream.make(1, 2), failLater).join(
     Join.allSettled({ failures: 1 }),
