@@ -7,6 +7,7 @@ import { Operator as OperatorName } from "sluice/durable"
 import type { Auditor, Report } from "./Auditor.ts"
 import type { Cluster } from "./Cluster.ts"
 import { type Act, needsApproval } from "./life/Life.ts"
+import { hasOwnTimeout } from "./oracle/finalWork.ts"
 import type { Money } from "./oracle/Money.ts"
 import type { Order } from "./oracle/Order.ts"
 import type { Business } from "./program/Program.ts"
@@ -141,11 +142,10 @@ export class Operator {
 
   private start(order: Order, callOptions: CallOptions) {
     const { business, cluster } = this.parts
-    const { callerMutates, noJournal, runTimeout, startAt, undoTimeout } = business.world.life
+    const { callerMutates, runTimeout, startAt, undoTimeout } = business.world.life
     const options = {
       id: order.id,
-      // With `Workflow.durable`, the definition already has this timeout as its default.
-      timeout: noJournal && runTimeout,
+      timeout: hasOwnTimeout(business.world.life) ? runTimeout : undefined,
       compensationTimeout: undoTimeout && 3000,
       at: startAt && new Date(plannedStart)
     }

@@ -9,6 +9,7 @@ import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
 import { judgeDeadline } from "./oracle/deadlines.ts"
+import { judgeRollback } from "./oracle/finalWork.ts"
 import { judgeLimits } from "./oracle/limits.ts"
 import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
@@ -190,6 +191,7 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
       judgeProgress(world, order, report, all)
       if (!life.noJournal) judgeFailure(world, order, report)
     }
+    for (const run of runs.all) judgeRollback(world, run)
     judgeLimits(business, orders)
     judgeRates(business, network)
     for (const [workflow, timeoutMillis] of timeoutsOf(world))

@@ -46,6 +46,8 @@ export interface ListRow {
   readonly isComplete?: boolean | undefined
   /** Set if the source has used `store` or `emit`. */
   readonly usesStore?: boolean | undefined
+  /** Set if the source is a Stream. Only a final state records this, because its work then counts as waiting. */
+  readonly isStream?: boolean | undefined
 }
 
 interface RowJson extends Omit<ListRow, "entries">, Partial<Omit<StoredValue, "data">> {
@@ -53,11 +55,12 @@ interface RowJson extends Omit<ListRow, "entries">, Partial<Omit<StoredValue, "d
   readonly items: ReadonlyArray<readonly [name: string, index: number, data: ValueData, givenName?: string | true]>
 }
 
-export const writeListRow = ({ entries, isComplete, usesStore }: ListRow): string =>
+export const writeListRow = ({ entries, isComplete, isStream, usesStore }: ListRow): string =>
   JSON.stringify({
     version: entries[0]?.value.version,
     isComplete: isComplete || undefined,
     usesStore: usesStore || undefined,
+    isStream: isStream || undefined,
     shared: entries[0]?.value.shared,
     items: entries.map(({ givenName, index, name, value: { data } }) =>
       givenName === undefined ? [name, index, data] : [name, index, data, givenName === name || givenName]

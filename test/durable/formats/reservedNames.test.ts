@@ -25,7 +25,15 @@ const isStored = (name: string): boolean =>
   new RegExp(`['"/]${name.replaceAll(".", "\\.").replaceAll("*", "[^']{1,60}")}`).test(stored)
 
 /** No release has stored these names yet. The journals of the next one must have them, and this list then becomes empty. */
-const unreleased = ["handler * *", "!input ", "codec of *", "retention of *", "grace/*/*"]
+const unreleased = [
+  "handler * *",
+  "!input ",
+  "codec of *",
+  "retention of *",
+  "grace/*/*",
+  "run/timeout/own",
+  "run/timeout/renewal"
+]
 
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {
   const all = {

@@ -29,6 +29,9 @@ const endedWithin = (run: StoredRun | undefined, from: number, to: number): bool
     ({ at, status }) => from <= at && at <= to && (status === "undoing" || endedStatuses.has(status))
   )
 
+const timedOutWithin = (run: StoredRun | undefined, from: number, to: number): boolean =>
+  (run?.statuses ?? []).some(({ at, reason }) => from <= at && at <= to && reason?.startsWith("it has timed out"))
+
 /** Call this when the timer's handler starts in `visit`. */
 export const judgeRunningTimer = (business: Business, step: Step, visit: string, timerId: string): void => {
   const { diary, world } = business
@@ -71,6 +74,7 @@ const isLate = (
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||
     (endedWithin(run, decision.at, dueAt) && "the run had ended before the timer was due") ||
+    (timedOutWithin(run, decision.at, dueAt) && "the run's timeout had blocked it") ||
     (lineOf(run).some((one) => wasStoppedUntilBlock(world, one, dueAt)) && "the child's branch had timed out")
   return world.cases.admit(cases, excuse) && world.now > dueAt + toleranceMillis
 }

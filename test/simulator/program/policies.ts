@@ -84,6 +84,9 @@ export const withPolicies = (state: State, work: Handler): Handler => {
   const { life } = program.business.world
   const isLimited = !needsApproval(step)
 
+  // `implement` rejects a constant timer that outlasts the run's timeout.
+  const timer = (millis: number) => (millis < (life.runTimeout ?? Infinity) ? millis : () => millis)
+
   let handler = step.undoFirst ? withUndo(state, work) : work
   if (step.timeout === "attempt" && isLimited) handler = handler.timeout(timeoutOf(step))
   if (step.sharedRate && !hasBranches(step)) handler = handler.guard(sharedRate(program))
@@ -94,7 +97,7 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     handler = handler.timeout(program.limit(step.timeout, timeoutOf(step)))
   if (!step.undoFirst) handler = withUndo(state, handler)
   if (step.catch && !hasPhaseCatch(life, step)) handler = handler.catch(catchOf(state))
-  if (step.giveUp && !hasPhaseDeadline(life, step)) handler = handler.after(giveUpMillis, giveUpOf(state))
+  if (step.giveUp && !hasPhaseDeadline(life, step)) handler = handler.after(timer(giveUpMillis), giveUpOf(state))
   const reminding = (part: string) =>
     program.function(step, function* (context) {
       yield send(state, context, part)
@@ -117,9 +120,9 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     })
     handler = handler.after(limit, onTime, { since: "first" })
   }
-  if (step.moreTimers) handler = handler.after("6 seconds", reminding("reminder2"))
+  if (step.moreTimers) handler = handler.after(timer(6000), reminding("reminder2"))
   if (!step.remind || step.fewerTimers) return handler
-  return handler.after(step.laterTimer ? "4 seconds" : "2 seconds", reminding("reminder"))
+  return handler.after(timer(step.laterTimer ? 4000 : 2000), reminding("reminder"))
 }
 
 /**

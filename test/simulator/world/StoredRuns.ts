@@ -2,6 +2,8 @@
  * Follows the writes that reach the journal. The checks in oracle/ thus know when a run was stopped or ended, whether or
  * not any worker has noticed it.
  */
+
+import { parseCheckpoint, startLayer } from "../../../src/durable/journal/checkpointData.ts"
 import type { Change, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
 import { sentByParent } from "../../../src/durable/journal/storedNames.ts"
 import { endedStatuses, type Network } from "./Network.ts"
@@ -19,7 +21,24 @@ export interface StoredMessage extends Write, Pick<Message, "kind" | "n" | "name
   removedBy?: Process | undefined
 }
 
+/** Where a run is. */
+export interface Position {
+  readonly place: string
+  readonly previousPlace?: string
+  /** When the delay of the transition into the place ends, if it has one. */
+  readonly delayedUntil?: number | undefined
+  /** Whether the place is final, and the run has entered it for good. */
+  readonly isPastReturn: boolean
+  readonly enteredAt: number
+}
+
+export interface StoredStatus extends Write, Position {
+  readonly status: string
+  readonly reason?: string | undefined
+}
+
 export interface StoredRun {
+  position: Position
   readonly id: string
   /** The prefix of the run's business ids. */
   readonly path: string
@@ -27,7 +46,7 @@ export interface StoredRun {
   readonly createdAt: number
   /** When the parent entered the state that called this run. */
   readonly calledSince: number
-  readonly statuses: Array<Write & { readonly status: string; readonly reason?: string | undefined }>
+  readonly statuses: Array<StoredStatus>
   readonly messages: Array<StoredMessage>
   /** The ids of the children that the current state has recorded. Each is recorded before it is created. */
   childIds: Array<string>
@@ -98,12 +117,14 @@ export class StoredRuns {
     return this.all.filter(({ calledSince, parent }) => parent === run.parent && calledSince === run.calledSince)
   }
 
-  private add(key: number, { caller, deadline, id, input }: LoadedRun | NewRun): void {
+  private add(key: number, run: LoadedRun | NewRun): void {
+    const { caller, deadline, id, input } = run
     if (this.runs.has(key)) return
     const { now } = this.world
     const parent = this.runs.get(caller ?? -1)
     this.runs.set(key, {
       id,
+      position: { place: "visit" in run ? run.visit.place : run.place, isPastReturn: false, enteredAt: now },
       path: /"path":"(.*?)"/.exec(input)?.[1] ?? id,
       parent,
       createdAt: now,
@@ -128,18 +149,22 @@ export class StoredRuns {
     if (run === undefined) return
     this.remove(key, taken, by)
     run.isWritten = true
-    run.deadline = deadline ?? run.deadline
+    if (deadline !== undefined) run.deadline = deadline ?? undefined
     run.dueAt = standing?.wakeAt ?? run.dueAt
     run.hasFinalSteps ||= isFinal && standing?.status !== "blocked"
     for (const { kind, name } of parts) if (kind === "run") run.childIds.push(name)
     if (next !== undefined) {
       run.enteredAt = next.at
       run.childIds = []
+      const delayedUntil = parseCheckpoint(standing?.notes).limits[startLayer]
+      const { at: enteredAt, place } = next
+      run.position = { place, previousPlace: run.position.place, delayedUntil, isPastReturn: false, enteredAt }
     }
+    if (isFinal && standing?.status !== "blocked") run.position = { ...run.position, isPastReturn: true }
     if (standing === undefined || standing.status === run.status) return
     if (endedStatuses.has(run.status) && /running|waiting|queued/.test(standing.status)) run.reopenedAt = now
     run.status = standing.status
-    run.statuses.push({ status: run.status, reason: standing.reason, at: now, by })
+    run.statuses.push({ ...run.position, status: run.status, reason: standing.reason, at: now, by })
   }
 
   private remove(key: number, numbers: ReadonlyArray<number>, by?: Process): void {

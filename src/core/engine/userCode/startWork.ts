@@ -9,7 +9,11 @@ import { toEffect } from "./handlerResult.ts"
 
 /** Calls `start` once the run may start work. Every call of a handler, a branch or a catch goes through here. */
 export const startWork = <A>(visit: Visit, start: (visit: Visit) => A): A | AnyEffect => {
-  visit.runtime.journal?.waits.onWorkStarted()
   const asking = visit.runtime.undoLog?.gate.beforeStart()
-  return asking === undefined ? start(visit) : Effect.flatMap(asking, () => toEffect(start(visit)))
+  return asking === undefined ? startNow(visit, start) : Effect.flatMap(asking, () => toEffect(startNow(visit, start)))
+}
+
+const startNow = <A>(visit: Visit, start: (visit: Visit) => A): A => {
+  visit.runtime.journal?.waits.onWorkStarted()
+  return start(visit)
 }

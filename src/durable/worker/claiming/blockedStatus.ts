@@ -1,11 +1,12 @@
 /**
- * Builds the status of every blocked run, whether it is blocked when it is claimed (`RunIntake.block`) or while it is
- * executing (`RunEnd.block`). The kind of block decides what is stored for the operator, and whether the run times out.
+ * Builds the status of every blocked run, whether it is blocked when it is claimed (`RunIntake.block`), while it is
+ * executing (`RunEnd.block`), or at its deadline (`TimeoutBlocks`). The kind of block decides what is stored for the operator, and whether the run times out.
  */
 import type { RunStatus } from "../../../core/base/status.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import { type CheckpointData, parseCheckpoint, type Undecided } from "../../journal/checkpointData.ts"
 import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
+import { pendingDecisionOf } from "../../journal/runStatus.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
 import { wakeTimeWhileBlocked } from "./deadlines.ts"
 
@@ -24,15 +25,22 @@ export type BlockInState = { readonly reason: string; readonly undecided: Undeci
   | { readonly kind: "stopped"; readonly lastStatus: RunStatus }
 )
 
-type Block = BlockAtClaim | BlockInState
+/** The run's timeout has expired, but must not roll it back. See `TimeoutBlocks.ts`. */
+interface BlockAtTimeout {
+  readonly kind: "timeout"
+  readonly reason: string
+}
+
+type Block = BlockAtClaim | BlockInState | BlockAtTimeout
 
 /** `resumeStatus` holds the time of the block, and the checkpoint from which the run continues once it is unblocked. */
 export const blockedStatus = (graph: Graph, run: LoadedRun, resumeStatus: StatusRecord, block: Block): StatusRecord => {
   const { undecided, wakeAt } = consequencesOf(graph, run, block)
+  const hasTimedOut = block.kind === "timeout" || undefined
   const notes =
     undecided === undefined
       ? resumeStatus.notes
-      : JSON.stringify({ ...parseCheckpoint(resumeStatus.notes), undecided } satisfies CheckpointData)
+      : JSON.stringify({ ...parseCheckpoint(resumeStatus.notes), hasTimedOut, undecided } satisfies CheckpointData)
   return { ...resumeStatus, status: "blocked", wakeAt, notes, reason: block.reason }
 }
 
@@ -65,6 +73,8 @@ const consequencesOf = (
         undecided: block.undecided,
         wakeAt: block.lastStatus === "running" ? wakeTimeWhileBlocked(graph, run) : undefined
       }
+    case "timeout":
+      return { undecided: pendingDecisionOf(run) ?? { isOwed: true }, wakeAt: undefined }
     case "failure":
       return { undecided: block.undecided, wakeAt: run.deadline }
   }

@@ -1,5 +1,6 @@
 /** Converts between a step's stored items and the branches of one attempt. */
 import { Effect, Function, Predicate } from "effect"
+import { deepCopy, maxItemDepth } from "../../../core/base/deepCopy.ts"
 import { tryOr } from "../../../core/base/tryOr.ts"
 import { ItemNames, stripDuplicateSuffix } from "../../../core/engine/idempotency/itemNames.ts"
 import type { Label, NamedItem } from "../../../core/engine/model/work.ts"
@@ -9,11 +10,10 @@ import {
   type BranchSource,
   type ItemList,
   makeItemSource,
-  type StreamSource
+  StreamSource
 } from "../../../core/engine/split/branchSources.ts"
 import type { UserCall } from "../../../core/engine/userCode/UserCall.ts"
-import { deepCopy, maxItemDepth } from "../../../core/base/deepCopy.ts"
-import { type ItemRoots, lazyRoots, type ListEntry, type ListRow } from "../../encoding/listRows.ts"
+import { type ItemRoots, type ListEntry, type ListRow, lazyRoots } from "../../encoding/listRows.ts"
 import { type StoredValue, UnstorableValue, ValueReader, ValueWriter } from "../../encoding/storedValues.ts"
 import type { AmbiguousWorkDetector } from "../idempotency/AmbiguousWorkDetector.ts"
 import { quotingItems } from "../owned/BlockReason.ts"
@@ -118,10 +118,12 @@ export class ListAttempt {
     const result = knownItems === undefined ? read() : { items: knownItems }
     const nameOf = this.makeNamer()
     this.call = result.call
-    return makeItemSource(attempt, result, (item, index, isUnneeded) => {
+    const source = makeItemSource(attempt, result, (item, index, isUnneeded) => {
       const label = labelOf(item, index, isUnneeded)
       return { index, label, named: nameOf(label), kind }
     })
+    if (source instanceof StreamSource && attempt.node.hasFinalWork) this.stored.markAsStream()
+    return source
   }
 
   /**

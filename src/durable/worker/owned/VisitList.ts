@@ -12,6 +12,7 @@ export class VisitList {
   private readonly allEntries: Array<ListEntry> = []
   private hasEnded = false
   private hasUsedStore = false
+  private hasStreamSource = false
   private isRefreshRequested: boolean
 
   constructor(seq: number, rows: ReadonlyArray<Part>) {
@@ -41,6 +42,16 @@ export class VisitList {
     return this.hasUsedStore
   }
 
+  /** Whether the items come from a Stream. It is only known in a final state. */
+  get isStream(): boolean {
+    this.parse()
+    return this.hasStreamSource
+  }
+
+  markAsStream(): void {
+    this.hasStreamSource = true
+  }
+
   /** Whether an operator has retried the run since its items were read. */
   get needsRefresh(): boolean {
     return this.isRefreshRequested
@@ -60,7 +71,8 @@ export class VisitList {
     this.parse()
     this.apply(row)
     const n = partNumbers.list + this.rowCount++
-    return { seq: this.seq, n, state, kind: "list", name: "", value: writeListRow(row), undo: false }
+    const value = writeListRow({ ...row, isStream: this.hasStreamSource })
+    return { seq: this.seq, n, state, kind: "list", name: "", value, undo: false }
   }
 
   /** Returns the key of the request's row, which the caller must delete. */
@@ -80,7 +92,7 @@ export class VisitList {
     this.unparsed = []
   }
 
-  private apply({ entries, isComplete = false, usesStore = false }: ListRow): void {
+  private apply({ entries, isComplete = false, isStream = false, usesStore = false }: ListRow): void {
     for (const entry of entries) {
       const position = this.positions.get(entry.name) ?? this.allEntries.length
       this.positions.set(entry.name, position)
@@ -88,5 +100,6 @@ export class VisitList {
     }
     this.hasEnded ||= isComplete
     this.hasUsedStore ||= usesStore
+    this.hasStreamSource ||= isStream
   }
 }

@@ -68,7 +68,7 @@ const saleOf = (bank: Bank, definition = Sale) =>
 
 it.live.each([
   ["is cancelled before the restart", "cancelled"],
-  ["fails after the restart, and times out,", "failed"]
+  ["fails after the restart, and is then cancelled,", "failed"]
 ] as const)("if a deploy makes the current state final, a run that %s undoes only that state's work", ([, status]) =>
   playFinal(function* ({ bank }) {
     bank.losing.add("parcel")
@@ -77,8 +77,9 @@ it.live.each([
     yield* Effect.flatMap(boot(Durable.layer(saleOf(bank, defineSale(false)), abruptly)), Effect.delay(3000))
     if (status === "cancelled") yield* Durable.cancel(Sale, "s")
     yield* Effect.andThen(boot(Durable.layer(saleOf(bank))), Effect.sleep("2 minutes"))
+    if (status === "failed") yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.sleep("1 minute"))
     const run = yield* Durable.get(Sale, "s")
     const parcels = status === "failed" ? ["+parcel", "-parcel"] : []
-    expect([run.status, bank.statement, bank.timesOf("refund").length]).toEqual([status, ["+a", ...parcels], 1])
+    expect([run.status, bank.statement, bank.timesOf("refund").length]).toEqual(["cancelled", ["+a", ...parcels], 1])
   })
 )

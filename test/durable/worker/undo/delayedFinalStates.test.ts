@@ -158,7 +158,9 @@ describe.each([
         })
         const ended = Effect.gen(function* () {
           if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
-          if (end === "cancellation") yield* Durable.cancel(Order, id)
+          // A timeout in final work only blocks the run.
+          if (end === "deadline") yield* Effect.exit(Durable.wait(Order, id, { unlessBlocked: true }))
+          yield* Effect.ignore(Durable.cancel(Order, id))
           return yield* Effect.exit(Durable.wait(Order, id))
         })
         const scenario = Effect.andThen(
