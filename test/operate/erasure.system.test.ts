@@ -156,7 +156,7 @@ describe.each(["SQLite", "PostgreSQL"] as const)("erasure in %s", (kind) => {
     await surveys.signal(surveyId, { signal: "Answer", payload: ada, id: ada })
     await surveys.wait(surveyId)
     expect((await surveys.get(surveyId)).setAside).toHaveLength(1)
-    await runs("fork", "o-1", "--from", "2", "--id", ada)
+    await runs("fork", "o-1", "--from", "2", "--id", ada, "--repeat")
     await orders.wait(ada)
     await stop()
     const others = await search(bob)
@@ -242,7 +242,7 @@ it("a bulk purge prints the same two lines, however many children it has to keep
 
 it("a purge names a fork that remains, and a bulk purge says that children remain", async () => {
   const { orders, runs } = await setUp("SQLite")
-  await runs("fork", "o-1", "--from", "2", "--id", "copy")
+  await runs("fork", "o-1", "--from", "2", "--id", "copy", "--repeat")
   await orders.wait("copy")
   expect(remainingIn((await runs("purge", "o-1", "--descendants")).stderr)).toContain("Order: it is a fork of 'o-1'")
   const { stderr } = await runs("purge", "--workflow", "Order", "--status", "done", "--keep", "0 seconds")

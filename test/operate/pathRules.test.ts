@@ -1,12 +1,12 @@
 /**
- * A workflow's path rules (`.never`) do not stop an operator, but `retry` with `from` warns if it may break one. This
- * is tested in code, in the CLI and in the dashboard.
+ * `retry` with `from` may not break a workflow's path rules (`.never`). This is tested in code, in the CLI and in the
+ * dashboard.
  */
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -16,7 +16,7 @@ import { runHere } from "./cli/project.ts"
 import { draft, Order, order } from "./refunds.ts"
 
 const skipsApproval =
-  "Run 'o' of workflow 'Order' continues in 'Ship', and may break a rule: 'Shipped' can be reached without 'Approve -> Ship': Check → Ship → Shipped"
+  "continuing in 'Ship' would break a `.never` rule: 'Shipped' can be reached without 'Approve -> Ship': Check → Ship → Shipped"
 
 const blockAt = (state: string) =>
   Effect.andThen(
@@ -24,64 +24,82 @@ const blockAt = (state: string) =>
     Effect.flip(Durable.wait(Order, "o", { unlessBlocked: true }))
   )
 
-/** Collects the warnings about rules. A jump can also cause warnings about idempotency keys. */
-const warningsOf = <E, R>(action: Effect.Effect<void, E, R>) => {
-  const warnings: Array<string> = []
-  const logger = Logger.make(
-    ({ logLevel, message }) => logLevel === "Warn" && /rule/.test(String(message)) && warnings.push(String(message))
-  )
-  return Effect.as(Effect.provide(action, Logger.layer([logger])), warnings)
-}
+const refusalOf = <R>(action: Effect.Effect<void, Error, R>) =>
+  Effect.map(Effect.flip(action), ({ message }) => message)
 
 // A `.never` rule forbids certain paths through a workflow's states.
 describe("`Durable.retry` and `.never` rules", () => {
   const runs = Layer.provide(Durable.layer(order), MemoryJournal.layer)
 
-  it.effect("a retry warns but goes ahead if it takes the run through a forbidden sequence of states", () =>
+  it.effect("a retry is rejected, even with `repeat`, if it takes the run through a forbidden sequence of states", () =>
     Effect.gen(function* () {
       yield* blockAt("Check")
-      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
-      expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
+      expect(yield* refusalOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } }, repeat: true }))).toContain(
+        skipsApproval
+      )
+      expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked", state: "Check" })
     }).pipe(Effect.provide(runs))
   )
 
-  it.effect("a retry warns once for each rule that it breaks by skipping ahead to a final state", () =>
+  it.effect("the error names each rule that a retry would break by skipping ahead to an exit", () =>
     Effect.gen(function* () {
       yield* blockAt("Refund")
-      expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))).toEqual([
-        expect.stringContaining(
-          "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
-        ),
-        expect.stringContaining("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
-      ])
+      const refusal = yield* refusalOf(Durable.retry(Order, "o", { from: { Shipped: undefined } }))
+      expect(refusal).toContain(
+        "'Shipped' can be reached without 'Approve -> Ship': Check → Approve → Refund → Shipped"
+      )
+      expect(refusal).toContain("without 'Ship' or 'Refund -> Refunded': Check → Approve → Refund → Shipped")
     }).pipe(Effect.provide(runs))
   )
 
   it.effect.each([
     { state: "Check", options: { from: { Approve: undefined } } },
     { state: "Ship", options: { from: { Ship: { cents: 5 } } } },
-    { state: "Refund", options: { visit: 1 } },
+    { state: "Refund", options: { visit: 1, repeat: true } },
     { state: "Refund", options: {} }
   ] as const)(
-    "a retry does not warn if it takes the run through an allowed sequence of states (retry options: $options)",
+    "a retry goes ahead if it takes the run through an allowed sequence of states (retry options: $options)",
     ({ options, state }) =>
       Effect.gen(function* () {
         yield* blockAt(state)
-        expect(yield* warningsOf(Durable.retry(Order, "o", options))).toEqual([])
+        expect(yield* Effect.isSuccess(Durable.retry(Order, "o", options))).toBe(true)
       }).pipe(Effect.provide(runs))
   )
 
-  it.effect("retrying a completed run is rejected without a warning about `.never` rules", () =>
-    Effect.gen(function* () {
-      yield* blockAt("Check")
-      yield* Durable.retry(Order, "o", { from: { Refunded: undefined } })
-      yield* Durable.wait(Order, "o")
-      const again = Effect.flip(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))
-      expect(yield* warningsOf(Effect.asVoid(again))).toEqual([])
-    }).pipe(Effect.provide(runs))
+  class Sale extends Workflow.durable("Sale", { timeout: Infinity })
+    .failure(Schema.String)
+    .state("Quote", Schema.Boolean, ["Charge", "Review"])
+    .state("Charge", Schema.Void, ["Review", "Pack"])
+    .state("Review", Schema.Void, ["Closed"])
+    .state("Pack", Schema.Void, ["Closed", "Shipped"])
+    .state("Archive", Schema.Void, ["Closed"])
+    .exit("Closed")
+    .exit("Shipped")
+    .never({ reach: "Shipped", without: "Charge" })
+    .start("Quote", "Archive") {}
+  const sale = Sale.implement({
+    Quote: ({ payload, to }) => (payload ? to.Charge() : to.Review()),
+    Charge: ({ input, to }) => (input === undefined ? to.Pack() : to.Review()),
+    Review: ({ to }) => Effect.as(Effect.fail("down"), to.Closed()),
+    Pack: ({ input, to }) => (input ? to.Shipped() : to.Closed()),
+    Archive: ({ to }) => Effect.as(Effect.fail("down"), to.Closed())
+  })
+
+  it.effect.each([true, false])(
+    "a rule is checked against the run's own path, over several moves (charged: %s)",
+    (isCharged) =>
+      Effect.gen(function* () {
+        const blocked = Effect.flip(Durable.wait(Sale, "s", { unlessBlocked: true }))
+        yield* Effect.andThen(Durable.start(Sale, isCharged, { id: "s" }), blocked)
+        yield* Effect.andThen(Durable.retry(Sale, "s", { from: { Archive: undefined } }), blocked)
+        const packing = Durable.retry(Sale, "s", { from: { Pack: undefined } })
+        if (isCharged)
+          expect(yield* Effect.andThen(packing, Durable.wait(Sale, "s"))).toMatchObject({ _tag: "Shipped" })
+        else expect(yield* refusalOf(packing)).toContain("without 'Charge': Quote → Review → Archive → Pack → Shipped")
+      }).pipe(Effect.provide(Layer.provide(Durable.layer(sale), MemoryJournal.layer)))
   )
 
-  it.effect("a retry warns about violating a rule even if the rule was added after the run started", () =>
+  it.effect("a retry may not break a rule even if the rule was added after the run started", () =>
     Effect.gen(function* () {
       const Earlier = draft.start("Check")
       const earlier = Durable.layer(
@@ -97,8 +115,10 @@ describe("`Durable.retry` and `.never` rules", () => {
         Effect.flip(Durable.wait(Earlier, "o", { unlessBlocked: true }))
       ).pipe(Effect.provide(earlier))
       yield* Effect.gen(function* () {
-        expect(yield* warningsOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } } }))).toEqual([skipsApproval])
-        expect(yield* Durable.wait(Order, "o")).toMatchObject({ _tag: "Shipped" })
+        expect(yield* refusalOf(Durable.retry(Order, "o", { from: { Ship: { cents: 5 } }, repeat: true }))).toContain(
+          skipsApproval
+        )
+        expect(yield* Durable.get(Order, "o")).toMatchObject({ status: "blocked", state: "Check" })
       }).pipe(Effect.provide(Durable.layer(order)))
     }).pipe(Effect.provide(MemoryJournal.layer))
   )
@@ -121,12 +141,10 @@ describe("`Durable.retry` and `.never` rules", () => {
       })
       const next = Next.implement({ Verify: ({ to }) => to.Approve(), Approve: ({ to }) => to.Shipped() })
       yield* Effect.provide(blockAt("Check"), Durable.layer(order))
-      const warnings = yield* warningsOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
+      const refusal = yield* refusalOf(Durable.retry(Next, "o", { from: { Shipped: undefined } })).pipe(
         Effect.provide(Durable.layer(next, { migrations: [migration] }))
       )
-      expect(warnings).toEqual([
-        expect.stringContaining("'Shipped' can be reached without 'Approve': Verify → Shipped")
-      ])
+      expect(refusal).toContain("'Shipped' can be reached without 'Approve': Verify → Shipped")
     }).pipe(Effect.provide(MemoryJournal.layer))
   )
 })
@@ -143,32 +161,28 @@ describe("`sluice runs retry --from`", () => {
     await using orders = await serve()
     await expect(orders.wait(await orders.start("Check", { id: "o" }), { unlessBlocked: true })).rejects.toThrow()
     const runs = (...args: ReadonlyArray<string>) => runHere(folder, ["runs", ...args, "--db", filename])
-    return { runs, serve }
+    return { runs }
   }
 
-  it("the command prints a warning on stderr if resuming at the given state violates a `.never` rule", async () => {
-    const { runs, serve } = await setUp()
+  it("the command fails, also as a dry run, if continuing in the given state would break a `.never` rule", async () => {
+    const { runs } = await setUp()
     const jump = ["retry", "o", "--module", module, "--from", "Ship", "--payload", '{"cents":5}']
-    const stderr = expect.stringContaining(skipsApproval)
-    expect(await runs(...jump, "--dry-run")).toEqual({
-      code: 0,
-      stdout: expect.stringContaining("blocked at Check"),
-      stderr
-    })
-    expect(await runs(...jump, "--by", "Ada")).toEqual({ code: 0, stdout: "", stderr })
-    expect((await runs("show", "o")).stdout).toContain("by Ada")
-    await using orders = await serve()
-    expect(await orders.wait("o")).toMatchObject({ _tag: "Shipped" })
+    for (const flag of ["--dry-run", "--repeat"])
+      expect(await runs(...jump, flag)).toEqual({ code: 1, stdout: "", stderr: expect.stringContaining(skipsApproval) })
+    expect((await runs("show", "o")).stdout).toContain("blocked at Check")
   })
 
-  it("the command moves a run to the given state without a warning if the workflow's rules allow the move", async () => {
+  it("the command moves a run to the given state if the workflow's rules allow the move", async () => {
     const { runs } = await setUp()
-    expect(await runs("retry", "o", "--module", module, "--from", "Approve")).toEqual({
+    const move = ["retry", "o", "--module", module, "--from", "Approve"]
+    expect((await runs(...move, "--dry-run")).stdout).toContain("blocked at Check")
+    expect(await runs(...move, "--by", "Ada")).toEqual({
       code: 0,
       stdout: "",
       stderr: "o: Retried the run, which was blocked at 'Check'. It moves to 'Approve'.\n"
     })
     expect((await runs("list")).stdout).toContain("Approve")
+    expect((await runs("show", "o")).stdout).toContain("by Ada")
   })
 
   it("incomplete or invalid arguments are rejected and leave the run unchanged", async () => {
@@ -200,7 +214,7 @@ describe("a workflow's `.never` rules in the dashboard", () => {
     ])
   })
 
-  it("the retry form warns only if the retry may break a rule", async () => {
+  it("another payload is offered only if entering the state again breaks no rule", async () => {
     await using orders = await open(order, { journal: MemoryJournal.layer, logger: false })
     const pageOf = async (state: string) => {
       await expect(orders.wait(await orders.start(state, { id: state }), { unlessBlocked: true })).rejects.toThrow()
@@ -210,7 +224,7 @@ describe("a workflow's `.never` rules in the dashboard", () => {
         )
       ).text()
     }
-    expect(await pageOf("Refund")).toContain("may break a rule")
-    expect(await pageOf("Ship")).toMatch(/^(?!.*may break a rule).*Retry with this</s)
+    expect(await pageOf("Refund")).toMatch(/^(?!.*Retry with this).*would break a/s)
+    expect(await pageOf("Ship")).toMatch(/^(?!.*would break a).*Retry with this</s)
   })
 })

@@ -62,9 +62,14 @@ describe.each(Object.entries(journals))("AsyncLocalStorage in durable runs (jour
       await orders.signal(paused, approval)
       await orders.resume(paused)
       await orders.wait(paused)
-      await orders.wait(await orders.fork(paused, { from: 2 }))
-      await orders.retry(paused, { visit: 2 })
-      await orders.wait(paused)
+      await orders.wait(await orders.fork(paused, { from: 2, repeat: true }))
+
+      const rewound = await waiting()
+      await orders.pause(rewound)
+      await vi.waitUntil(async () => (await orders.get(rewound)).status === "paused", { timeout: 60_000, interval: 1 })
+      await orders.retry(rewound, { visit: 1 })
+      await orders.signal(rewound, approval)
+      await orders.wait(rewound)
 
       const cancelled = await waiting()
       await orders.cancel(cancelled)

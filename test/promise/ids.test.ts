@@ -57,11 +57,12 @@ describe("unusual run ids", () => {
     async (id) => {
       await using tickets = await open(ticket, { journal })
       await tickets.start("help", { id })
-      const fork = await tickets.fork(id, { from: 0, id: id === "." ? ".." : "." })
-      for (const each of [id, fork]) {
+      const close = async (each: string) => {
         await tickets.signal(each, { signal: "Close" })
         expect(await tickets.wait(each)).toMatchObject({ _tag: "Closed" })
       }
+      await close(id)
+      await close(await tickets.fork(id, { from: 0, id: id === "." ? ".." : ".", repeat: true }))
     }
   )
 

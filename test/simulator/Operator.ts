@@ -29,6 +29,8 @@ type CallOptions = Pick<Act, "local" | "transaction" | "again">
 
 const signals = { tip: "Tip", move: "Move", halt: "Halt" }
 
+const hasEndedWithoutOutcome = ({ status }: Report["run"]): boolean => status === "failed" || status === "cancelled"
+
 export class Operator {
   /** The number of actions in progress. */
   pending = 0
@@ -130,7 +132,7 @@ export class Operator {
         return Effect.flatMap(this.parts.auditor.report(order), (report) => {
           if (report === undefined) return Effect.void
           if (act.act === "skipSignal") return this.skipSignal(order, report, callOptions)
-          if (act.act === "retry") return this.unblock(order, report, callOptions)
+          if (act.act === "retry") return this.unblock(order, report, callOptions, act.repeat)
           return act.act === "resolve" ? this.resolve(order, report) : this.moveOrFork(order, report, act)
         })
     }
@@ -304,16 +306,20 @@ export class Operator {
   }
 
   /** Retries the order's blocked children and then the order itself. Retrying a run that has ended must be rejected. */
-  private unblock(order: Order, report: Report, callOptions: CallOptions): Effect.Effect<void> {
-    const { auditor, business, cluster } = this.parts
+  private unblock(order: Order, report: Report, callOptions: CallOptions, repeat = false): Effect.Effect<void> {
+    const { auditor, business, cluster, money } = this.parts
     return Effect.gen(function* () {
       business.world.freshStarts++
+      if (repeat) money.mayReplace(order, report.children.map(({ run }) => run).filter(hasEndedWithoutOutcome))
       for (const { definition, run } of report.children.filter(({ run }) => run.status === "blocked")) {
-        const isAccepted = yield* auditor.ask(definition, Effect.isSuccess(Durable.retry(definition, run.id, {})))
+        const isAccepted = yield* auditor.ask(
+          definition,
+          Effect.isSuccess(Durable.retry(definition, run.id, { repeat }))
+        )
         business.world.log(`retry ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
       }
       const answer = yield* cluster.call(`retry ${order.id}`, callOptions, (Order) =>
-        Durable.retry(Order, order.runId, {})
+        Durable.retry(Order, order.runId, { repeat })
       )
       if (answer === "accepted" && endedStatuses.has(report.run.status))
         business.world.violate("ended, and retried", order.id)
@@ -351,14 +357,14 @@ export class Operator {
     )
   }
 
-  /** Takes an open run back to an earlier step, or forks a run that has ended. */
-  private moveOrFork(order: Order, report: Report, { act, local }: Act): Effect.Effect<void> {
+  /** Takes a run back to an earlier step, or forks it. Only an open run may allow the first, and an ended one the second. */
+  private moveOrFork(order: Order, report: Report, { act, local, repeat }: Act): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       const { auditor, business, cluster, money } = this.parts
       const { payload, seq, state, status } = report.run
       const before = Math.max(0, seq - 1)
-      if ((act === "retryFrom" && !state?.startsWith("S")) || (act === "fork") !== endedStatuses.has(status)) return
-      const options = act === "retryFrom" ? { from: { [state!]: payload } } : { visit: before }
+      if (act === "retryFrom" && !state?.startsWith("S")) return
+      const options = { ...(act === "retryFrom" ? { from: { [state!]: payload } } : { visit: before }), repeat }
       const runId = act === "fork" ? `${order.runId}-fork` : order.runId
       const [inForce, since] = [money.inForce(order), business.world.now]
       const actions = yield* auditor.actions(runId)
@@ -368,16 +374,20 @@ export class Operator {
         // call took effect.
         Effect.provideService(
           act === "fork"
-            ? Durable.fork(Order, order.runId, { from: before, id: runId })
+            ? Durable.fork(Order, order.runId, { from: before, id: runId, repeat })
             : Durable.retry(Order, runId, options),
           OperatorName,
           "operator"
         )
       )
       if (answer === "unknown" ? (yield* auditor.actions(runId)) === actions : answer !== "accepted") return
+      if (act !== "fork" && endedStatuses.has(status)) business.world.violate("ended, and retried", order.id)
+      if (act === "fork" && !endedStatuses.has((yield* auditor.run(order))?.status ?? "done"))
+        business.world.violate("forked before its end", order.id)
       order.runId = runId
       order.attempts.push({ since })
       money.moved(order, inForce, since)
+      money.forbidRepeats(order, repeat ? [] : inForce, state)
       if (act === "retryVisit")
         order.leftRunning.push(...report.children.flatMap(({ run }) => (endedStatuses.has(run.status) ? [] : run.id)))
       this.approve(order)

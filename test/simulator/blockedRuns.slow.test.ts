@@ -62,6 +62,20 @@ it("a run can be cancelled after it is blocked by an incompatible change to one 
 
 const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }
 
+it("the simulator detects an engine that repeats completed work without `repeat`", async () => {
+  const life: Life = {
+    steps: [{ id: "S0" }, { id: "S1" }],
+    faults: [{ step: "S1" }],
+    acts: [{ act: "retryVisit" }],
+    retriesAtEnd: true
+  }
+  const repeating =
+    "export const retry = (Order, id, options) => Durable.retry(Order, id, { ...options, repeat: true })"
+  await using broken = new OtherBuild(replacing(repeating))
+  expect((await played(life)).violation).toBeUndefined()
+  expect((await broken.simulate(life)).violation?.law).toBe("repeated without `repeat`")
+})
+
 it.each([
   [
     "`retry` uses a new idempotency key, and `cancel` refunds nothing",

@@ -1,10 +1,11 @@
 /** Tests sequences of operator actions (retry, cancel, fork, `undoAgain`) on a parent run and its child runs. */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import type { Handler, ServiceOf } from "sluice/types"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
+import { forkParkedRun } from "../../support/forks.ts"
 import { passing } from "../../support/processes.ts"
 import { Bank } from "../Bank.ts"
 import { type DurableHost, durableHosts, serve } from "../hosts.ts"
@@ -21,7 +22,7 @@ class Agent extends define("Agent").start("Pay") {}
 class Parcel extends define("Parcel").start("Pay") {}
 
 type Ship = Handler<typeof Order, "Ship", "Done", unknown, ServiceOf<typeof Parcel> | ServiceOf<typeof Agent>>
-type Operation = Effect.Effect<unknown, unknown, ServiceOf<typeof Order> | ServiceOf<typeof Parcel>>
+type Operation = Effect.Effect<unknown, unknown, ServiceOf<typeof Order> | ServiceOf<typeof Parcel> | Durable.Journal>
 
 const nothing = () => undefined
 const call = Order.task("Ship", Workflow.call(Parcel, nothing, { Done: ({ to }) => to.Done() }))
@@ -38,14 +39,9 @@ const calls: ReadonlyArray<readonly [what: string, Ship]> = [
  * Starts the parent run "o", and plays `scenario` a minute later. The child workflow `Parcel` makes a payment, and
  * is blocked an hour later if the bank is down.
  */
-const withParent = (
-  host: DurableHost,
-  Ship: Ship,
-  scenario: (bank: Bank, logs: ReadonlyArray<string>) => Generator<Operation, void, never>
-) =>
+const withParent = (host: DurableHost, Ship: Ship, scenario: (bank: Bank) => Generator<Operation, void, never>) =>
   Effect.gen(function* () {
     const bank = new Bank()
-    const logs: Array<string> = []
 
     const parcel = Parcel.implement({
       Pay: Parcel.task("Pay", (context) =>
@@ -62,27 +58,16 @@ const withParent = (
     )
     const children = Layer.provideMerge(Durable.layer(agent), Durable.layer(parcel))
     const journal = yield* serve(host, Layer.provide(Durable.layer(Order.implement({ Pay, Ship })), children))
-    const logger = Logger.layer([Logger.make(({ message }) => logs.push(String(message)))])
     yield* Durable.start(Order, undefined, { id: "o" }).pipe(
       Effect.andThen(Effect.sleep("1 minute")),
-      Effect.andThen(Effect.gen(() => scenario(bank, logs))),
-      Effect.provide(Layer.provide(Layer.mergeAll(Durable.client(Order), Durable.client(Parcel), logger), journal))
+      Effect.andThen(Effect.gen(() => scenario(bank))),
+      Effect.provide(Layer.provideMerge(Layer.mergeAll(Durable.client(Order), Durable.client(Parcel)), journal))
     )
   }).pipe(passing)
 
 const ended = Effect.exit(Durable.wait(Order, "o"))
 const cancelled = Effect.andThen(Durable.cancel(Order, "o"), ended)
 const firstParcel = Effect.map(Durable.list(Parcel), (runs) => runs.at(-1)!.id)
-
-it.effect.each([0, 1])(
-  "forking a run warns if the fork would start after a step that has been compensated (index of the fork's first step: %i)",
-  (from) =>
-    withParent("one process", call, function* (_, logs) {
-      yield* cancelled
-      yield* Durable.fork(Order, "o", { from })
-      assert.strictEqual(logs.join().includes("has undone its step in state 'Pay'"), from === 1)
-    })
-)
 
 it.effect.each(calls)(
   "retrying a blocked child run repeats no side effect, and lets its parent finish (kind of child: %s)",
@@ -96,14 +81,15 @@ it.effect.each(calls)(
     })
 )
 
+// Releases up to 0.12.0 could fork a run that had not ended.
 describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   // An operator can still force the step's compensation with `undoAgain`.
   // The fork starts after the step, and does not repeat it.
   it.effect("a run does not compensate a step whose result was reused by a successful fork of the run", () =>
     withParent(host, call, function* (bank) {
       bank.isDown = false
-      yield* Durable.pause(Order, "o")
-      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Effect.andThen(Durable.pause(Order, "o"), Effect.sleep("1 second"))
+      const fork = yield* forkParkedRun(Order, "o", { from: 1 })
       yield* Durable.wait(Order, fork)
       yield* cancelled
       bank.check("goods", "postage")
@@ -116,12 +102,12 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
   // The run's own fork is cancelled, but is then forked again. That second fork succeeds.
   it.effect("a run does not compensate a step whose result was reused by a fork of its fork", () =>
     withParent(host, call, function* (bank) {
-      yield* Durable.pause(Order, "o")
-      const fork = yield* Durable.fork(Order, "o", { from: 1 })
+      yield* Effect.andThen(Durable.pause(Order, "o"), Effect.sleep("1 second"))
+      const fork = yield* forkParkedRun(Order, "o", { from: 1 })
       yield* Durable.cancel(Order, fork)
       yield* Effect.exit(Durable.wait(Order, fork))
       bank.isDown = false
-      yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0 }))
+      yield* Durable.wait(Order, yield* Durable.fork(Order, fork, { from: 0, repeat: true }))
       yield* cancelled
       bank.check("goods", "postage")
     })
@@ -129,7 +115,7 @@ describe.each(durableHosts)("rolling back a run (worker setup: %s)", (host) => {
 
   it.effect("a run still compensates its steps if a run that was forked from it has been cancelled", () =>
     withParent(host, call, function* (bank) {
-      yield* Durable.cancel(Order, yield* Durable.fork(Order, "o", { from: 1 }))
+      yield* Durable.cancel(Order, yield* forkParkedRun(Order, "o", { from: 1 }))
       yield* Effect.delay(cancelled, "1 hour")
       bank.check()
     })
@@ -174,11 +160,11 @@ it.effect("cancelling a run does not compensate a step that a fork of the run st
   })
   return Effect.gen(function* () {
     yield* Effect.andThen(Durable.start(Sale, undefined, { id: "s" }), Effect.sleep("1 minute"))
-    yield* Effect.andThen(Durable.fork(Sale, "s", { from: 1 }), Effect.sleep("1 minute"))
+    yield* Effect.andThen(forkParkedRun(Sale, "s", { from: 1 }), Effect.sleep("1 minute"))
     yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.exit(Durable.wait(Sale, "s")))
     bank.check("goods")
   }).pipe(
-    Effect.provide(Layer.provide(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
+    Effect.provide(Layer.provideMerge(Durable.layer(sale), Layer.succeed(Durable.Journal, make(new MemoryDatabase())))),
     passing
   )
 })
@@ -224,30 +210,4 @@ it.effect.each([Schema.Unknown, Schema.Any, Schema.Defect()])(
       passing
     )
   }
-)
-
-const failing = Order.task("Ship", ({ to }) => Effect.as(Effect.fail("down"), to.Done()))
-
-it.effect.each<readonly [string, Operation, string | undefined]>([
-  ["`from`", Durable.retry(Order, "o", { from: { Ship: undefined } }), "'Ship'"],
-  ["`visit`", Durable.retry(Order, "o", { visit: 1 }), "'Ship'"],
-  ["a plain retry", Durable.retry(Order, "o"), undefined],
-  ["`from` past the last step", Durable.retry(Order, "o", { from: { Done: undefined } }), undefined]
-])(
-  "`Durable.retry` warns about exactly those states whose side effects may be repeated (kind of retry: %s)",
-  ([, operation, states]) =>
-    withParent("one process", failing, function* (_, logs) {
-      yield* operation
-      assert.strictEqual(/may have work in (.*) that was not undone/.exec(logs.join())?.[1], states)
-    })
-)
-
-// A fork does not repeat the steps before its starting point, so it relies on their side effects.
-it.effect.each([0, 1])(
-  "forking a run warns if the fork reuses a completed step that the original run may still compensate (index of the fork's first step: %i)",
-  (from) =>
-    withParent("one process", call, function* (_, logs) {
-      yield* Durable.fork(Order, "o", { from })
-      assert.strictEqual(logs.join().includes("keeps its step in state 'Pay'"), from === 1)
-    })
 )

@@ -1,5 +1,5 @@
 /** An operator's retry repeats steps, but must not repeat a payment that was never refunded. */
-import { expect, it } from "@effect/vitest"
+import { it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -27,8 +27,8 @@ it.live("a step gets a new key only if an operator chooses to repeat it, with `v
     yield* workFor("1 minute", worker, Durable.retry(Order, "o"))
     bank.check("payout")
     bank.isDown = false
-    yield* workFor("1 minute", worker, Durable.retry(Order, "o", { visit: 0 }))
-    yield* workFor("1 minute", worker, Durable.fork(Order, "o", { from: 0 }))
+    yield* workFor("1 minute", worker, Durable.retry(Order, "o", { visit: 0, repeat: true }))
+    yield* workFor("1 minute", worker, Durable.fork(Order, "o", { from: 0, repeat: true }))
     bank.check("payout", "payout", "payout")
   })
 )
@@ -49,7 +49,7 @@ it.live.each([
 ])(
   "a signal that is resent after a retry with `from` is ignored if the failed step may have paid (attempt $payingAttempt of $failures)",
   ({ failures, payingAttempt }) =>
-    playInMemory(Durable.client(Loan), function* (warnings) {
+    playInMemory(Durable.client(Loan), function* () {
       const bank = new Bank()
       let attempts = 0
       const worker = Durable.layer(
@@ -64,9 +64,8 @@ it.live.each([
       const webhook = Durable.signal(Loan, "l", { signal: "Paid", payload: undefined, id: "event-1" })
       yield* workFor("1 minute", worker, Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook))
       if (failures === 2) yield* workFor("1 minute", worker, Durable.retry(Loan, "l"))
-      yield* workFor("1 minute", worker, Durable.retry(Loan, "l", { from: { Await: undefined } }))
+      yield* workFor("1 minute", worker, Durable.retry(Loan, "l", { from: { Await: undefined }, repeat: true }))
       yield* workFor("1 minute", worker, webhook)
       bank.check("instalment")
-      expect(warnings).toContainEqual(expect.stringContaining("is ignored for its `id`"))
     })
 )

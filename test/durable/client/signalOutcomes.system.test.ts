@@ -67,28 +67,28 @@ class Payout extends Workflow.durable("Payout", { timeout: Infinity })
 const isBlocked = ({ status }: { readonly status: string }): boolean => status === "blocked"
 const isWaiting = ({ status }: { readonly status: string }): boolean => status === "waiting"
 
+/** Checks that a run still waits in step `seq`, and has no signal left to handle. */
+const expectIgnored = Effect.fnUntraced(function* (workflow: string, id: string, seq: number) {
+  const journal = yield* Durable.Journal
+  const { key } = (yield* journal.find(workflow, id))!
+  expect(yield* journal.inbox([key])).toEqual([])
+  expect(yield* journal.find(workflow, id)).toMatchObject({ status: "waiting", visit: { seq } })
+})
+
 describe.each([
   ["memory", memoryJournal],
   ["browser storage", storedJournal],
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ])("signals and requests (journal: %s)", (kind, journal) => {
-  /**
-   * Runs a test in a worker with a new journal. `warnings` collects the worker's warnings, except those that `retry`
-   * itself logs.
-   */
+  /** Runs a test in a worker with a new journal. `warnings` collects the worker's warnings. */
   const inProcess = <A, E, R, Failure>(
     layer: Layer.Layer<A, E, Journal>,
     test: (warnings: ReadonlyArray<string>) => Effect.Effect<void, Failure, R>
   ) =>
     Effect.gen(function* () {
       const warnings: Array<string> = []
-      const logger = Logger.make(
-        ({ logLevel, message }) =>
-          logLevel === "Warn" &&
-          !/may repeat that work|has undone its step/.test(String(message)) &&
-          warnings.push(String(message))
-      )
+      const logger = Logger.make(({ logLevel, message }) => logLevel === "Warn" && warnings.push(String(message)))
       const below = Layer.merge(Layer.effect(Durable.Journal, yield* journal), Logger.layer([logger]))
       yield* Effect.provide(test(warnings), Layer.provideMerge(layer, below))
     }).pipe(Effect.scoped)
@@ -232,7 +232,7 @@ describe.each([
     { failing: "Pay", retry: { from: { Approve: undefined } }, isTaken: false }
   ] as const
 
-  // The signals are resent with the same ids. After a retry with `from`, each one is ignored with a warning.
+  // The signals are resent with the same ids. After a retry with `from`, each one is ignored.
   it.live.each(kind === "memory" || isLong ? approvals : approvals.slice(0, 1))(
     "a retried run's branches accept resent signals, except after a retry with the `from` option (failing step and retry options: $failing, $retry)",
     ({ failing, isTaken, retry }) => {
@@ -260,9 +260,9 @@ describe.each([
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Payout, undefined, { id: "p" }), webhooks)
           yield* until(Durable.get(Payout, "p"), isBlocked)
-          yield* Effect.andThen(Durable.retry(Payout, "p", retry), webhooks)
-          const { status } = yield* until(Durable.get(Payout, "p"), (run) => !isTaken || run.status === "done")
-          expect([status, warnings.length]).toEqual(isTaken ? ["done", 0] : ["waiting", 2])
+          yield* Effect.andThen(Durable.retry(Payout, "p", { ...retry, repeat: true }), webhooks)
+          yield* isTaken ? Durable.wait(Payout, "p") : expectIgnored("Payout", "p", 3)
+          expect(warnings).toEqual([])
         })
       )
     }
@@ -298,12 +298,12 @@ describe.each([
       return inProcess(Durable.layer(loan), (warnings) =>
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Loan, undefined, { id: "l" }), webhook)
-          yield* until(Durable.get(Loan, "l"), isBlocked)
-          yield* Durable.retry(Loan, "l", retry)
+          const { seq } = yield* until(Durable.get(Loan, "l"), isBlocked)
+          yield* Durable.retry(Loan, "l", { ...retry, repeat: true })
           yield* Effect.andThen(until(Durable.get(Loan, "l"), isWaiting), webhook)
 
-          expect(warnings).toEqual([expect.stringContaining("is ignored for its `id`")])
-          expect(bank.size).toBe(1)
+          yield* expectIgnored("Loan", "l", seq + 1)
+          expect([bank.size, warnings]).toEqual([1, []])
         })
       )
     }
@@ -341,10 +341,10 @@ describe.each([
           yield* end
           if (how.includes("in place")) yield* Effect.andThen(Durable.retry(Loan, "l"), end)
           isMended = true
-          yield* Durable.retry(Loan, "l", { from: { Await: undefined } })
+          yield* Durable.retry(Loan, "l", { from: { Await: undefined }, repeat: true })
           yield* Effect.andThen(until(Durable.get(Loan, "l"), isWaiting), webhook)
-          if (warnings.length === 0) yield* Durable.wait(Loan, "l")
-          expect([bank.size, warnings]).toEqual([1, [expect.stringContaining("is ignored for its `id`")]])
+          yield* expectIgnored("Loan", "l", 2)
+          expect([bank.size, warnings]).toEqual([1, []])
         })
       )
     }
@@ -387,9 +387,10 @@ describe.each([
             yield* Durable.start(Sale, undefined, { id: "s" })
             yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
             yield* until(Durable.get(Sale, "s"), isBlocked)
-            yield* Durable.retry(Sale, "s", retry)
-            yield* Effect.andThen(until(Durable.get(Sale, "s"), isWaiting), webhook)
+            yield* Durable.retry(Sale, "s", { ...retry, repeat: true })
+            const { seq } = yield* Effect.tap(until(Durable.get(Sale, "s"), isWaiting), webhook)
             if (isTaken) yield* Effect.andThen(Durable.wait(Sale, "s"), webhook)
+            else yield* expectIgnored("Sale", "s", seq)
             const { leftOver, status, store } = yield* Durable.get(Sale, "s")
             expect([status, store.paid, bank.size, leftOver]).toEqual([
               isTaken ? "done" : "waiting",
@@ -397,7 +398,7 @@ describe.each([
               captured,
               undefined
             ])
-            expect(warnings).toEqual(isTaken ? [] : [expect.stringContaining("is ignored for its `id`")])
+            expect(warnings).toEqual([])
           })
         )
       }

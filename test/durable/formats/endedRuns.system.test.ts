@@ -49,7 +49,7 @@ describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
           expect(statesOf(yield* Durable.history(Tally, id))).toBe("Hold Count Round Ship")
           expect(yield* Effect.flip(Durable.wait(Tally, id))).toBe("ship is down")
         }
-        yield* Durable.fork(Tally, "t-signal", { from: 0, id: "again" })
+        yield* Durable.fork(Tally, "t-signal", { from: 0, id: "again", repeat: true })
         yield* Durable.signal(Tally, "again", { signal: "Add", payload: 4 })
         yield* workUntilIdle(repairs.live)
         expect((yield* Durable.wait(Tally, "again")).payload).toBe(4)
@@ -84,7 +84,8 @@ describe.each(copiesFrom("marks", age, server))("database: %s", (_, copy) => {
           ["terminated", "cancelled"]
         ] as const)
           expect(yield* Effect.flip(Durable.retry(Mark, id))).toMatchObject({ ...refusal, status })
-        for (const id of ["failed", "terminated"]) yield* Durable.fork(Mark, id, { from: 1, id: `${id}-again` })
+        for (const id of ["failed", "terminated"])
+          yield* Durable.fork(Mark, id, { from: 1, id: `${id}-again`, repeat: true })
         yield* Durable.signal(Mark, "failed-again", { signal: "Approval" })
         yield* workUntilIdle(marks.live)
         expect((yield* Durable.get(Mark, "failed-again")).status).toBe("done")

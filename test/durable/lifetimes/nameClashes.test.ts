@@ -3,6 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { endAndFork } from "../../support/forks.ts"
 import { untyped } from "../../support/loose.ts"
 import { minute, Office } from "../worker/office.ts"
 
@@ -34,9 +35,12 @@ it.effect.each([
         yield* Durable.start(Old, undefined, { id: "r" })
         for (const value of [1, 2]) yield* Old.signal("r", "Set", value)
         expect(yield* read("r")).toBe(2)
-        expect(yield* read(yield* Durable.fork(Old, "r", { from: 1 }))).toBe(1)
-        yield* Durable.retry(Old, "r", { visit: 1 })
+        yield* Durable.retry(Old, "r", { visit: 1, repeat: true })
         expect(yield* read("r")).toBe(1)
+        yield* Durable.start(Old, undefined, { id: "s" })
+        for (const value of [1, 2]) yield* Old.signal("s", "Set", value)
+        expect(yield* read("s")).toBe(2)
+        expect(yield* read(yield* endAndFork(Old, "s", { from: 1 }))).toBe(1)
       })
     )
     expect(office.warnings.filter((warning) => warning.includes("rename the key"))).toHaveLength(warnings)
@@ -68,7 +72,7 @@ it.effect.each(["late", "keys", "store", "signal"])(
         Effect.gen(function* () {
           yield* Effect.andThen(Durable.start(Bill, undefined, { id: "b" }), minute)
           yield* Effect.andThen(Bill.signal("b", "Again"), minute)
-          return yield* Durable.get(Bill, yield* Effect.tap(Durable.fork(Bill, "b", { from: 1 }), minute))
+          return yield* Durable.get(Bill, yield* Effect.tap(endAndFork(Bill, "b", { from: 1 }), minute))
         })
       )
       expect(wakeAt?.epochMilliseconds).toBe(3_600_000)

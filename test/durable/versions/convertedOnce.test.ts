@@ -42,7 +42,7 @@ const add =
     Durable.signal(Cart, "c", { signal: "Add", payload })
 const go: Act = (Cart) => Durable.signal(Cart, "c", { signal: "Go" })
 const cancel: Act = (Cart) => Durable.cancel(Cart, "c")
-const retry: Act = (Cart) => Durable.retry(Cart, "c", { visit: 1 })
+const retry: Act = (Cart) => Durable.retry(Cart, "c", { visit: 1, repeat: true })
 
 /**
  * Parks a version 1 run with one item in its store. Returns workers and clients for its journal, and the values that
@@ -157,8 +157,9 @@ it.effect("a worker with an older workflow version preserves a field that a newe
 it.effect("when a client forks a migrated run, the migration is applied to the fork's input exactly once", () =>
   Effect.gen(function* () {
     const { client, present, seen } = yield* deploy(Item, toCents)
-    yield* present(go)
-    yield* client((Cart) => Durable.fork(Cart, "c", { from: 0 }))
+    yield* present(go, go)
+    seen.charged = undefined
+    yield* client((Cart) => Durable.fork(Cart, "c", { from: 0, repeat: true }))
     yield* present()
     expect(seen.charged).toEqual([1200, 1200])
   })

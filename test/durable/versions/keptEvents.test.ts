@@ -2,6 +2,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { endAndFork } from "../../support/forks.ts"
 import { untyped } from "../../support/loose.ts"
 import { minute, Office } from "../worker/office.ts"
 
@@ -43,9 +44,9 @@ it.effect("a migration neither loses a kept event nor overwrites a newer one", (
         expect(yield* progress("u")).toBe(80)
         yield* New.signal("u", "Sent", 99)
         expect(yield* progress("u")).toBe(99)
-        expect(yield* progress(yield* Durable.fork(New, "u", { from: 1 }))).toBe(80)
-        yield* Durable.retry(New, "u", { visit: 1 })
+        yield* Durable.retry(New, "u", { visit: 1, repeat: true })
         expect(yield* progress("u")).toBe(80)
+        expect(yield* progress(yield* endAndFork(New, "u", { from: 1 }))).toBe(80)
       })
     )
   })

@@ -4,6 +4,7 @@ import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { compare } from "../../operate/deploy/compare.ts"
+import { endAndFork } from "../../support/forks.ts"
 import { untyped } from "../../support/loose.ts"
 import { minute, Office } from "../worker/office.ts"
 
@@ -61,8 +62,8 @@ describe.each(["the wait's deadline", "a second timer"])("renaming a state (time
           layer(Number(version)),
           Effect.gen(function* () {
             const { Offer } = releases[Number(version) - 1]!
-            if (action === "fork") id = yield* Durable.fork(Offer, id, { from: 1 })
-            else if (action === "rewind") yield* Durable.retry(Offer, id, { visit: 1 })
+            if (action === "fork") id = yield* endAndFork(Offer, id, { from: 1 })
+            else if (action === "rewind") yield* Durable.retry(Offer, id, { visit: 1, repeat: true })
             else yield* Offer.signal(id, untyped<"Next">(action))
           })
         )

@@ -65,7 +65,7 @@ const serve = (Tab: Tab, migrations: ReadonlyArray<unknown>, acts: ReadonlyArray
       if (act === "start") yield* Durable.start(Tab, undefined, { id: "t" })
       else if (act === "next") yield* Durable.signal(Tab, "t", { signal: "Next" })
       else if (act === "retry") yield* Durable.retry(Tab, "t")
-      else if (act === "retry Open") yield* Durable.retry(Tab, "t", { visit: 0 })
+      else if (act === "retry Open") yield* Durable.retry(Tab, "t", { visit: 0, repeat: true })
       else yield* Durable.signal(Tab, "t", { signal: "Add", payload: { key: act[0], amount: act[1] } })
       yield* Effect.sleep("1 second")
     }
@@ -150,7 +150,7 @@ describe("a retry", () => {
       yield* serve(V1, [], ["start", ["total", 700], "next"])
       yield* serve(V2, [rename], [["sum", 1], "next"], true)
       yield* Effect.provide(
-        Durable.retry(V2, "t", { visit: 1 }),
+        Durable.retry(V2, "t", { visit: 1, repeat: true }),
         Durable.client(V2, { migrations: untyped<[]>([rename]) })
       )
       expect((yield* serve(V2, [rename], ["next"])).store).toEqual({ sum: 700, tip: 0 })

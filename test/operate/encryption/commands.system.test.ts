@@ -102,7 +102,7 @@ const commands: ReadonlyArray<Command> = [
   ["block", 'retry ID --module orders.ts --from Done --payload "qq_from"', "fails", "", "done"],
   ["back", "undo-again ID", "fails", "", "undone"],
   ["back", "resolve ID --why qq_why", "fails", "", "undone"],
-  ["hold", "fork ID --from 3 --id copy", "fails", "copy"],
+  ["done", "fork ID --from 3 --id copy --repeat", "fails", "copy"],
   ["block", "retry --status blocked", "fails", "runs changed", "done"],
   ["done", "purge ID --descendants", "works", "1 run deleted"],
   ["done", "upgrade", "works", "already"]

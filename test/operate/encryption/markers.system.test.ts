@@ -222,7 +222,14 @@ it.each(["SQLite", "PostgreSQL"])("run data appears only where the manual says s
       ["cancelled", (id) => runs.cancel(id)],
       ["cancelled", (id) => runs.cancel(id, { compensate: false })],
       ["paused", (id) => runs.pause(id)],
-      ["waiting", async (id) => reaches(await runs.fork(id, { from: 1 }), "waiting")]
+      [
+        "done",
+        async (id) => {
+          await runs.signal(id, { signal: "End", payload: "qq_done" })
+          await reaches(id, "done")
+          await reaches(await runs.fork(id, { from: 1, repeat: true }), "waiting")
+        }
+      ]
     ]
     for (const [name, [status, end]] of Object.entries(endings)) {
       const id = await begin("Once", name)

@@ -76,12 +76,13 @@ it("submitting a dashboard form twice performs its action once", async () => {
   await expect.poll(async () => (await accounts.get("a-1")).waitsFor, { timeout: 600_000 }).toEqual(["Refund"])
   const handler = accounts.handler({ page: "/runs", authorize: () => true })
   const load = (action: string) => loadForm(handler, "Account/a-1", action)
-  const [first, second, fork] = await Promise.all([load("signal"), load("signal"), load("fork")])
+  const [first, second] = await Promise.all([load("signal"), load("signal")])
 
   for (const payload of ["5", "5", "6"]) await first({ payload })
   for (const payload of ["5", "0"]) await second({ payload })
   expect((await accounts.wait("a-1")).payload).toEqual([5, 6, 5])
 
+  const fork = await load("fork")
   const shown = [await fork(), await fork()].map(({ headers }) => headers.get("location"))
   const [forked, ...others] = (await accounts.list()).map(({ id }) => `/runs/Account/${id}`)
   expect([shown, others]).toEqual([[forked, forked], ["/runs/Account/a-1"]])

@@ -45,7 +45,6 @@ it.live("the dashboard can end a run with or without rollback", () =>
     yield* waiting("undone", 200)
     const page = yield* get("/runs/Payout/kept")
     assert.deepStrictEqual(textsIn(page, "#cancel li"), ["Book"])
-    assert.include(textsIn(page, "#fork-1")[0], "done again, under new idempotency keys")
     assert.include(textsIn(page, "#diagram .wide .current text"), "wait: Approval, at most 1 h 30 min")
     assert.deepStrictEqual(textsIn(page, "#cancel [value=terminate]"), ["End without undoing"])
     yield* post("/runs/Payout/kept", { do: "terminate" })
@@ -55,18 +54,17 @@ it.live("the dashboard can end a run with or without rollback", () =>
   }).pipe(Effect.provide(site()))
 )
 
-// The original run may have compensated those steps already, or may do so later.
-it.live("the fork dialog warns if a forked run would rely on steps that the original run can compensate", () =>
+it.live("the dashboard offers a fork only for an ended run, and not after an undone step", () =>
   Effect.gen(function* () {
-    const stepsWith = (warning: string) =>
+    const stepsWith = (text: string) =>
       Effect.map(get("/runs/Payout/p"), (page) =>
-        [0, 1, 2, 3, 4].filter((seq) => textsIn(page, `#fork-${seq}`)[0]?.includes(warning))
+        [0, 1, 2, 3, 4].filter((seq) => textsIn(page, `#fork-${seq}`)[0]?.includes(text))
       )
     yield* waiting("p", 100)
-    assert.deepStrictEqual(yield* stepsWith("may undo earlier steps"), [2])
-    assert.isEmpty(yield* stepsWith("was rolled back"))
+    assert.isEmpty(yield* stepsWith("A new run starts"))
     yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
-    assert.deepStrictEqual(yield* stepsWith("was rolled back to step 1"), [2])
+    assert.deepStrictEqual(yield* stepsWith("A new run starts"), [0, 1])
+    assert.deepStrictEqual(yield* stepsWith("Repeat this work"), [0])
   }).pipe(Effect.provide(site()))
 )
 
@@ -77,6 +75,8 @@ it.live(
       yield* waiting("p", 100)
       const page = yield* get("/runs/Payout/p")
       assert.deepStrictEqual(textsIn(page, "[value=fork], [value=cancel]"), ["Cancel the run"])
+      yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
+      assert.isEmpty(textsIn(yield* get("/runs/Payout/p"), "[value=fork]"))
       assert.strictEqual((yield* post("/runs/Payout/p", { do: "fork", from: "0" })).status, 403)
       assert.lengthOf(yield* Durable.list(Payout), 1)
     }).pipe(Effect.provide(site({ fork: false })))

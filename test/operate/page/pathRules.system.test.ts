@@ -22,11 +22,13 @@ const accessibilityProblems = async (page: Page) =>
 
 layer(Layer.provideMerge(Chrome.layer, site), { excludeTestServices: true })("path rules in the dashboard", (it) => {
   it.effect(
-    "the dashboard asks for confirmation before a retry that could take a run through a forbidden sequence of states",
+    "the dashboard offers no retry that would take a run through a forbidden sequence of states, and names the rule",
     () =>
       Effect.gen(function* () {
         yield* Durable.start(Order, "Refund", { id: "o" })
         yield* Effect.flip(Durable.wait(Order, "o", { unlessBlocked: true }))
+        yield* Durable.start(Order, "Ship", { id: "shipping" })
+        yield* Effect.flip(Durable.wait(Order, "shipping", { unlessBlocked: true }))
         const page = yield* HttpServer.addressFormattedWith((url) => open(url))
         yield* Effect.promise(async () => {
           await page.goto("/runs/Order")
@@ -34,20 +36,18 @@ layer(Layer.provideMerge(Chrome.layer, site), { excludeTestServices: true })("pa
           expect(await accessibilityProblems(page)).toEqual([])
 
           await page.goto("/runs/Order/o")
-          await page.getByText("Retry with another payload", { exact: true }).click()
-          // If Enter submitted this amount, the run would end with it.
-          await page.getByLabel("cents").fill("1")
-          await page.getByLabel("cents").press("Enter")
-          await page.getByLabel("cents").fill("5")
-          await page.getByRole("button", { name: "Retry with this…" }).click()
-          expect(await page.getByRole("dialog").textContent()).toContain(
-            "This may break a rule. 'Refund' can be reached after 'Refund': Refund → Refund"
-          )
+          await page.getByText("The payload cannot be changed", { exact: true }).click()
+          expect(await page.locator("#retry-with").textContent()).toContain("'Refund' can be reached after 'Refund'")
+          expect(await page.getByLabel("cents").count()).toBe(0)
           expect(await accessibilityProblems(page)).toEqual([])
-          await page.getByRole("button", { name: "Retry anyway" }).click()
-          await page.locator("#standing", { hasText: "Done at Refunded" }).waitFor()
+
+          await page.goto("/runs/Order/shipping")
+          await page.getByText("Retry with another payload", { exact: true }).click()
+          await page.getByLabel("cents").fill("5")
+          await page.getByRole("button", { name: "Retry with this" }).click()
+          await page.locator("#standing", { hasText: "Done at Shipped" }).waitFor()
         })
-        expect((yield* Durable.history(Order, "o")).at(-2)).toMatchObject({ payload: { cents: 5 } })
+        expect((yield* Durable.history(Order, "shipping")).at(-2)).toMatchObject({ payload: { cents: 5 } })
       })
   )
 })

@@ -153,7 +153,9 @@ it("a bulk action lists the runs that it could not change, each with a reason", 
   expect(await command("retry", "--status", "done")).toEqual({
     code: 0,
     stdout: "0 runs changed, 1 skipped\n",
-    stderr: expect.stringMatching(/^Skipped run 'a\S+cover' of workflow 'Page': `retry` needs a run that is blocked\n$/)
+    stderr: expect.stringMatching(
+      /^Skipped run 'a\S+cover' of workflow 'Page': `retry` needs a run that has not ended\..*\n$/
+    )
   })
 })
 

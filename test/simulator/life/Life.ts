@@ -182,6 +182,8 @@ export interface Act {
     | ("cancel" | "cancelChild" | "pause" | "retry" | "retryFrom" | "retryVisit" | "fork" | "undoAgain" | "resolve")
   /** The zero-based index of the order to act on. */
   readonly order?: number
+  /** Whether a retry or a fork may repeat completed work, or replace a child that has ended. */
+  readonly repeat?: true
   /** Whether the API is called from a worker rather than from a client. */
   readonly local?: true
   /** If set, the API is called inside an application transaction, which ends in this way. */

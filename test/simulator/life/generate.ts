@@ -10,7 +10,7 @@ import { withFirstDeadline } from "./firstDeadlines.ts"
 import { withBlocks } from "./blocks.ts"
 import { withJoinConditions } from "./joinConditions.ts"
 import { withKillsInUndos } from "./killsInUndos.ts"
-import { type Job, type Life, mapSteps, withoutRejectedRetry, withoutRetriedCall } from "./Life.ts"
+import { type Act, type Job, type Life, mapSteps, withoutRejectedRetry, withoutRetriedCall } from "./Life.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
 import { withPhaseDelay } from "./phaseDelays.ts"
 import { withPhases } from "./phases.ts"
@@ -65,6 +65,15 @@ const withExpiringChildren = (life: Life, dice: Dice): Life => ({
 const withGroup = (life: Life, dice: Dice): Life =>
   life.noJournal ? life : { ...life, ...dice.features<Life>({ group: [0.75] }) }
 
+const repeatChances: Partial<Record<Act["act"], number>> = { retry: 0.2, retryFrom: 0.7, retryVisit: 0.7, fork: 0.7 }
+
+const withRepeats = (life: Life, dice: Dice): Life => ({
+  ...life,
+  ...(life.acts && {
+    acts: life.acts.map((act) => ({ ...act, ...dice.features<Act>({ repeat: [repeatChances[act.act] ?? 0] }) }))
+  })
+})
+
 export interface Choices {
   /**
    * Features to leave out, as property names or `name=value`. Leaving out `unnamed` gives every forEach item a name,
@@ -103,7 +112,8 @@ const stages: ReadonlyArray<(life: Life, dice: Dice) => Life> = [
   withPhases,
   withPhaseDelay,
   withBursts,
-  withMixedFleet
+  withMixedFleet,
+  withRepeats
 ]
 
 const withAllowedRetries = (life: Life): Life => ({ ...life, steps: mapSteps(life.steps, withoutRetriedCall) })

@@ -42,7 +42,7 @@ itHoldsWithoutLimits({
       }
     ],
     faults: [{ step: "S2a", how: "slow", times: 99 }],
-    acts: [{ act: "retryVisit" }]
+    acts: [{ act: "retryVisit", repeat: true }]
   },
   "a child that entered its final state before a Halt signal may ship": {
     retriesAtEnd: true,

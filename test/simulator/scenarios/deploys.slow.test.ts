@@ -43,7 +43,7 @@ itHolds({
     ],
     approve: "late",
     events: [{ act: "deploy", change: "remove", of: "S1", step: "S1" }],
-    acts: [{ act: "retryVisit" }]
+    acts: [{ act: "retryVisit", repeat: true }]
   },
   "a `Durable.once` result committed by the old version is migrated after a deploy": {
     unchecked: true,
@@ -143,7 +143,7 @@ itHolds({
       { id: "S1", retry: "long" }
     ],
     faults: [{ step: "S1", times: 99 }],
-    events: [{ act: "retryVisit", step: "S1", after: 2000 }],
+    events: [{ act: "retryVisit", repeat: true, step: "S1", after: 2000 }],
     acts: [{ act: "deploy", change: "rowField", of: "S1" }, { act: "retry" }]
   },
   "a migration does not silently end a run whose `Durable.once` step has already committed": {

@@ -24,7 +24,7 @@ itHolds({
     steps: [{ id: "S1", kind: "split", join: "allSettled", journal: true }, { id: "S2" }],
     faults: [{ step: "S2" }],
     events: [{ act: "deploy", of: "S0", step: "S2", on: "written", nth: 2 }],
-    acts: [{ act: "retryVisit", local: true }]
+    acts: [{ act: "retryVisit", repeat: true, local: true }]
   },
   "a fork counts as the operator's choice even if its response is lost and the forked run ends quickly": {
     steps: [{ id: "S0", undo: true }, { id: "S1" }],
@@ -34,7 +34,7 @@ itHolds({
       { act: "deploy", of: "S1", step: "S1", on: "written", nth: 4 },
       { act: "cancel", step: "start" }
     ],
-    acts: [{ act: "fork", local: true }]
+    acts: [{ act: "fork", repeat: true, local: true }]
   }
 })
 

@@ -28,7 +28,7 @@ export default {
   fetch: async (_: Request, env: { readonly ALBUMS: { getByName(name: string): unknown } }) => {
     const albums = await open.client(Album, { journal: ObjectJournal.layer(env.ALBUMS, "acme") })
     await albums.wait(await albums.start(0, { id: "a" }))
-    await albums.fork("a", { from: 38, id: "fork" })
+    await albums.fork("a", { from: 38, id: "fork", repeat: true })
     await albums.wait("fork")
     const listed = (await albums.list()).map(({ store }) => store.previews?.map(({ n }) => n))
     const streamed: Array<number> = []

@@ -50,22 +50,12 @@ export const orderedUndo = (name: string): Situation => {
   return { name, resume: work }
 }
 
+/** The run still waits, beside a fork that is done. */
 export const forked = (name: string): Situation => {
   const { Order, untilGo, usual } = orderNamed(name)
   const client = Effect.provide(Durable.client(Order))
   const work = Effect.asVoid(Durable.work(Durable.layer(Order.implement({ ...usual, Ship: untilGo }))))
-  return {
-    name,
-    mark: "relatives of run",
-    leave: Effect.gen(function* () {
-      yield* Durable.start(Order, undefined, { id: name })
-      yield* work
-      yield* Durable.fork(Order, name, { from: 2, id: `${name}-fork` })
-      yield* Durable.signal(Order, `${name}-fork`, { signal: "Go" })
-      yield* work
-    }).pipe(client),
-    resume: Effect.andThen(client(Durable.cancel(Order, name)), work)
-  }
+  return { name, mark: "relatives of run", resume: Effect.andThen(client(Durable.cancel(Order, name)), work) }
 }
 
 /** Soon after a deploy, a visit without steps may be one in which the old code has paid. */

@@ -16,7 +16,7 @@ export interface Situation {
 }
 
 /** The options of a fork that starts an ended run again from its first state. */
-export const forkOf = (id: string) => ({ from: 0, id: `${id}-fork` })
+export const forkOf = (id: string) => ({ from: 0, id: `${id}-fork`, repeat: true })
 
 /** Returns an order, and its usual handlers. Each reservation leads to `amount()`, and the shipment fails in the release. */
 export const orderNamed = (name: string, amount: () => number = () => 1, final = false) => {

@@ -89,19 +89,22 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
 
   it("`retry` can move a blocked run to a later state, but not back to a completed step that has a compensation", async () => {
     const { calls, orders } = await blocked()
-    for (const options of [{ visit: 0 }, { from: { Charge: 1 } }])
+    for (const options of [{ visit: 0 }, { from: { Charge: 1 } }, { visit: 0, repeat: true }])
       await expect(orders.retry("o", options)).rejects.toThrow("would repeat a step of state 'Charge'")
     await orders.retry("o", { from: { Done: 0 } })
     expect(await orders.wait("o", unlessBlocked)).toEqual({ _tag: "Done", payload: 0 })
     expect(calls).toEqual(["charge 0", "ship 1"])
   })
 
-  it("`fork` of a blocked run starts a new run that proceeds, while the original stays blocked", async () => {
+  it("a blocked run can be forked only once it has ended, and the fork goes on without it", async () => {
     const { carrier, orders } = await blocked()
     carrier.isDown = false
+    await expect(orders.fork("o", { from: 1, repeat: true })).rejects.toThrow("needs a run that has ended")
+    await orders.cancel("o", { compensate: false })
+    await expect(orders.wait("o")).rejects.toThrow("cancelled")
     const id = await orders.fork("o", { from: 1 })
     expect(await orders.wait(id, { ...unlessBlocked, until: "Rate" })).toMatchObject({ _tag: "Rate" })
-    expect(await orders.get("o")).toMatchObject({ status: "blocked" })
+    expect(await orders.get("o")).toMatchObject({ status: "cancelled" })
   })
 
   it("retrying with `skipSignal` drops a signal whose handler failed, and the run still handles later signals", async () => {
@@ -114,7 +117,7 @@ export const blocksIn = (newJournal: () => Layer.Layer<Journal, unknown>): void 
       await orders.retry("o")
       await expect(orders.wait("o", unlessBlocked)).rejects.toThrow("state 'Rate' has failed at signal 'Tip'")
     }
-    await expect(orders.retry("o", { skipSignal: true, visit: 2 })).rejects.toThrow("leave out `from` and `visit`")
+    await expect(orders.retry("o", { skipSignal: true, visit: 2 })).rejects.toThrow("leave out `from`, `visit`")
     await orders.retry("o", { skipSignal: true })
     await orders.signal("o", poison)
     await orders.signal("o", { signal: "Tip", payload: 3 })

@@ -127,27 +127,27 @@ describe("retrying a blocked `forEach`", () => {
   it.live.each([
     { list: ["c"], kept: ["a", "b", "c"] },
     { list: ["a", "b", "c"], kept: ["a", "a", "b", "b", "c"] }
-  ])(
-    "retrying with a different list processes every item and warns that work may be repeated (new list: $list)",
-    ({ kept, list }) =>
-      Effect.gen(function* () {
-        const bank = new Bank()
-        const All = Batch.forEach(
-          "All",
-          ({ payload }) => payload,
-          (context) => bank.pay(context.item, context)
-        )
-          .journal(Schema.String)
-          .join(Join.all, ({ to }) => to.Done())
-        bank.down.add("typo")
-        yield* bank.runSteps(
-          Durable.layer(Batch.implement({ All })),
-          Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
-          Durable.retry(Batch, "b", { from: { All: list } })
-        )
-        expect(bank.kept).toEqual(kept)
-        expect(bank.warnings).toEqual([expect.stringContaining("may repeat that work under new idempotency keys")])
-      })
+  ])("retrying with a different list needs `repeat`, and processes every item (new list: $list)", ({ kept, list }) =>
+    Effect.gen(function* () {
+      const bank = new Bank()
+      const All = Batch.forEach(
+        "All",
+        ({ payload }) => payload,
+        (context) => bank.pay(context.item, context)
+      )
+        .journal(Schema.String)
+        .join(Join.all, ({ to }) => to.Done())
+      bank.down.add("typo")
+      yield* bank.runSteps(
+        Durable.layer(Batch.implement({ All })),
+        Durable.start(Batch, ["a", "b", "typo"], { id: "b" }),
+        Effect.map(Effect.flip(Durable.retry(Batch, "b", { from: { All: list } })), ({ message }) =>
+          expect(message).toContain("would repeat completed work of 'All'")
+        ),
+        Durable.retry(Batch, "b", { from: { All: list }, repeat: true })
+      )
+      expect(bank.kept).toEqual(kept)
+    })
   )
 })
 

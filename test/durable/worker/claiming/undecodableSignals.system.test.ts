@@ -89,7 +89,7 @@ describe.each(Object.entries(kinds))("undecodable signals (journal: %s)", (name,
       const { beside } = yield* setUp(kind)
       yield* beside(strict, Effect.andThen(pay(20), hasAside(1)))
       const retried = Effect.gen(function* () {
-        yield* Durable.retry(Invoice, "i", { visit: 0 })
+        yield* Durable.retry(Invoice, "i", { visit: 0, repeat: true })
         yield* hasAside(1)
       })
       yield* beside(strict, retried)

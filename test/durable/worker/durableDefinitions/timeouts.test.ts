@@ -8,6 +8,7 @@ import * as MemoryJournal from "sluice/durable/memory"
 import { open } from "sluice/promise"
 import * as Scheduler from "sluice/scheduler"
 import * as Testing from "sluice/testing"
+import { endAndFork } from "../../../support/forks.ts"
 
 const day = 86_400_000
 
@@ -105,7 +106,7 @@ describe("run timeouts and their defaults", () => {
     Effect.gen(function* () {
       yield* Durable.start(Hold, 1, { id: "h", timeout: "5 days" })
       yield* TestClock.adjust("1 day")
-      expect(yield* deadlineOf(yield* Durable.fork(Hold, "h", { from: 0 }))).toBe(6 * day)
+      expect(yield* deadlineOf(yield* endAndFork(Hold, "h", { from: 0 }))).toBe(6 * day)
     }).pipe(Effect.provide(live))
   )
 

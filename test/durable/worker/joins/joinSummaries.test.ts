@@ -265,7 +265,7 @@ describe("`history` with `joins`", () => {
 
   itOnTrip("a fork does not inherit the summaries of the original run", function* (world) {
     yield* world.work(looping)
-    const id = yield* Durable.fork(Trip, "t", { from: 2 })
+    const id = yield* Durable.fork(Trip, "t", { from: 2, repeat: true })
     expect(yield* Durable.get(Trip, id)).not.toHaveProperty("lastJoin")
     yield* world.work(looping)
     expect(yield* itemsOf(id, { joins: true })).toEqual([3, 4, undefined])

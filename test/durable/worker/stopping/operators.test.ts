@@ -78,7 +78,8 @@ it.live("a fork by the CLI's client inherits the workflow's timeout", () =>
   play(function* ({ bank }) {
     const journal = yield* Durable.Journal
     yield* blockInCharge(bank)
-    yield* fork(yield* makeClientForRun(journal, (yield* journal.find("Order", "o"))!), "o", 0, "fork")
+    yield* Effect.andThen(Durable.cancel(Order, "o"), orderAfter("1 minute"))
+    yield* fork(yield* makeClientForRun(journal, (yield* journal.find("Order", "o"))!), "o", 0, "fork", {})
     const { deadline, startedAt } = (yield* journal.find("Order", "fork"))!
     expect(deadline! - startedAt).toBe(7 * 86_400_000)
   })

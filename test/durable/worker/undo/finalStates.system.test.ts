@@ -6,6 +6,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import { endAndFork } from "../../../support/forks.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Change, Journal } from "../../../../src/durable/journal/Journal.ts"
 import { fingerprint } from "../../../../src/durable/versions/fingerprint.ts"
@@ -142,7 +143,7 @@ describe.each([
       const { deployed, undone } = yield* setUp
       yield* Effect.gen(function* () {
         yield* settle(2)
-        yield* Durable.fork(Billing, "b", { from: 6, id: "fork" })
+        yield* endAndFork(Billing, "b", { from: 6, id: "fork" })
         yield* Billing.signal("fork", "Settle")
         yield* reaches("waiting", 2, "fork")
         yield* Billing.signal("fork", "Renew")

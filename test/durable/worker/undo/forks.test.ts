@@ -1,9 +1,13 @@
-/** A fork relies on the steps before its starting point, so the original run must not undo them once the fork's work lasts. */
+/**
+ * A fork relies on the steps before its starting point, so the original run must not undo them once the fork's work lasts.
+ * Releases up to 0.12.0 could fork a run that had not ended, and a parent can still roll back a child that is done.
+ */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { type Bank, boot, playWith } from "../../../support/business.ts"
+import { forkParkedRun } from "../../../support/forks.ts"
 
 class Hotel extends Workflow.durable("Hotel", { timeout: "1 day" })
   .state("Book", Schema.Void, ["Done"])
@@ -46,7 +50,7 @@ const workersOf = (bank: Bank, isHotelRefundable: boolean) => {
 
 type Act = Effect.Effect<unknown, unknown, Trip | Durable.Journal>
 
-const fork = (original: string, id: string, from: number): Act => Durable.fork(Trip, original, { from, id })
+const fork = (original: string, id: string, from: number): Act => forkParkedRun(Trip, original, { from, id })
 const remove = (id: string): Act =>
   Durable.Journal.use((journal) => Effect.flatMap(journal.find("Trip", id), (run) => journal.remove([run!.key])))
 const depart = (afterMillis: number): Act => Trip.signal("f", "Depart", { afterMillis })
@@ -70,7 +74,7 @@ it.live.each<[string, ReadonlyArray<Act>]>([
   ["has entered a final state after a delay", [depart(1000)]],
   ["was cancelled in a final state", [depart(1000), cancel("f")]],
   ["was cancelled, and has been deleted since", [cancel("f"), remove("f")]],
-  ["was cancelled, but its own fork has finished", [cancel("f"), fork("f", "g", 1), finish("g")]]
+  ["was cancelled, but its own fork has finished", [fork("f", "g", 1), cancel("f"), finish("g")]]
 ])("a rollback leaves the steps before a fork to an operator if the fork %s", ([, acts]) =>
   playTrip(function* ({ bank }) {
     const { reason, refunds, toUndo } = yield* cancelAfter(bank, [fork("t", "f", 2), ...acts])

@@ -4,6 +4,7 @@ import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
+import { forkParkedRun } from "../../../support/forks.ts"
 import { counting, countingWholeReads, Tally } from "../writing/wrappedJournals.ts"
 
 class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
@@ -42,9 +43,9 @@ const workersOf = (bank: Bank) => {
   return Layer.provide(Durable.layer(delivery, abruptly), Durable.layer(parcel, abruptly))
 }
 
-type Act = Effect.Effect<unknown, unknown, Delivery | Parcel>
+type Act = Effect.Effect<unknown, unknown, Delivery | Parcel | Durable.Journal>
 
-const fork = (from: number): Act => Durable.fork(Delivery, "d", { from, id: "f" })
+const fork = (from: number): Act => forkParkedRun(Delivery, "d", { from, id: "f" })
 const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
 
 it.live.each<[string, ReadonlyArray<Act>, string, string]>([

@@ -3,7 +3,7 @@
  * deletion of its parent, and a fork.
  */
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger } from "effect"
+import { Effect, Layer } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -81,27 +81,20 @@ describe.each([
 })
 
 // The fork does not undo those steps. They stay with the original run.
-it.effect("`Durable.fork` warns if the original run still has steps to undo", () =>
+it.effect("`Durable.fork` is rejected while the original run still has steps to undo", () =>
   Effect.gen(function* () {
     const shop = yield* openShop()
     shop.bank.isDown = true
-    const logged: Array<unknown> = []
-    const fork = (id: string) =>
-      Effect.provide(
-        Durable.fork(Order, "o", { from: 0, id }),
-        Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-      )
+    const fork = Durable.fork(Order, "o", { from: 0, id: "again", repeat: true })
     const operating = Effect.gen(function* () {
-      yield* Effect.all([payOrder, cancelled, fork("again"), Durable.wait(Order, "again", { until: "Approve" })])
-      shop.bank.check("card", "card")
+      yield* Effect.all([payOrder, cancelled])
+      assert.include((yield* Effect.flip(fork)).message, "Use `undoAgain` or `resolve`")
       assert.deepStrictEqual(yield* ended, ["failed", 1])
       yield* retryRefund(shop, "o")
+      shop.bank.check()
+      yield* Effect.andThen(fork, Durable.wait(Order, "again", { until: "Approve" }))
       shop.bank.check("card")
-      yield* fork("later")
     })
     yield* shop.process(orders(shop), operating)
-    assert.deepStrictEqual(logged, [
-      "Run 'o' of workflow 'Order' still has steps to undo, which its fork 'again' does not undo. Use `undoAgain` or `resolve` for 'o'"
-    ])
   })
 )
