@@ -1,0 +1,12 @@
+/** Immutable lists that usually have no item or one. They are much cheaper than Sets, and safe to change during a loop. */
+
+export const none: ReadonlyArray<never> = []
+
+export const withItem = <A>(list: ReadonlyArray<A>, item: A): ReadonlyArray<A> =>
+  list.length === 0 ? [item] : [...list, item]
+
+export const withoutItem = <A>(list: ReadonlyArray<A>, item: A): ReadonlyArray<A> => {
+  const index = list.indexOf(item)
+  if (index < 0) return list
+  return list.length === 1 ? none : list.toSpliced(index, 1)
+}
