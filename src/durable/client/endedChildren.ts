@@ -17,6 +17,7 @@ import type { Entries } from "../journal/runEntries.ts"
 import { pendingDecisionOf } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { readLastJoin } from "../records/joins.ts"
+import { readHandlers } from "../records/journalNotes.ts"
 import { editMetadata } from "../records/metadata.ts"
 import { workflowOf } from "../records/parts.ts"
 import { isCompensationFailed } from "../worker/owned/nextStatus.ts"
@@ -33,9 +34,9 @@ export interface EndedChildren {
 export const findEndedChildren = ({ codecs, journal }: RunReader, run: LoadedRun): JournalEffect<EndedChildren> =>
   Effect.gen(function* () {
     const cause = pendingDecisionOf(run)?.cause
+    const isFailedUndo = (encoded: string) => codecs.cause.decode(encoded).reasons.some(isCompensationFailed)
     // A retry first repeats a child's failed undo, after which the run may go on.
-    if (cause === undefined || codecs.cause.decode(cause).reasons.some(isCompensationFailed))
-      return { children: [], areNeeded: false }
+    if (cause === undefined || isFailedUndo(cause)) return { children: [], areNeeded: false }
     const lastJoin = readLastJoin(run)
     const join = lastJoin?.seq === run.visit.seq ? lastJoin : undefined
     const calls = new Map(
@@ -48,7 +49,14 @@ export const findEndedChildren = ({ codecs, journal }: RunReader, run: LoadedRun
       concurrency: 10
     })
     const kindOf = (encoded: string) => getErrorKind(Cause.squash(codecs.cause.decode(encoded)))
-    const ended = found.flatMap((child) => (child !== undefined && hasEndedWithoutOutcome(child) ? child : []))
+    const ended: Array<LoadedRun> = []
+    for (const child of found) {
+      if (child === undefined || !hasEndedWithoutOutcome(child)) continue
+      // A child whose rollback has failed at an exit delivers that exit, once the rollback is repaired.
+      const hasFailedUndo = child.status === "undone" || (child.reason !== undefined && isFailedUndo(child.reason))
+      const isAtExit = hasFailedUndo && (yield* readHandlers(journal, child.workflow))(child.visit.place) === undefined
+      if (!isAtExit) ended.push(child)
+    }
     if (ended.length === 0) return { children: [], areNeeded: false }
     const kind = kindOf(cause)
     if (aggregateErrorTags.includes(kind))
