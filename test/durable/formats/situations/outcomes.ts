@@ -34,11 +34,7 @@ export const outcomes: Record<string, ReadonlyArray<string>> = {
   ],
   // The child in memory had undone a step, so a durable child would send a refunded key again.
   Partly: ["Partly is blocked at Call: an earlier release began the child 'PartlyChild' of state 'Call' in memory"],
-  Replaced: [
-    "answer: `retry` needs a run that has not ended. Start a new run, or use `fork`. If a signal with `start` should reuse this id, free it with `resolve`",
-    "~/0/1 is failed at Ship",
-    "~/0/2 is failed at Ship"
-  ],
+  Replaced: ["answer: `retry` needs a run that has not ended", "~/0/1 is failed at Ship", "~/0/2 is failed at Ship"],
   Retried: ["~/0/1/2/refund release of ~/0/1/2", "Retried is cancelled at Call", "~/0/1 is undone at Done"],
   Refused: ["answer: NotWaiting", "Refused is failed at Open"],
   Started: ["answer: accepted", "~/0 send day 1", "Started is done at Done"],
