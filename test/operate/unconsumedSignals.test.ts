@@ -34,7 +34,7 @@ it.live("the HTTP API, the dashboard and the CLI show a run's unconsumed signals
       yield* Durable.wait(Invoice, "i")
       expect((yield* send("GET", "/invoices/i")).body).toMatchObject({
         leftOver: [
-          { signal: "Pay", payload: 7, at: expect.any(String) },
+          { signal: "Pay", payload: 7, reason: "ended", at: expect.any(String) },
           { signal: "Card", payload: "<redacted>" },
           { signal: "Unknown", payload: "<redacted>" }
         ]
@@ -46,9 +46,9 @@ it.live("the HTTP API, the dashboard and the CLI show a run's unconsumed signals
     const stored = (yield* loadStoredGraph(journal, "Invoice", 1))!
     const shown = yield* readUnconsumedSignals(journal, stored, (yield* journal.find("Invoice", "i"))!)
     expect(formatUnconsumedSignals(shown).map((line) => line.replace(/^ +\S+ +/, ""))).toEqual([
-      "signal Pay left over  7",
-      "signal Card left over  <redacted>",
-      "signal Unknown left over  <redacted>"
+      "signal Pay left over  7  the run has ended",
+      "signal Card left over  <redacted>  the run has ended",
+      "signal Unknown left over  <redacted>  the run has ended"
     ])
   }).pipe(Effect.provide(Logger.layer([])))
 )

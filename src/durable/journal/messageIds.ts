@@ -15,3 +15,22 @@ export const signalIdRetentionMillis = 7 * 86_400_000
 export const generatedIdPrefix = "sluice-made:"
 
 export const generateMessageId = (): string => generatedIdPrefix + crypto.randomUUID()
+
+export const pairedIdPrefix = "sluice-id:"
+
+/**
+ * Returns the id under which a signal is stored. Ids are unique within a run, but senders of different signals may choose
+ * the same one. So the id `a` of the signal `Pay` is stored as `sluice-id:"Pay"/a`. `storedIdSql` does the same in
+ * PostgreSQL.
+ */
+export const storedSignalId = (signal: string, id: string): string =>
+  id.startsWith(generatedIdPrefix) ? id : `${pairedIdPrefix}${JSON.stringify(signal)}/${id}`
+
+/**
+ * Returns the three ids under which an earlier signal of this name may be stored. Up to format 7 it was `a`, or `Pay/a` if
+ * another signal already had the id `a`. An id that looks like a pair must not be mistaken for one.
+ */
+export const possibleSignalIds = (signal: string, id: string): readonly [string, string, string] => {
+  const stored = storedSignalId(signal, id)
+  return [stored, id.startsWith(pairedIdPrefix) ? stored : id, `${signal}/${id}`]
+}

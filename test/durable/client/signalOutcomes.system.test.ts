@@ -226,6 +226,34 @@ describe.each([
     }
   )
 
+  it.live("a run lists the signals that it has consumed without handling them, but none that a join has used", () => {
+    const noBank = () => Effect.fail("no bank" as const)
+    const payout = Payout.implement({
+      Reserve: Payout.split("Reserve", { ada: Workflow.signal("Approval", ({ signal }) => signal === "ada") }).join(
+        Join.all,
+        ({ to }) => to.Approve()
+      ),
+      Approve: Payout.split("Approve", { anyone: Workflow.signal("Approval") })
+        .join(Join.all, noBank)
+        .catch(({ to }) => to.Pay()),
+      Pay: Payout.task("Pay", () => Effect.never)
+        .on({ Approval: noBank })
+        .catch(({ to }) => to.Done())
+    })
+    return inProcess(Durable.layer(payout), () =>
+      Effect.gen(function* () {
+        yield* Durable.start(Payout, undefined, { id: "p" })
+        for (const name of ["eve", "ada", "bob", "cyd"]) yield* Payout.signal("p", "Approval", name)
+        yield* Durable.wait(Payout, "p")
+        expect((yield* Durable.get(Payout, "p")).leftOver).toMatchObject([
+          { payload: "eve", reason: "unaccepted" },
+          { payload: "bob", reason: "unjoined" },
+          { payload: "cyd", reason: "failed" }
+        ])
+      })
+    )
+  })
+
   const approvals = [
     { failing: "Pay", retry: { visit: 1 }, isTaken: true },
     { failing: "the join", retry: { visit: 1 }, isTaken: true },

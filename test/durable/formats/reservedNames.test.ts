@@ -32,7 +32,8 @@ const unreleased = [
   "retention of *",
   "grace/*/*",
   "run/timeout/own",
-  "run/timeout/renewal"
+  "run/timeout/renewal",
+  "signals left over"
 ]
 
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {

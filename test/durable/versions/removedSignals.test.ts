@@ -25,6 +25,8 @@ it.effect("a warning is logged when a migration drops a pending signal that the 
     const sending = Effect.andThen(Durable.start(Before, undefined, { id: "o" }), Before.signal("o", "Tip"))
     yield* Effect.provide(sending, Durable.client(Before))
     yield* Effect.provide(TestClock.adjust("1 minute"), Durable.layer(order, { migrations }))
-    expect(warnings).toEqual([expect.stringMatching(/^Run 'o' of workflow 'Order' has dropped 1 signal /)])
+    expect(warnings).toEqual([
+      expect.stringMatching(/^Run 'o' of workflow 'Order' has 1 signal left over, because a migration /)
+    ])
   }).pipe(Effect.provide(Layer.merge(MemoryJournal.layer, Logger.layer([logger]))))
 })

@@ -5,7 +5,6 @@ import type { Release } from "../program/releases.ts"
 import { deadlineOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
-import type { StoredMessage } from "../world/StoredRuns.ts"
 import { judgeCoins } from "./conversions.ts"
 import type { Order } from "./Order.ts"
 
@@ -36,17 +35,7 @@ const judgeTips = ({ diary, world }: Business, order: Order, run: Run): void => 
   }
 }
 
-/** Whether the process that removed the message died before it could learn that its write had succeeded. */
-const wasRemovedInCrash = ({ removedAt = 0, removedBy }: StoredMessage): boolean =>
-  removedBy?.losses.some(({ from, to }) => from <= removedAt && removedAt <= to) === true
-
-const judgeApprovals = (
-  { diary, runs, world }: Business,
-  release: Release,
-  order: Order,
-  run: Run,
-  canWake: boolean
-): void => {
+const judgeApprovals = ({ diary, world }: Business, order: Order, run: Run, canWake: boolean): void => {
   for (const { answer, at, attempt, payload, signal } of order.sent) {
     if (!signal.startsWith("Ok") || answer !== "accepted" || diary.heard.has(payload)) continue
     const step = world.life.steps.find(({ id }) => signal === `Ok${id}`)!
@@ -58,22 +47,8 @@ const judgeApprovals = (
     if (step.kind !== "wait" || order.isMoved) continue
     if (canWake && run.status === "waiting" && run.waitsFor.includes(signal))
       world.violate("approved, and still waiting", payload)
-    const isRemoved = release.steps.every(({ id }) => id !== step.id)
-    const isDropped =
-      isRemoved &&
-      world.warnings.some(({ text }) => text.startsWith(`Run '${run.id}' `) && /has dropped \d+ signal/.test(text))
-    if (endedStatuses.has(run.status) && run.state !== undefined && !isDropped && !isShown(run, signal, payload))
-      world.violateUnlessLimit(
-        isRemoved &&
-          runs
-            .find(run.id)
-            ?.messages.filter(({ name }) => name === signal)
-            .slice(-1)
-            .some(wasRemovedInCrash) &&
-          "a crash before the warning about a dropped signal",
-        "signal accepted, and shown nowhere",
-        payload
-      )
+    if (endedStatuses.has(run.status) && run.state !== undefined && !isShown(run, signal, payload))
+      world.violate("signal accepted, and shown nowhere", payload)
   }
 }
 
@@ -87,5 +62,5 @@ export const judgeMessages = (business: Business, release: Release, order: Order
     world.violate("cancelled without a cancellation", id)
   judgeTips(business, order, run)
   judgeCoins(world, release, run)
-  judgeApprovals(business, release, order, run, canWake)
+  judgeApprovals(business, order, run, canWake)
 }

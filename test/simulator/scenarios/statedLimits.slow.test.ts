@@ -146,18 +146,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "a crash before the warning about a dropped signal",
-    {
-      unchecked: true,
-      steps: [{ id: "S1", kind: "wait" }, { id: "S2" }, { id: "S3", back: "S2" }],
-      events: [
-        { act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "written", nth: 2 },
-        { act: "kill", step: "S2", on: "written", nth: 2 }
-      ],
-      stream: true
-    }
-  ],
-  [
     "a retry restarts work that a signal had ended",
     {
       retriesAtEnd: true,
@@ -240,6 +228,15 @@ it.each<[string, Life]>([
 ])("recognises a stated limit: %s", async (limit, life) => expect(await limitsOf(life)).toEqual([limit]))
 
 itHoldsWithoutLimits({
+  "a signal that a migration removes is listed, even if the process dies before its warning": {
+    unchecked: true,
+    steps: [{ id: "S1", kind: "wait" }, { id: "S2" }, { id: "S3", back: "S2" }],
+    events: [
+      { act: "deploy", change: "remove", of: "S1", hard: true, step: "S1", on: "written", nth: 2 },
+      { act: "kill", step: "S2", on: "written", nth: 2 }
+    ],
+    stream: true
+  },
   "a late join repeats no undone branch after a crash during its refund": {
     retriesAtEnd: true,
     grace: 100,

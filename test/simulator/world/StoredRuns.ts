@@ -18,7 +18,6 @@ export interface Write {
 export interface StoredMessage extends Write, Pick<Message, "kind" | "n" | "name"> {
   /** When the run consumed the message, or its sender withdrew it. */
   removedAt?: number
-  removedBy?: Process | undefined
 }
 
 /** Where a run is. */
@@ -147,7 +146,7 @@ export class StoredRuns {
     const { now } = this.world
     const run = this.runs.get(key)
     if (run === undefined) return
-    this.remove(key, taken, by)
+    this.remove(key, taken)
     run.isWritten = true
     if (deadline !== undefined) run.deadline = deadline ?? undefined
     run.dueAt = standing?.wakeAt ?? run.dueAt
@@ -167,11 +166,8 @@ export class StoredRuns {
     run.statuses.push({ ...run.position, status: run.status, reason: standing.reason, at: now, by })
   }
 
-  private remove(key: number, numbers: ReadonlyArray<number>, by?: Process): void {
+  private remove(key: number, numbers: ReadonlyArray<number>): void {
     for (const message of this.runs.get(key)?.messages ?? [])
-      if (numbers.includes(message.n) && message.removedAt === undefined) {
-        message.removedAt = this.world.now
-        message.removedBy = by
-      }
+      if (numbers.includes(message.n) && message.removedAt === undefined) message.removedAt = this.world.now
   }
 }

@@ -25,7 +25,7 @@ export class StoredParts {
   }
 
   add(part: Part): void {
-    if (part.kind === "aside") this.remove(part)
+    if (part.kind === "aside" || part.kind === "left") this.remove(part)
     if (part.kind !== "reply") this.ordered.splice(this.indexOf(part), 0, part)
     else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), toStoredPart(part))
   }
@@ -42,7 +42,7 @@ export class StoredParts {
     return this.ordered.slice(firstIndexAt(seq), firstIndexAt(seq + 1))
   }
 
-  /** The signals that the run set aside because it could not decode them. They sort after all other records. */
+  /** The signals that were set aside or are left over. They sort after all other records. */
   get deadLetters(): ReadonlyArray<Part> {
     return this.ordered.slice(this.indexOf(afterVisitsKey))
   }

@@ -13,7 +13,7 @@ import { laggingSequenceMessage } from "./connection.ts"
 import { isHeavy } from "./loadRuns.ts"
 import { notifyDue } from "./notifications.ts"
 import { quoteIdentifier, quoteLiteral } from "./quoting.ts"
-import { addressWith, dueUntil, endedStatuses, maxInlineRunBytes, messagesWithIds, namedId } from "./statements.ts"
+import { dueUntil, endedStatuses, isIdUsed, maxInlineRunBytes, storedId } from "./statements.ts"
 import { mayWrite } from "./tables.ts"
 
 export interface DirectStatements {
@@ -30,12 +30,6 @@ export interface DirectStatements {
   readonly write: string
 }
 
-const isIdUsed = (schema: string): string => `exists (
-      select from ${messagesWithIds(schema, "run.n", `$4::text, ${namedId}`)}
-      union all select from ${schema}.sluice_message where address = ${addressWith("$4::text")}
-      union all select from ${schema}.sluice_message where address = ${addressWith(namedId)}
-    )`
-
 const send = (schema: string, channel: string, isDuplicate: string): string => `with locked as materialized (
       select n, owner, (owner is null and ${schema}.sluice_wakes(status, waits_for, $5::text, $6::text)) is true as wakes
       from ${schema}.sluice_run as run
@@ -45,7 +39,7 @@ const send = (schema: string, channel: string, isDuplicate: string): string => `
     ),
     sent as (
       insert into ${schema}.sluice_message (run, id, kind, name, payload, at)
-      select n, $4::text, $5, $6, $7, $8 from locked where ${mayWrite(schema)} and (select ${schema}.sluice_renumber(false))
+      select n, ${storedId}, $5, $6, $7, $8 from locked where ${mayWrite(schema)} and (select ${schema}.sluice_renumber(false))
       on conflict do nothing returning n, run
     ),
     woken as (update ${schema}.sluice_run set wake_at = least(wake_at, $8) where n = (select run from sent, locked where wakes))
@@ -99,7 +93,7 @@ const write = (schema: string): string => `with moved as (
 export const makeDirectStatements = (name: string): DirectStatements => {
   const [schema, channel] = [quoteIdentifier(name), quoteLiteral(name)]
   return {
-    send: send(schema, channel, isIdUsed(schema)),
+    send: send(schema, channel, isIdUsed(schema, "run.n")),
     sendWithoutId: send(schema, channel, "false"),
     take: take(schema),
     write: write(schema)

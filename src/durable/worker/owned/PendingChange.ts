@@ -37,6 +37,7 @@ type EncodedEntries = Record<string, string | null>
 /** The results of signal and timer handlers that let the run stay in its state. */
 interface Handled {
   readonly taken: Array<number>
+  /** Also has the rows of signals that are left over. */
   readonly replies: Array<Part>
   readonly cells: EncodedEntries
   /** True if a handler was called. The write must then include the checkpoint, which the handler may have changed. */

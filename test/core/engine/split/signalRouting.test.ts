@@ -102,7 +102,7 @@ const asking = (Ballot: Ballot) => {
   return { impatient, inTurn, lateB, oneByOne, together, twoNames, voters }
 }
 
-const unaccepted = "warning signal-unaccepted"
+const unaccepted = "warning signals-left-over"
 
 type Row = readonly [rule: string, Ask: Ask, schedule: string, story: string]
 

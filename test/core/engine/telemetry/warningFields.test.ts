@@ -66,7 +66,7 @@ describe("a warning has its name and the fields of its run", () => {
     const { client, options, warningOf, warnings } = await parkAndSignal()
     await work(deploy({ fails: true }).order, options)
     await client.retry("o-17", { skipSignal: true })
-    expect(warnings).toContainEqual(warningOf("signal-skipped", "continues without the signal 'Go'"))
+    expect(warnings).toContainEqual(warningOf("signals-left-over", "an operator has skipped it: 'Go'"))
   })
 
   it("if signals are left over", async () => {

@@ -49,7 +49,7 @@ describe.each(places)("%s", (place) => {
       const work = () =>
         (n === 0 ? split.journal({}).undo({ go: () => Effect.void }) : split).join(Join.all, done).on({ Poke: done })
       return Effect.map(playJob(place, { work, actions: { 1: "Go", 2: "Poke" } }), ({ warnings }) =>
-        expect(warnings.filter((warning) => warning.includes("before its join"))).toHaveLength(n)
+        expect(warnings.filter((warning) => warning.includes("no join function has used"))).toHaveLength(n)
       )
     }
   )

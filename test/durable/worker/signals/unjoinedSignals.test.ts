@@ -1,4 +1,4 @@
-/** The warning `signals-unjoined` when a durable run ends badly. See also `compensation/unconsumedBranchSignals`. */
+/** The signals that branches have taken when a durable run ends badly. See also `undo/unconsumedBranchSignals`. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -27,19 +27,23 @@ const payAndSign = asClient(
     aMinute
   ])
 )
-const statusLater = asClient(Effect.map(Effect.delay(Durable.get(Deal, "d"), "1 hour"), ({ status }) => status))
+const statusLater = asClient(Effect.map(Effect.delay(Durable.get(Deal, "d"), "40 minutes"), ({ status }) => status))
 const unjoined = (warnings: ReadonlyArray<string>) =>
-  warnings.flatMap((warning) => /that its branches had taken: (.*?)\./.exec(warning)?.[1] ?? [])
+  warnings.flatMap((warning) => /what the branches had taken: (.*?)\./.exec(warning)?.[1] ?? [])
 
-it.live("the signals are reported once if a timer ends the state, and its invalid payload then blocks the run", () =>
-  play(function* ({ warnings }) {
-    const Await = all.after("30 minutes", ({ to }) => to.Done(0.5))
-    yield* Effect.all([boot(Durable.layer(Deal.implement({ Await }))), payAndSign])
-    expect([yield* statusLater, unjoined(warnings)]).toEqual(["blocked", ["'Paid', 'Signed'"]])
-  })
+it.live(
+  "the signals are reported only once the run ends if a timer's invalid payload has blocked it in their state",
+  () =>
+    play(function* ({ warnings }) {
+      const Await = all.after("30 minutes", ({ to }) => to.Done(0.5))
+      yield* Effect.all([boot(Durable.layer(Deal.implement({ Await }))), payAndSign])
+      expect([yield* statusLater, unjoined(warnings)]).toEqual(["blocked", []])
+      yield* asClient(Durable.cancel(Deal, "d"))
+      expect([yield* statusLater, unjoined(warnings)]).toEqual(["cancelled", ["'Paid', 'Signed'"]])
+    })
 )
 
-it.live("a cancelled run reports the signals of its remaining branches if a deploy has removed one", () =>
+it.live("a cancelled run reports the signals of all its branches, even if a deploy has removed one", () =>
   play(function* ({ warnings }) {
     const stop = yield* boot(Durable.layer(Deal.implement({ Await: all })))
     yield* Effect.all([payAndSign, stop, asClient(Durable.cancel(Deal, "d"))])
@@ -48,6 +52,6 @@ it.live("a cancelled run reports the signals of its remaining branches if a depl
       ({ to }) => to.Done(1)
     )
     yield* boot(Durable.layer(Deal.implement({ Await })))
-    expect([yield* statusLater, unjoined(warnings)]).toEqual(["cancelled", [expect.stringContaining("'Paid'")]])
+    expect([yield* statusLater, unjoined(warnings)]).toEqual(["cancelled", ["'Paid', 'Signed'"]])
   })
 )

@@ -60,7 +60,7 @@ describe.each([true, false])("discarded signals in parallel branches (run is dur
       for (const invoice of [1, 1, 3, 2])
         yield* Effect.andThen(TestClock.adjust("1 minute"), Order.signal("o", "Paid", invoice))
       yield* Fiber.join(run)
-      expect(lines.filter((line) => line.includes("drops a signal 'Paid'"))).toHaveLength(2)
+      expect(lines.filter((line) => line.includes("none of the waiting branches accepts it: 'Paid'"))).toHaveLength(2)
     }).pipe(Effect.provide(Layer.provideMerge(live, logger)))
   })
 
@@ -79,7 +79,7 @@ describe.each([true, false])("discarded signals in parallel branches (run is dur
         if (end === "cancellation" || end === "failure")
           yield* isDurable ? Durable.cancel(Order, "o") : Fiber.interrupt(run)
         yield* TestClock.adjust("1 minute")
-        const warnings = lines.filter((line) => line.includes("1 signal that its branches had taken: 'Paid'"))
+        const warnings = lines.filter((line) => line.includes("what the branches had taken: 'Paid'."))
         expect(warnings).toHaveLength(end === "join" || end === "compensation" ? 0 : 1)
         expect(refunds.splice(0)).toEqual(end === "compensation" ? [5] : [])
       }).pipe(Effect.provide(Layer.provideMerge(live, logger)))

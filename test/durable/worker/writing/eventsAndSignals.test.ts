@@ -59,6 +59,6 @@ it.live.each([
     yield* Effect.all([start, Deal.signal("d", "Paid"), Effect.sleep(5000), restarts ? stop : Effect.void])
     yield* Durable.cancel(Deal, "d", { compensate })
     yield* Effect.andThen(restarts ? boot(Durable.layer(both)) : Effect.void, Effect.sleep(5000))
-    expect(warnings).toEqual([expect.stringContaining("never used 1 signal that its branches had taken: 'Paid'")])
+    expect(warnings).toEqual([expect.stringContaining("what the branches had taken: 'Paid'.")])
   })
 )
