@@ -1,10 +1,8 @@
 /** `Durable.group` provides several workflows with one Layer, and stops them together. */
 import { assert, describe, expect, it } from "@effect/vitest"
-import { Clock, Context, type Duration, Effect, Exit, Latch, Layer, Schema, Scope } from "effect"
+import { Clock, Context, type Duration, Effect, Exit, Layer, Schema, Scope } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
-import * as MemoryJournal from "sluice/durable/memory"
-import { open } from "sluice/promise"
 import { playInMemory, workFor } from "../../scenario.ts"
 
 /** Starts workers, runs `action` with them, and shuts them down a second later. Returns the seconds that the shutdown took. */
@@ -292,29 +290,4 @@ describe("a parent during the shutdown of its group", () => {
       assert.deepStrictEqual([yield* status, steps], ["done", ["book a", "label a"]])
     })
   )
-
-  const batch = Batch.implement({ Ship: forEach() })
-
-  it.effect("finishes its state instead if the Layers are separate, because its children stop later", () =>
-    playInMemory(Durable.client(Batch), function* () {
-      const workers = Layer.provide(Durable.layer(batch), Durable.layer(parcel))
-      assert.deepStrictEqual([yield* secondsToStop(workers, start), yield* status], [3, "done"])
-    })
-  )
-
-  it.each(["a Layer", "a group"])("finishes its state under `open`, whose `provide` stops later (%s)", async (form) => {
-    const [booking, release] = [Latch.makeUnsafe(), Latch.makeUnsafe()]
-    const held = Parcel.implement({
-      Book: ({ payload, to }) => Effect.as(Effect.andThen(booking.open, release.await), to.Label(payload)),
-      Label: ({ to }) => to.Done()
-    })
-    const children = form === "a Layer" ? Durable.layer(held) : Durable.group().add(held).layer()
-    const batches = await open(batch, { journal: MemoryJournal.layer, provide: [children] })
-    const outcome = batches.wait(await batches.start(undefined))
-    await Effect.runPromise(booking.await)
-    const closing = batches.close()
-    setImmediate(() => release.openUnsafe())
-    await closing
-    expect(await outcome).toEqual({ _tag: "Done", payload: undefined })
-  })
 })

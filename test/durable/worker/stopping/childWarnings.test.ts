@@ -96,21 +96,22 @@ const awaiting = Cart.task("Buy", ({ payload, run, to }) =>
   Effect.as(Sale.run(payload[0]!, { id: run.idempotencyKey }), done({ to }))
 )
 
+// A parent that only waits for its children is released before any limit expires.
 it.live.each([
   [
     "a branch's timeout",
-    1,
+    0,
     Cart.implement({
       Buy: eachSale()
         .policy((sale) => sale.timeout(20_000))
         .join(Join.any, done)
     })
   ],
-  ["a join's timeout", 1, Cart.implement({ Buy: race.timeout(20_000).catch(giveUp) })],
-  ["a timer", 1, Cart.implement({ Buy: race.after(20_000, giveUp) })],
+  ["a join's timeout", 0, Cart.implement({ Buy: race.timeout(20_000).catch(giveUp) })],
+  ["a timer", 0, Cart.implement({ Buy: race.after(20_000, giveUp) })],
   [
     "within",
-    1,
+    0,
     Cart.implement({ Buy: eachSale().join(Join.allSettled({ within: 20_000, until: () => false }), done) })
   ],
   ["the timeout of a step that awaits a run", 1, Cart.implement({ Buy: awaiting.timeout(20_000) })],
@@ -121,7 +122,7 @@ it.live.each([
     0,
     Cart.implement({ Buy: Cart.task("Buy", ({ to }) => Effect.as(Effect.sleep(25_000), done({ to }))).timeout(20_000) })
   ]
-] as const)("a group's shutdown warns of a limit that expires around a child: %s", ([, count, cart]) =>
+] as const)("a group's shutdown warns only if a limit expires around a child: %s", ([, count, cart]) =>
   playFamily(function* ({ bank, warnings }) {
     const workflow: Parameters<typeof bothOf>[1] = cart
     const workers = Durable.group().add(workflow).add(saleWorkflowOf(bank)).layer()
