@@ -6,7 +6,7 @@ import type { StateKeys } from "../core/types/Keys.ts"
 import type { Problem } from "../core/types/Problem.ts"
 import type { RunOptions, StartingPoint, TimeLimit } from "../core/types/RunOptions.ts"
 import type { CheckedStubs } from "../core/types/Stubs.ts"
-import type { AnyDefinition, SignalName, SignalPayload, WorkflowName } from "../core/types/Table.ts"
+import type { AnyDefinition, SignalName, SignalPayload, Tags, WorkflowName } from "../core/types/Table.ts"
 
 /** Options for `Testing.run`. */
 export interface TestRunOptions<D extends AnyDefinition, E, S, T extends TimeLimit> extends RunOptions<T> {
@@ -45,13 +45,15 @@ export type EntryPoint<D extends AnyDefinition> = StartingPoint<D>
  * The signals to send in a test. If the definition declares no signals, this type is a compile-time error message
  * instead.
  */
-export type TimedSignals<D extends AnyDefinition> = [SignalName<D>] extends [never]
+export type TimedSignals<D extends AnyDefinition, Child extends AnyDefinition = never> = [
+  SignalName<D> | Child
+] extends [never]
   ? Problem<`'${WorkflowName<D>}' declares no signal`>
-  : ReadonlyArray<TimedSignal<D>>
+  : ReadonlyArray<TimedSignal<D> | ChildSignal<Child>>
 
 /**
  * A signal to send in a test: when to send it (measured from the start of the run), its name, and its payload if it has
- * one.
+ * one. Of several signals with the same name and `id`, the run handles only the first.
  */
 export type TimedSignal<D extends AnyDefinition> = {
   readonly [S in SignalName<D>]: SignalAt<S, SignalPayload<D, S>>
@@ -59,5 +61,34 @@ export type TimedSignal<D extends AnyDefinition> = {
 
 type SignalAt<S, P> =
   IsEqual<P, void> extends true
-    ? { readonly at: Duration.Input; readonly signal: S; readonly payload?: undefined }
-    : { readonly at: Duration.Input; readonly signal: S; readonly payload: P }
+    ? {
+        readonly at: Duration.Input
+        readonly signal: S
+        readonly payload?: undefined
+        readonly id?: string | undefined
+        readonly to?: undefined
+      }
+    : {
+        readonly at: Duration.Input
+        readonly signal: S
+        readonly payload: P
+        readonly id?: string | undefined
+        readonly to?: undefined
+      }
+
+/** A signal for the one unfinished run of `Child` that has these tags. */
+type ChildSignal<Child extends AnyDefinition> = Child extends unknown
+  ? {
+      readonly [S in SignalName<Child>]: Omit<SignalAt<S, SignalPayload<Child, S>>, "to"> & {
+        readonly to: {
+          readonly workflow: Child
+          readonly tags?: ([keyof Tags<Child>] extends [never] ? never : Partial<Tags<Child>>) | undefined
+        }
+      }
+    }[SignalName<Child>]
+  : never
+
+/** The definitions that the entries of `signals` name in `to`. */
+export type RecipientOf<Sent> = Sent extends { readonly to: { readonly workflow: infer Child extends AnyDefinition } }
+  ? Child
+  : never

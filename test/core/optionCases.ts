@@ -204,6 +204,10 @@ export const dying: Cases<Effect.Effect<unknown, unknown, Scope.Scope>> = {
   "testing.runDurable signals": (o) =>
     Testing.runDurable(durableWaiting, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
   "testing.crashes": (o) => Testing.crashes(durableOrder, undefined, { ...o }),
+  "testing.runDurable signals to": (o) =>
+    Testing.runDurable(durableWaiting, undefined, {
+      signals: [{ at: 1, signal: "Go", to: { workflow: DurableOrder, ...o } }]
+    }),
   "testing.crashes signals": (o) =>
     Testing.crashes(durableOrder, undefined, { signals: [{ at: 1, signal: "Go", ...o }] }),
   "testing.explore": (o) => Testing.explore(durableOrder, undefined, { ...explored, ...o }),

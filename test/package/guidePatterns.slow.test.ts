@@ -7,6 +7,8 @@ import { Clock, type Duration, Effect, Layer, Logger } from "effect"
 import * as TestClock from "effect/testing/TestClock"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as MemoryJournal from "sluice/durable/memory"
+import { open } from "sluice/promise"
 import * as Testing from "sluice/testing"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { z } from "zod"
@@ -119,6 +121,25 @@ describe.each(["async functions", "Effect"])("the user guide's examples (code st
     const { run } = await survives(order, { item: "lamp" }, { process })
     expect(run).toMatchObject({ state: "Done", payload: "signed by Ada" })
   })
+})
+
+it("a webhook is refused until its child exists, and is then accepted, also after the child's end", async () => {
+  const { onScan, Parcel, parcel, tags } = await exportsOf("child-workflows.md")
+  class Return extends Workflow.durable("Return", { timeout: "31 days" })
+    .state("Collect", z.string(), ["Done"])
+    .exit("Done")
+    .start("Collect") {}
+  const Collect = (Workflow as Untyped).call(Parcel, () => "p-1", { Arrived: ({ to }: Untyped) => to.Done() })
+  const journal = MemoryJournal.layer
+  await using parcels = await (open as Untyped)(parcel, { journal, tags })
+  await using returns = await (open as Untyped)(Return.implement({ Collect }), { journal, provide: [parcels.layer] })
+  const scan = (id: string, parcel = "p-1") => onScan(parcels, { id, parcel })
+
+  expect(await scan("e-1")).toBe(503)
+  const id = await returns.start("r-1")
+  await expect.poll(() => scan("e-1"), { timeout: 20_000 }).toBe(202)
+  expect(await returns.wait(id)).toMatchObject({ _tag: "Done" })
+  expect([await scan("e-2"), await scan("e-3", "p-2")]).toEqual([200, 503])
 })
 
 it("a charge that succeeds after its timeout is repeated under its key, so the customer pays once", async () => {

@@ -1,5 +1,5 @@
 /** `Testing.runDurable` names a durable workflow that `process` lacks, also if the caller provides it from outside. */
-import { Context, Effect, Layer, Schema } from "effect"
+import { Context, Effect, type Exit, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { toPromise } from "sluice/promise"
@@ -36,3 +36,29 @@ Effect.runPromise(Testing.runDurable(order, 1)) // expect: "'Mail'", "process"
 Effect.runPromise(Testing.runDurable(print, 1)) // expect: "Bank"
 Testing.runDurable(print, 1, { interruptAt: "1 hour" }) // expect: "'interruptAt'"
 Testing.runDurable(print, 1, { stubs: { Wrok: Effect.never } }) // expect: "Wrok"
+
+// A signal with `to` is checked against that child.
+const waiting = <const Name extends string>(name: Name) =>
+  Workflow.durable(name, { timeout: "1 day" }).state("Wait", Schema.Void, ["Done"]).exit("Done")
+class Parcel extends waiting("Parcel").tag("parcel", Schema.String).signal("Weight", Schema.Int).start("Wait") {}
+class Letter extends waiting("Letter").signal("Read", Schema.Void, { reply: Schema.String }).start("Wait") {}
+const to = { workflow: Parcel, tags: { parcel: "p-1" } }
+
+export const replies: Effect.Effect<
+  ReadonlyArray<Exit.Exit<string | void, unknown> | undefined>,
+  never,
+  Bank
+> = Effect.map(
+  Testing.runDurable(print, 1, {
+    signals: [
+      { at: 1, signal: "Weight", payload: 5, id: "e-1", to },
+      { at: 2, signal: "Read", to: { workflow: Letter } }
+    ]
+  }),
+  ({ replies }) => replies
+)
+Testing.runDurable(print, 1, { signals: [{ at: 1, signal: "Wieght", payload: 5, to }] }) // expect: '"Weight"'
+Testing.crashes(print, 1, { signals: [{ at: 1, signal: "Weight", payload: "5", to }] }) // expect: "'number'"
+Testing.runDurable(print, 1, {
+  signals: [{ at: 1, signal: "Weight", payload: 5, to: { ...to, tags: { box: "p-1" } } }] // expect: "'box'"
+})
