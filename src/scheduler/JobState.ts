@@ -20,6 +20,16 @@ export interface StartedRun {
   readonly isStored?: true
 }
 
+/** A manually triggered run that the journal does not have yet. */
+export interface StoredTrigger {
+  readonly id: string
+  readonly scheduled: number
+  /** The input as JSON, after the journal's codec. Absent if the run uses the job's own `input`. */
+  readonly input?: string
+  /** The version of the definition that has encoded the input. */
+  readonly version: number
+}
+
 export interface JobState {
   /** When the scheduler first started. Intervals are counted from this time. */
   readonly origin: number
@@ -37,7 +47,9 @@ export interface JobState {
   readonly run: StartedRun | undefined
   /** The due times of the scheduled runs that are waiting to start. */
   readonly queued?: ReadonlyArray<number> | undefined
-  /** The ids of manually triggered runs that are still queued in some process. */
+  /** The triggered runs that wait, oldest first. Each stays here until its run is in the journal. */
+  readonly stored?: ReadonlyArray<StoredTrigger> | undefined
+  /** The ids of triggered runs that 0.12.0 had queued in some process, without storing their inputs. */
   readonly triggers?: ReadonlyArray<string> | undefined
   /**
    * Set while a job with `missed: "all"` is catching up on missed runs. Meanwhile, runs that do not fit in the queue
@@ -80,9 +92,7 @@ export const hasStarted = ({ ended, run }: JobState, id: string): boolean => run
 export const recordRunStart = (state: JobState, run: StartedRun): JobState => {
   const { backoffUntil, ended, paused, tripped } = state
   const mayBegin = run.triggered || !(paused || backoffUntil > run.started)
-  return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id)
-    ? withoutTriggers({ ...state, run }, [run.id])
-    : state
+  return state.run === undefined && !tripped && mayBegin && !ended.includes(run.id) ? { ...state, run } : state
 }
 
 export const withoutTriggers = (state: JobState, ids: ReadonlyArray<string>): JobState => {
@@ -90,8 +100,18 @@ export const withoutTriggers = (state: JobState, ids: ReadonlyArray<string>): Jo
   return rest?.length === state.triggers?.length ? state : { ...state, triggers: rest?.length ? rest : undefined }
 }
 
+export const findStored = ({ stored }: JobState, id: string): StoredTrigger | undefined =>
+  stored?.find((trigger) => trigger.id === id)
+
+export const withoutStored = (state: JobState, ids: ReadonlyArray<string>): JobState => {
+  const rest = state.stored?.filter(({ id }) => !ids.includes(id))
+  return rest?.length === state.stored?.length ? state : { ...state, stored: rest?.length ? rest : undefined }
+}
+
 export const markRunStored = (state: JobState, id: string): JobState =>
-  state.run?.id === id && !state.run.isStored ? { ...state, run: { ...state.run, isStored: true } } : state
+  state.run?.id === id && !state.run.isStored
+    ? withoutStored({ ...state, run: { ...state.run, isStored: true } }, [id])
+    : state
 
 interface RunResult {
   readonly exit: Exit.Exit<unknown, unknown>
@@ -112,7 +132,7 @@ export const recordRunEnd = (
 ): JobState => {
   if (state.run?.id !== id) return state
   const endedIds = isShared ? [...state.ended, id].slice(-maxRememberedRuns) : []
-  const ended = { ...state, delay, run: undefined, ended: endedIds }
+  const ended = { ...withoutStored(state, [id]), delay, run: undefined, ended: endedIds }
   if (Exit.isSuccess(exit)) return { ...ended, failures: 0, backoffUntil: 0 }
   // An interrupted run was cancelled, so it counts as neither a failure nor a success.
   if (Cause.hasInterruptsOnly(exit.cause)) return ended

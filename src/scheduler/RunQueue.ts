@@ -1,6 +1,6 @@
 /**
  * Decides which of a job's due runs starts next, and applies the `overlap` policy to manual triggers. Scheduled runs
- * are queued in the shared job state, but manually triggered runs exist only in this process.
+ * are queued in the shared job state, and manually triggered runs here. `PendingTriggers` shares those too.
  */
 import { Array, DateTime, Deferred, Exit, Latch, Result } from "effect"
 import { type CurrentRun, cancelRun, type DueRun, makeDueRun, type Running } from "./DueRun.ts"
@@ -18,7 +18,7 @@ export class RunQueue {
   private readonly job: JobSetup
   private readonly shared: SharedState
   readonly triggers: PendingTriggers
-  /** Runs that other processes have started come first, followed by runs triggered manually in this process. */
+  /** Runs that other processes have started come first, followed by the manually triggered runs. */
   private waiting: ReadonlyArray<DueRun> = []
   /** The run that this process is currently executing or waiting for. */
   running: Running | undefined
@@ -58,7 +58,7 @@ export class RunQueue {
 
   /** How many manually triggered runs are queued in this process and have not started yet. */
   get pendingTriggerCount(): number {
-    return [...this.waiting, ...(this.running ? [this.running] : [])].filter(
+    return this.all.filter(
       ({ id, isStartedElsewhere, triggered }) => triggered && !isStartedElsewhere && !this.hasBegun(id)
     ).length
   }
@@ -89,12 +89,24 @@ export class RunQueue {
    * Updates the queue from a new job state. If another process has started a run, adds that run to the queue, so that
    * this process also waits for it to end.
    */
-  syncWith({ run, tripped }: JobState): void {
+  syncWith(state: JobState): void {
+    const { run, tripped } = state
+    const adopted = this.shared.isStopped ? [] : this.triggers.adopt(state, this.all)
+    this.enqueue(adopted)
+    this.remove((due) => this.triggers.isWithdrawn(state, due))
+    const queued = this.waiting.find(({ id }) => id === run?.id)
+    const isNew = run !== undefined && run.id !== this.running?.id && !queued?.isStartedElsewhere
+    if (isNew) {
+      const due = queued ?? makeDueRun(this.job, run.scheduled, this.job.options.input, run.triggered)
+      const others = this.waiting.filter((other) => other !== queued)
+      this.waiting = [{ ...due, id: run.id, isStartedElsewhere: true }, ...others]
+    }
     if (tripped) this.drop("tripped")
-    if (run === undefined || run.id === this.running?.id || this.waiting.some(({ id }) => id === run.id)) return
-    const due = makeDueRun(this.job, run.scheduled, this.job.options.input, run.triggered)
-    this.waiting = [{ ...due, id: run.id, isStartedElsewhere: true }, ...this.waiting]
-    this.changed.openUnsafe()
+    if (isNew || adopted.length > 0) this.changed.openUnsafe()
+  }
+
+  private get all(): ReadonlyArray<DueRun> {
+    return this.running === undefined ? this.waiting : [...this.waiting, this.running]
   }
 
   /**
@@ -112,18 +124,24 @@ export class RunQueue {
 
   /** Queues a triggered run, if the overlap policy has room for it. */
   offer(due: DueRun): boolean {
-    if (!this.makeRoom(due)) return false
-    this.waiting = [...this.waiting, due].toSorted(
+    // A stored run was accepted by the process that triggered it.
+    if (!this.triggers.wasStored(due) && !this.makeRoom(due)) return false
+    this.enqueue([due])
+    return true
+  }
+
+  private enqueue(runs: ReadonlyArray<DueRun>): void {
+    if (runs.length === 0) return
+    this.waiting = [...this.waiting, ...runs].toSorted(
       (a, b) => Number(b.isStartedElsewhere) - Number(a.isStartedElsewhere) || scheduledMillis(a) - scheduledMillis(b)
     )
-    return true
   }
 
   /**
    * Requeues a manually triggered run that could not start, for example because another process started a run first.
    */
   putBack(due: DueRun): void {
-    const hasRoom = this.offer(due)
+    const hasRoom = !this.triggers.isWithdrawn(this.shared.state, due) && this.offer(due)
     Deferred.doneUnsafe(due.accepted, Exit.succeed(hasRoom))
     if (!hasRoom) abandon(due)
   }
@@ -144,7 +162,8 @@ export class RunQueue {
     this.triggers.reportDroppedInBackground(this.remove(predicate), reason)
   }
 
-  private remove(predicate: (due: DueRun) => boolean): ReadonlyArray<DueRun> {
+  /** Returns the triggered runs that it has removed. The caller must report them. */
+  remove(predicate: (due: DueRun) => boolean): ReadonlyArray<DueRun> {
     const [remaining, dropped] = Array.partition(this.waiting, (due) =>
       predicate(due) && !due.isStartedElsewhere ? Result.fail(due) : Result.succeed(due)
     )

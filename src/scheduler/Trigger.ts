@@ -5,7 +5,7 @@
 import { DateTime, Duration, Result } from "effect"
 import { match } from "ts-pattern"
 import { hasUnitGetters, periodProblems } from "../core/base/numericValidation.ts"
-import { type CronOptions, cronTimetable } from "./cron.ts"
+import { cronTimetable } from "./cron.ts"
 
 /** Times at which the runs of a job start, as plain data. */
 export type Trigger =
@@ -13,7 +13,6 @@ export type Trigger =
       readonly _tag: "cron"
       readonly text: string
       readonly zone: string
-      readonly options: CronOptions
     }
   | { readonly _tag: "interval"; readonly every: Duration.Input }
   | { readonly _tag: "manual" }
@@ -26,9 +25,15 @@ export const triggerToJson = (trigger: Trigger): string =>
       : trigger
   )
 
-/** Parses a trigger from a job's stored state. JSON has no `Duration`, so intervals come back as milliseconds. */
+/**
+ * Parses a trigger from a job's stored state. JSON has no `Duration`, so intervals come back as milliseconds.
+ * Up to 0.12.0, a cron trigger also had `options`.
+ */
 export const storedTrigger = (text: string): Trigger =>
-  JSON.parse(text, (_, value) => (value?._id === "Duration" ? (value.millis ?? Number(value.nanos) / 1e6) : value))
+  JSON.parse(text, (key, value) => {
+    if (key === "options") return undefined
+    return value?._id === "Duration" ? (value.millis ?? Number(value.nanos) / 1e6) : value
+  })
 
 /** Computes the times at which a trigger fires. */
 export interface Timetable {

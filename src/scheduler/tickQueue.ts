@@ -10,7 +10,7 @@ import { queueOf } from "./Job.ts"
 import type { JobSetup } from "./JobSetup.ts"
 import { hasStarted, type JobState, recordRunStart } from "./JobState.ts"
 import type { SkippedTicks, SkipReason } from "./SkippedTicks.ts"
-import { storedTrigger, type Timetable, timetable } from "./Trigger.ts"
+import { storedTrigger, type Timetable, timetable, triggerToJson } from "./Trigger.ts"
 
 /** A scheduled run counts as missed once it is this late. */
 const missedAfterMillis = 60_000
@@ -211,7 +211,8 @@ export const switchTimetable = (
   now: number
 ): JobState => {
   if (state.of === triggerJson) return state
-  if (state.of === undefined) return { ...state, of: triggerJson }
+  if (state.of === undefined || triggerToJson(storedTrigger(state.of)) === triggerJson)
+    return { ...state, of: triggerJson }
   const before = timetable(storedTrigger(state.of), state.origin)
   const taken = Result.isSuccess(before)
     ? takeTicks({ ...job, timetable: before.success }, state, skips, { now, isFinal: true })

@@ -295,7 +295,7 @@ describe("manually triggered runs", () => {
       })
   )
 
-  // A cancellation, a crash or reaching the job's failure limit (`trip`) drops the run.
+  // A cancellation or reaching the job's failure limit (`trip`) drops the run.
   it.effect.each(["trip", "cancel", "crash", "nothing"])(
     "a queued run either starts or is dropped with one warning (disruption while queued: %s)",
     (event) =>
@@ -312,7 +312,7 @@ describe("manually triggered runs", () => {
         yield* Effect.forEach([6, 9], upUntil)
         process.die()
         const logged = warnings.filter((text) => text.includes(`triggered run '${id}'`))
-        expect([billed(), logged.length]).toEqual(event === "nothing" ? [[-1, -2], 0] : [[-1], 1])
+        expect([billed(), logged.length]).toEqual(event === "trip" || event === "cancel" ? [[-1], 1] : [[-1, -2], 0])
       })
   )
 })

@@ -52,17 +52,16 @@ describe("cron when Berlin's clocks go forward", () => {
 
 describe("a cron schedule in Berlin, on the night the clocks go back", () => {
   it.effect.each([
-    { onDstOverlap: undefined, ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
-    { onDstOverlap: "earlier", ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
-    { onDstOverlap: "later", ticks: ["23:30", "01:00", "01:30", "02:00", "02:30"] },
-    { onDstOverlap: "both", ticks: ["23:30", "00:00", "00:30", "01:00", "01:30", "02:00", "02:30"] }
+    { cron: "*/30 * * * *", ticks: ["23:30", "00:00", "00:30", "01:00", "01:30", "02:00", "02:30"] },
+    { cron: "30 0-23 * * *", ticks: ["23:30", "00:30", "01:30", "02:30"] },
+    { cron: "*/30 1-3 * * *", ticks: ["23:30", "00:00", "00:30", "02:00", "02:30"] },
+    { cron: "30 2 * * *", ticks: ["00:30"] }
   ] as const)(
-    "the `onDstOverlap` option decides whether a job executes in the first, the second or both occurrences of the repeated hour (value: $onDstOverlap)",
-    ({ onDstOverlap, ticks }) =>
+    "a job runs in both occurrences of the repeated hour only if it runs in every hour (cron expression: $cron)",
+    ({ cron, ticks }) =>
       Effect.gen(function* () {
-        const options = onDstOverlap === undefined ? {} : { onDstOverlap }
         class Jobs extends Scheduler.define("Jobs", {
-          job: Scheduler.job(Work, { cron: "*/30 * * * *", zone: "Europe/Berlin", ...options, input: dueAt })
+          job: Scheduler.job(Work, { cron, zone: "Europe/Berlin", input: dueAt })
         }) {}
         yield* TestClock.setTime(Date.parse("2026-10-24T23:10:00Z"))
         const context = yield* Layer.build(Jobs.layer().pipe(Layer.provide(working(() => Effect.void))))
@@ -115,11 +114,11 @@ describe("cron across Berlin's daylight saving changes", () => {
   )
 
   it.effect.each(["2026-03-14T23:00:00Z", "2026-10-14T22:00:00Z"])(
-    'with `onDstOverlap: "both"`, an hourly job starts exactly once an hour (first day: %s)',
+    "an hourly job starts exactly once an hour (first day: %s)",
     (midnight) =>
       Effect.gen(function* () {
-        const both = { cron: "0 * * * *", zone: "Europe/Berlin", onDstOverlap: "both" } as const
-        const { runs, ticks } = yield* daysInBerlin(both, 30, midnight)
+        const hourly = { cron: "0 * * * *", zone: "Europe/Berlin" } as const
+        const { runs, ticks } = yield* daysInBerlin(hourly, 30, midnight)
         const times = ticks.map(DateTime.toEpochMillis)
         expect(times).toHaveLength(30 * 24)
         expect(times.every((time, i) => i === 0 || time - times[i - 1]! === 3_600_000)).toBe(true)
@@ -127,7 +126,7 @@ describe("cron across Berlin's daylight saving changes", () => {
       })
   )
 
-  it.effect("by default, a job does not tick in the second occurrence of a repeated hour", () =>
+  it.effect("a job for certain hours does not tick in the second occurrence of a repeated hour", () =>
     Effect.gen(function* () {
       const { ticks } = yield* daysInBerlin({ cron: "0 1-3 * * *", zone: "Europe/Berlin" }, 365)
       expect(onDays(ticks, "2026-10-25")).toEqual(["2026-10-25T00:00:00.000Z", "2026-10-25T02:00:00.000Z"])

@@ -61,11 +61,11 @@ describe("`Testing.run` with signal and timer handlers", () => {
     })
   )
 
-  it.effect("with `check: true`, an invalid signal payload causes an `InvalidPayload` defect", () =>
+  it.effect("an invalid signal payload fails the test with `InvalidPayload`", () =>
     Effect.gen(function* () {
       const wrong = { ...move, payload: 1 as never }
-      const { exit } = yield* Testing.run(order, "book", { signals: [wrong] })
-      expect(defectsOf(exit!)).toMatchObject([{ _tag: "InvalidPayload", state: "Pack", what: "the signal 'Move'" }])
+      const exit = yield* Effect.exit(Testing.run(order, "book", { signals: [wrong] }))
+      expect(defectsOf(exit)).toMatchObject([{ _tag: "InvalidPayload", state: "Pack", what: "the signal 'Move'" }])
     })
   )
 

@@ -76,18 +76,29 @@ describe("validating payloads with `check: true`", () => {
     })
   )
 
-  it.effect("a run dies if a signal's payload or a branch's result does not match its schema", () =>
-    Effect.gen(function* () {
-      const signalled = Post.implement(
-        { Weigh, Stamp: Post.wait("Stamp", { Label: ({ signal, to }) => to.Sent(signal) }) },
-        { check: true }
+  it.effect.each([
+    ["a wait", Post.wait("Stamp", { Label: ({ signal, to }) => to.Sent(signal) })],
+    ["`.on`", Post.task("Stamp", () => Effect.never).on({ Label: ({ signal, to }) => to.Sent(signal) })],
+    [
+      "a branch",
+      Post.split("Stamp", { label: Workflow.signal("Label") }).join(Join.all, ({ results, to }) =>
+        to.Sent(results.label)
       )
-      const sent = Effect.gen(function* () {
-        const handle = yield* signalled.fork(1)
-        yield* handle.signal("Label", "")
-        return yield* Fiber.join(handle.fiber)
-      })
-      expect(yield* problemOf(Effect.scoped(sent))).toBe("Stamp: the signal 'Label'")
+    ]
+  ] as const)("a signal for %s fails its sender if it does not match its schema, and the run lives", ([, Stamp]) =>
+    Effect.gen(function* () {
+      const signalled = Post.implement({ Weigh, Stamp }, { check: true })
+      const handle = yield* signalled.fork(1, { id: "p" })
+      yield* Effect.yieldNow
+      expect(yield* problemOf(handle.signal("Label", ""))).toBe("Stamp: the signal 'Label'")
+      expect(yield* problemOf(signalled.signal("p", "Label", "", { id: "l" }))).toBe("Stamp: the signal 'Label'")
+      yield* signalled.signal("p", "Label", "fragile", { id: "l" })
+      expect(yield* Fiber.join(handle.fiber)).toEqual({ _tag: "Sent", payload: "fragile" })
+    })
+  )
+
+  it.effect("a run dies if a branch's result does not match its schema", () =>
+    Effect.gen(function* () {
       const Split = Post.split("Stamp", { one: () => 0.5, other: () => 0.5 })
         .journal({ one: Schema.Int })
         .join(Join.all, ({ results, to }) => to.Sent(`${results.one}`))

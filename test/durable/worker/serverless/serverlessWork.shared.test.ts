@@ -397,6 +397,15 @@ describe.each(
       expect(seen).toEqual([10, 60, 95, 130])
     }))
 
+  test("`Durable.work` starts the runs that a process which has exited has triggered", () =>
+    Effect.gen(function* () {
+      const seen: Array<number> = []
+      const { Jobs, layer, operator } = steered((payload) => Effect.sync(() => seen.push(payload)))
+      yield* operator(Effect.forEach([-1, -2, -3], (input) => Jobs.trigger("task", { input })))
+      yield* call(layer)
+      expect(seen).toEqual([-1, -2, -3])
+    }))
+
   // The call is busy with a long step of an unrelated run.
   test("a paused scheduler job starts its next run on time if it is resumed during a `Durable.work` call", () =>
     Effect.gen(function* () {
