@@ -45,6 +45,7 @@ const refused: ReadonlyArray<readonly [expected: string, ...request: Parameters<
   ["400 params.seq", "GET", "/orders/o-1/history/last"],
   ["400 headers.last-event-id", "GET", "/orders/o-1/events", undefined, { "last-event-id": "x" }],
   ["400 payload.by", "POST", "/orders/o-1/signals/Approval", { by: "" }],
+  ["400 payload.repeat", "POST", "/orders/o-1/retry", { state: "Approve", payload: { receipt: "r" }, repeat: "no" }],
   ["400 payload.payload.receipt", "POST", "/orders/o-1/retry", { state: "Approve", payload: { receipt: 1 } }],
   ["400 query.skipSignal", "POST", "/orders/o-1/retry?skipSignal=true", { state: "Shipped", payload: { by: "Ada" } }],
   ["404 RunNotFound", "GET", "/orders/none"],
