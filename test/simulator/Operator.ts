@@ -305,19 +305,13 @@ export class Operator {
     )
   }
 
-  /** Retries the order's blocked children and then the order itself. Retrying a run that has ended must be rejected. */
+  /** Retries the order, which must also continue its blocked descendants. Retrying a run that has ended must be rejected. */
   private unblock(order: Order, report: Report, callOptions: CallOptions, repeat = false): Effect.Effect<void> {
-    const { auditor, business, cluster, money } = this.parts
+    const { business, cluster, money } = this.parts
     return Effect.gen(function* () {
       business.world.freshStarts++
+      order.mayReplaceChildren ||= repeat
       if (repeat) money.mayReplace(order, report.children.map(({ run }) => run).filter(hasEndedWithoutOutcome))
-      for (const { definition, run } of report.children.filter(({ run }) => run.status === "blocked")) {
-        const isAccepted = yield* auditor.ask(
-          definition,
-          Effect.isSuccess(Durable.retry(definition, run.id, { repeat }))
-        )
-        business.world.log(`retry ${run.id}: ${isAccepted ? "accepted" : "refused"}`)
-      }
       const answer = yield* cluster.call(`retry ${order.id}`, callOptions, (Order) =>
         Durable.retry(Order, order.runId, { repeat })
       )

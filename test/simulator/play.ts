@@ -8,6 +8,7 @@ import { Operator } from "./Operator.ts"
 import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
+import { judgeChildren, judgeTimedOutChild } from "./oracle/children.ts"
 import { judgeDeadline } from "./oracle/deadlines.ts"
 import { judgeRollback } from "./oracle/finalWork.ts"
 import { judgeLimits } from "./oracle/limits.ts"
@@ -16,7 +17,6 @@ import { Money } from "./oracle/Money.ts"
 import { judgeMessages } from "./oracle/messages.ts"
 import { Order } from "./oracle/Order.ts"
 import { Overtaking } from "./oracle/Overtaking.ts"
-import { hasOrphan } from "./oracle/orphans.ts"
 import { Pauses } from "./oracle/Pauses.ts"
 import { judgeProgress, lacksSlot, timesTooSlow, whyBlocked } from "./oracle/progress.ts"
 import { judgeRates } from "./oracle/rates.ts"
@@ -179,7 +179,6 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
         world.log(
           `== ${run.input?.path ?? run.id} is ${run.status} in ${run.state}, to undo ${JSON.stringify(toUndo)} ${run.reason ?? ""}`
         )
-      if (hasOrphan(business, order)) continue
       const isSettled =
         report.run.status === "done" || (endedStatuses.has(report.run.status) && report.toUndo.length === 0)
       if (isSettled && !order.isMoved) customers.judge(order)
@@ -188,6 +187,7 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
       judgeList(business, cluster.release, order, report.run)
       if (!life.noJournal && !order.isMoved) judgeRecharges(business, order)
       judgeCalls(business, order, report)
+      judgeChildren(business, order)
       judgeProgress(world, order, report, all)
       if (!life.noJournal) judgeFailure(world, order, report)
     }
@@ -195,7 +195,10 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     judgeLimits(business, orders)
     judgeRates(business, network)
     for (const [workflow, timeoutMillis] of timeoutsOf(world))
-      for (const run of yield* auditor.storedRuns(workflow)) judgeDeadline(world, run, timeoutMillis)
+      for (const run of yield* auditor.storedRuns(workflow)) {
+        judgeDeadline(world, run, timeoutMillis)
+        judgeTimedOutChild(business, run)
+      }
     if (life.stream) for (const { run } of all) judgeStream(business, run, yield* auditor.stream(run))
     idleReports.push(all)
   })
@@ -219,7 +222,7 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     yield* Effect.andThen(waitUntilIdle, judge)
     if (life.retriesAtEnd)
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
-        judgeRetried(world, runs, report)
+        judgeRetried(world, report)
     const cancelled = yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
     const wasEnded = new Set(cancelled.flatMap(({ run }) => (endedStatuses.has(run.status) ? run.id : [])))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
@@ -227,7 +230,6 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     // A crash during that undo can block the order as a poison run.
     const isPoisoned = ({ run }: Report) => life.poison === true && run.status === "blocked" && wasEnded.has(run.id)
     for (const [index, report] of (yield* repeatAction("retry", isPoisoned)).entries()) {
-      if (hasOrphan(business, orders[index]!)) continue
       judgeCancelled(world, report)
       money.judgeSettled(orders[index]!, report)
     }

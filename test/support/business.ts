@@ -46,11 +46,6 @@ export class Bank {
   get statement(): ReadonlyArray<string> {
     return [...this.entries.values()]
   }
-
-  get haveRefundsOverlapped(): boolean {
-    const times = this.timesOf("refund")
-    return times.slice(1).some((at, index) => at - times[index]! < (this.slow.get("refund") ?? 10))
-  }
 }
 
 export class Order extends Workflow.durable("Order", { timeout: "7 days" })

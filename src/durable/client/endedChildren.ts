@@ -7,25 +7,22 @@ import { Cause, Effect } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { aggregateErrorTags } from "../../core/base/errorJson.ts"
 import { getErrorKind } from "../../core/base/errorKind.ts"
-import { allowCancelledCall } from "../../core/engine/idempotency/CancelledCalls.ts"
 import { parseCallingGeneration } from "../../core/engine/names/idempotencyKeys.ts"
 import { isDurableChildCall } from "../encoding/childSteps.ts"
 import { isDone } from "../encoding/storedBranches.ts"
 import type { RunNotReady } from "../journal/durableErrors.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
-import type { Entries } from "../journal/runEntries.ts"
 import { pendingDecisionOf } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { readLastJoin } from "../records/joins.ts"
 import { readHandlers } from "../records/journalNotes.ts"
-import { editMetadata } from "../records/metadata.ts"
 import { workflowOf } from "../records/parts.ts"
 import { isCompensationFailed } from "../worker/owned/nextStatus.ts"
 import type { RunReader } from "./duplicateStart.ts"
 import { notReady, repeatAdvice } from "./repeatChecks.ts"
 
 export interface EndedChildren {
-  /** The children that `repeat` replaces. Empty if the run's failure has another cause. */
+  /** The children that `repeat` replaces. */
   readonly children: ReadonlyArray<LoadedRun>
   /** False if the run may go on without them, because its join could succeed through another branch that has failed. */
   readonly areNeeded: boolean
@@ -62,7 +59,7 @@ export const findEndedChildren = ({ codecs, journal }: RunReader, run: LoadedRun
     if (aggregateErrorTags.includes(kind))
       return { children: ended, areNeeded: ended.length >= (join?.counts.failed ?? 0) }
     const areNeeded = kind === "RunCancelled" || ended.some(({ reason }) => reason && kindOf(reason) === kind)
-    return { children: areNeeded ? ended : [], areNeeded }
+    return { children: ended, areNeeded }
   })
 
 /** A run is also `undone` at an exit with `rollback: true`, but then it has no reason. */
@@ -78,11 +75,3 @@ export const rejectIfNeeded = (
   const needs = `\`retry\` would have to replace the ended child '${first.id}' of state '${run.visit.place}'${more}. A new child repeats all its work under new idempotency keys. ${repeatAdvice}`
   return Effect.fail(notReady(run, needs))
 }
-
-/** Returns the store entries that let a run call new children in the place of `children`. */
-export const allowReplacing = ({ cells, visit }: LoadedRun, children: ReadonlyArray<LoadedRun>): Entries | undefined =>
-  children.length === 0
-    ? undefined
-    : editMetadata(cells, (metadata) => {
-        for (const { id } of children) allowCancelledCall(metadata, visit.seq, id)
-      })

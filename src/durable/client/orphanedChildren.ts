@@ -4,12 +4,11 @@
  */
 import type { Journal } from "../journal/Journal.ts"
 import type { ChildControlLookup } from "../versions/completedParts.ts"
-import { sendChildCommand } from "./childCommands.ts"
-import { terminateChild, undoChild } from "./childRuns.ts"
+import { cancelChild, terminateChild, undoChild } from "./childRuns.ts"
 import { foreignClient } from "./foreignClient.ts"
 
 /**
- * Returns functions that undo, pause or terminate a child of `parent`, given only the child's workflow name. They write
+ * Returns functions that undo, cancel or terminate a child of `parent`, given only the child's workflow name. They write
  * to the journal, and the child's own worker does the work.
  */
 export const makeOrphanControls =
@@ -18,7 +17,7 @@ export const makeOrphanControls =
     const client = foreignClient(journal, workflow, parent)
     return {
       undo: (...args) => undoChild(client, ...args),
-      order: (...args) => sendChildCommand(client, ...args),
+      cancel: (id) => cancelChild(client, id),
       terminate: (id) => terminateChild(client, id)
     }
   }

@@ -6,6 +6,7 @@ import { Effect } from "effect"
 import type { RunNotFound } from "../../core/base/Errors.ts"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { RunNotReady } from "../journal/durableErrors.ts"
+import { failsCall } from "../records/timedOutChildren.ts"
 import { findWorker } from "../worker/Worker.ts"
 import { findBlocked, mayAwaitChild } from "./blockedRuns.ts"
 import type { Client } from "./Client.ts"
@@ -35,7 +36,7 @@ export const whenBlocked = (
         const { id: runId, reason: needs = "retry or cancel it", status, workflow } = blocked
         return new RunNotReady({ workflow, runId, status, needs })
       }
-      const mayHaveChildren = run.status === "running" || mayAwaitChild(run)
+      const mayHaveChildren = run.status === "running" || failsCall(run) || mayAwaitChild(run)
       yield* mayHaveChildren ? Effect.timeoutOption(changed.await, childPollMillis) : changed.await
     }
   }).pipe(Effect.scoped)

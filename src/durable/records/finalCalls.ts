@@ -1,6 +1,6 @@
 /**
- * Records in a parent run's store which of its child runs have steps that can never be undone (`final` steps), because
- * a retry must not repeat those children.
+ * Records in a parent run's store which children of its current step have reached a `final` exit. Such a call loses its
+ * row, but a parent that is loaded after a deadline must still know that the child had ended in time.
  */
 import type { LoadedRun } from "../journal/Journal.ts"
 import { finalChildEntryName } from "../journal/storedNames.ts"
@@ -8,7 +8,7 @@ import { finalChildEntryName } from "../journal/storedNames.ts"
 const prefix = finalChildEntryName("")
 
 /**
- * Returns the store changes that mark child `id` as having `final` steps. They also remove that mark from the children
+ * Returns the store changes that mark child `id`. They also remove that mark from the children
  * in `replaced`. `run` is the parent run's key.
  */
 export const writeFinalCall = (
@@ -21,7 +21,7 @@ export const writeFinalCall = (
 ]
 
 /**
- * Returns the ids of the run's children that have `final` steps. Ignores records that a fork has copied from another
+ * Returns the ids of the run's marked children. Ignores records that a fork has copied from another
  * run.
  */
 export const readFinalCalls = ({ cells, key }: LoadedRun): ReadonlyArray<string> =>

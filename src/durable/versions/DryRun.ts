@@ -141,6 +141,6 @@ export const branchSchemaKey = ({ kind, name }: Part, { origin }: LoadedRun): st
 
 const noEnding: ChildControl = {
   undo: () => Effect.void,
-  order: () => Effect.succeed(false),
+  cancel: () => Effect.succeed(false),
   terminate: () => Effect.void
 }

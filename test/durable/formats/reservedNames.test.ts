@@ -27,6 +27,7 @@ const isStored = (name: string): boolean =>
 /** No release has stored these names yet. The journals of the next one must have them, and this list then becomes empty. */
 const unreleased = [
   "handler * *",
+  "replaced ",
   "!input ",
   "codec of *",
   "retention of *",

@@ -5,7 +5,7 @@
  * What the customer got is read from the ledger. What the engine told a join function or a catch is not trusted, because
  * a parent that wrongly takes its child for late is otherwise consistent.
  */
-import { callsChild, hasBranches, isShipment, type Step } from "../life/Life.ts"
+import { callsChild, hasBranches, isShipment, needsApproval, type Step } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import { dateOf } from "../program/route.ts"
@@ -28,13 +28,14 @@ import type { Order } from "./Order.ts"
 import { StepRecord } from "./StepRecord.ts"
 import { commandsTo } from "./Stops.ts"
 import { whyTimerEndsRace } from "./slowLosers.ts"
-import { warnedLimit } from "./warnings.ts"
 
 const doneAt = ({ statuses }: StoredRun): number =>
   statuses.find(({ status }) => status === "done")?.at ?? Number.POSITIVE_INFINITY
 
 /** The engine takes a parent for punctual if it is loaded within a second. */
 const minLateMillis = 1500
+
+const lateParent = "a late parent undid its child"
 
 export class Customers {
   private readonly business: Business
@@ -100,8 +101,7 @@ export class Customers {
   private whyRolledBack(root: StoredRun, child: StoredRun, refundedAt: number): Excuse {
     const haltedAt = root.messages.find(({ name }) => name === "Halt")?.at ?? Infinity
     const stoppedAt = Math.min(...commandsTo(root).map(({ at }) => at), root.deadline ?? Infinity)
-    if (haltedAt < Math.min(stoppedAt, refundedAt) && this.missedEnd(root, child, haltedAt))
-      return warnedLimit(this.business.world, root.id, "lateParent")
+    if (haltedAt < Math.min(stoppedAt, refundedAt) && this.missedEnd(root, child, haltedAt)) return lateParent
     return Math.min(haltedAt, stoppedAt) <= refundedAt && "the order was rolled back"
   }
 
@@ -128,7 +128,6 @@ export class Customers {
     const { settledAt, succeededAt } = this.branchesBeside(run, refundedAt)
     const hasLosers = step.join === "any" || step.join === "atLeast" || step.until !== undefined
     const decidedAt = decisionTime(step, succeededAt, settledAt)
-    const parentId = run.parent!.id
     const stateDeadline = run.calledSince + stateLimitOf(step)
     if (canFail(step) && decidedAt >= Math.min(refundedAt, stateDeadline)) return "a sibling failed or was late"
     if (this.lapsesAt(run, step) <= Math.min(decidedAt, refundedAt)) return "a sibling outlasted the running timer"
@@ -137,8 +136,8 @@ export class Customers {
     const race =
       timerAt <= refundedAt && whyTimerEndsRace(this.business.bank, run.parent!, step, run.calledSince, timerAt)
     if (race) return race
-    const warned = warnedLimit(world, parentId, "lateParent")
-    if (warned) return warned
+    const wasLate = run.parent!.reloadTimes.some((at) => doneAt(run) <= at && at <= refundedAt)
+    if (wasLate && (step.mixed || step.giveUp || step.overall || needsApproval(step))) return lateParent
     const lastNeededAt = Math.max(doneAt(run), decidedAt < stateDeadline ? decidedAt : 0)
     if (deadline <= refundedAt && lastNeededAt + this.network.delayWithin(run.calledSince, deadline) >= deadline)
       return "a limit around a child counts the journal's time"

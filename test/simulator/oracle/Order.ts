@@ -37,6 +37,8 @@ export class Order {
    * one path.
    */
   isMoved = false
+  /** Whether an operator has retried the run with `repeat`. */
+  mayReplaceChildren = false
 
   constructor(id: string) {
     this.id = id

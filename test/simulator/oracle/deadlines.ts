@@ -3,6 +3,7 @@
 import { parseCheckpoint, startLayer } from "../../../src/durable/journal/checkpointData.ts"
 import type { LoadedRun } from "../../../src/durable/journal/Journal.ts"
 import { hasOutlastedTimeout, rollbackOf } from "../../../src/durable/journal/runStatus.ts"
+import { failsCall } from "../../../src/durable/records/timedOutChildren.ts"
 import { giveUpMillis, overallMillis } from "../program/timeLimits.ts"
 import { endedStatuses } from "../world/Network.ts"
 import type { World } from "../world/World.ts"
@@ -11,8 +12,9 @@ import { hasOwnTimeout, mayHaveFinalWork, stepAt } from "./finalWork.ts"
 /** A run may need this long to notice its deadline, because a request that is under way has a grace period. */
 const maxDelayMillis = 30_000
 
-/** A rollback outlasts the deadline, even if it is blocked: ending the run would lose its refunds. */
-const mayStayOpen = (run: LoadedRun): boolean => /paused|undoing/.test(run.status) || rollbackOf(run) !== undefined
+/** A rollback outlasts the deadline, even if it is blocked: ending the run would lose its refunds. A child waits for its parent. */
+const mayStayOpen = (run: LoadedRun): boolean =>
+  /paused|undoing/.test(run.status) || rollbackOf(run) !== undefined || failsCall(run)
 
 /** A signal prepares a run's deadline before the run can begin. The run's first worker needs a moment to correct it. */
 const hasOnlyJustBegun = ({ now }: World, { startedAt, visit }: LoadedRun): boolean =>

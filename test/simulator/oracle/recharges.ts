@@ -69,20 +69,6 @@ const hasLostRace = ({ runs, world }: Business, earlier: Payment, later: Payment
   return blocks.length > 0 && blocks.every(({ at, reason }) => decidedAt < at && reason?.includes("CompensationFailed"))
 }
 
-/**
- * A `Halt` discards the winners too. If its undo blocks the order, the signal is dropped, and the whole race starts over.
- * The block's reason omits the signal if the order was loaded again during that undo.
- */
-const wasBlockedAtHalt = ({ diary, runs }: Business, order: Order, earlier: Payment, later: Payment): boolean => {
-  const { messages, statuses } = runs.find(earlier.runId!)!.parent!
-  const isHaltUnderWay = (time: number): boolean =>
-    order.sent.some(({ payload, signal }) => signal === "Halt" && (diary.heard.get(payload) ?? Infinity) <= time) &&
-    messages.some(({ at, name, removedAt = Infinity }) => name === "Halt" && at <= time && time <= removedAt)
-  return statuses
-    .filter(({ at, status }) => status === "blocked" && earlier.at <= at && at <= later.at)
-    .some(({ at, reason }) => reason?.includes("at signal 'Halt': CompensationFailed") || isHaltUnderWay(at))
-}
-
 export const judgeRecharges = (business: Business, order: Order): void => {
   const { bank, world } = business
   const latest = new Map<string, Payment>()
@@ -91,12 +77,7 @@ export const judgeRecharges = (business: Business, order: Order): void => {
     latest.set(payment.id, payment)
     if (earlier?.refundedAt === undefined) continue
     world.cases.admit("Charges after a refund", undefined, payment.receipt)
-    if (hasLostRace(business, earlier, payment))
-      world.violateUnlessLimit(
-        wasBlockedAtHalt(business, order, earlier, payment) && "a retry restarts work that a signal had ended",
-        "a retry calls the loser of a race again",
-        payment.id
-      )
+    if (hasLostRace(business, earlier, payment)) world.violate("a retry calls the loser of a race again", payment.id)
     if (!isCalledFor(business, earlier, payment)) world.violate("charged, refunded and charged again", payment.id)
   }
 }

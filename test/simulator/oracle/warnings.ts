@@ -3,9 +3,6 @@ import type { Excuse } from "../world/Cases.ts"
 import type { World } from "../world/World.ts"
 
 const limits = {
-  lateParent: [/late, and undoes its child/, "a late parent undid its child"],
-  strandedChild: [/has passed a `final` state, but is cancelled/, "a retry cannot repeat a child that was cut off"],
-  lateChild: [/was taken from this process/, "a former owner created a child after the rollback"],
   cutOffStep: [/did not end within the `timeout` of `work`/, "a call to `work` cut off a step"],
   longStall: [/has waited over 30 seconds for the journal/, "a stall of over 30 seconds while a sibling worked"]
 } as const

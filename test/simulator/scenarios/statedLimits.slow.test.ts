@@ -5,33 +5,6 @@ import { itHoldsWithoutLimits, limitsOf } from "./holds.ts"
 
 it.each<[string, Life]>([
   [
-    "a retry cannot repeat a child that was cut off, with a warning",
-    {
-      steps: [
-        {
-          id: "S1",
-          child: {
-            steps: [
-              {
-                id: "S1b",
-                child: {
-                  steps: [
-                    { id: "S1ba", kind: "poll" },
-                    { id: "S1bb", kind: "poll", undo: true, final: true }
-                  ]
-                }
-              }
-            ]
-          },
-          timeout: "attempt",
-          catch: "next"
-        }
-      ],
-      faults: [{ step: "S1b", refund: true, times: 99 }],
-      retriesAtEnd: true
-    }
-  ],
-  [
     "an undo by hand, for work that was not stored before a deploy",
     {
       steps: [{ id: "S0", kind: "forEach", name: true, sharedRate: true }, { id: "S1" }],
@@ -106,22 +79,6 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "an undo by hand, for a request that outlived its parent's rollback",
-    {
-      undoTimeout: true,
-      retriesAtEnd: true,
-      steps: [
-        {
-          id: "S0",
-          child: { steps: [{ id: "S0a", undo: true, async: true }] },
-          kind: "split",
-          join: "within"
-        }
-      ],
-      faults: [{ step: "S0a", how: "slow", times: 3 }]
-    }
-  ],
-  [
     "stored branches that a migration's new state cannot read",
     {
       unchecked: true,
@@ -146,7 +103,7 @@ it.each<[string, Life]>([
     }
   ],
   [
-    "a retry restarts work that a signal had ended",
+    "a catch that fails has given its children up",
     {
       retriesAtEnd: true,
       steps: [
@@ -159,24 +116,6 @@ it.each<[string, Life]>([
       ],
       faults: [{ step: "S0", refund: true, times: 99 }],
       events: [{ step: "S0z", act: "halt" }]
-    }
-  ],
-  [
-    "a retry restarts work that a signal had ended",
-    {
-      retriesAtEnd: true,
-      work: 2000,
-      steps: [
-        {
-          id: "S0",
-          kind: "split",
-          child: { steps: [{ id: "S0a", undo: true, undoRetry: "long" }, { id: "S0z" }] },
-          join: "allSettled",
-          until: "second"
-        }
-      ],
-      faults: [{ step: "S0", refund: true, times: 99 }],
-      events: [{ act: "halt", step: "S0z", after: 50 }]
     }
   ],
   [
@@ -209,19 +148,6 @@ it.each<[string, Life]>([
       orders: 3,
       steps: [{ id: "S2", kind: "poll", undo: true, guard: "delay" }],
       runTimeout: 3000,
-      retriesAtEnd: true
-    }
-  ],
-  [
-    "a former owner created a child after the rollback, with a warning",
-    {
-      steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }, { id: "S0z" }] } }],
-      runTimeout: 3000,
-      faults: [{ step: "S0b" }],
-      events: [
-        { act: "cutOff", step: "S0", on: "written" },
-        { act: "slowWrite", down: 45000, step: "S0", on: "write", nth: 4 }
-      ],
       retriesAtEnd: true
     }
   ]

@@ -78,35 +78,12 @@ it.each<[string, Life]>([
     { orders: 3, steps: [{ id: "S0", guardedBy: "bulkhead", child }], faults: [{ step: "S0z", times: 6 }] }
   ],
   [
-    "a limit around a child counts the journal's time",
-    {
-      steps: [{ id: "S0", kind: "split", child, timeout: "all", catch: "next" }],
-      events: [{ act: "slowAnswer", down: 12_000, step: "S0z", on: "answer" }]
-    }
-  ],
-  [
     "the journal was slow to confirm the first result",
     { steps: [{ ...split, join: "any" }], events: [{ act: "slowAnswer", step: "S0", on: "answer" }] }
   ],
   [
     "a timer ended a race while a loser was being stopped",
     { steps: [{ ...split, join: "any", giveUp: "refuse" }], faults: [{ step: "S0", how: "slow" }] }
-  ],
-  [
-    "a breaker rejects the branches beside its trial call",
-    {
-      steps: [
-        {
-          id: "S0",
-          kind: "forEach",
-          name: true,
-          join: "atLeast",
-          guardedBy: "breaker",
-          eachTimeout: "attempt",
-          child: { steps: [{ id: "S0a" }, { id: "S0z", date: true }] }
-        }
-      ]
-    }
   ],
   [
     "an exit's payload that a deploy has outdated",
@@ -124,7 +101,7 @@ it.each<[string, Life]>([
   expect([...trace, ...Object.values(cases).flatMap(Object.keys)].join("\n")).toContain(cause)
 })
 
-it("a late parent with a failed function does not silently refund its punctual children", async () => {
+it("a late parent with a failed function is a stated limit for its punctual children", async () => {
   const { ledger } = await played(withDowntime({ child, mixed: true, timeout: "all" }, { step: "S0z", on: "pay" }))
   expect(ledger).toContain("o-1/S0:/0/S0z:/x to child is paid")
 })

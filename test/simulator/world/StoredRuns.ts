@@ -5,7 +5,6 @@
 
 import { parseCheckpoint, startLayer } from "../../../src/durable/journal/checkpointData.ts"
 import type { Change, LoadedRun, Message, NewRun } from "../../../src/durable/journal/Journal.ts"
-import { sentByParent } from "../../../src/durable/journal/storedNames.ts"
 import { endedStatuses, type Network } from "./Network.ts"
 import type { Process, World } from "./World.ts"
 
@@ -65,8 +64,6 @@ export interface StoredRun {
   /** When the run was last continued after it had ended. Earlier stops no longer apply. */
   reopenedAt: number
 }
-
-export const isPauseByParent = ({ kind, name }: StoredMessage): boolean => kind === "pause" && name === sentByParent
 
 /** Returns the run, followed by its ancestors. */
 export const lineOf = (run: StoredRun | undefined): ReadonlyArray<StoredRun> =>

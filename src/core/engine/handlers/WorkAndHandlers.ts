@@ -34,6 +34,9 @@ export abstract class WorkAndHandlers extends Listening {
   /** Holds the work's result back while a handler is running. Returns `undefined` if none is. */
   protected abstract awaitHandlers(): AnyEffect | undefined
 
+  /** Called before the work is interrupted, if that is because the handlers have ended with `exit`. */
+  protected abstract onHandlersEnded(exit: AnyExit): void
+
   /** Returns the state's result, once both sides have stopped. */
   protected abstract conclude(exit: AnyExit, isFromHandler: boolean): AnyEffect
 
@@ -91,7 +94,10 @@ export abstract class WorkAndHandlers extends Listening {
 
   private followHandlers(step: AnyEffect): AnyEffect {
     if (step === again) return again
-    if (isExit(step)) return this.finish(step, true)
+    if (isExit(step)) {
+      this.onHandlersEnded(step)
+      return this.finish(step, true)
+    }
     const handlers = new ListeningFor(this.queue, this.receiver, (self) => this.stepOfHandlers(self))
     this.handlersFiber = this.fork(handlers.continueAfter(step))
     return this.observe(this.handlersFiber)
@@ -127,6 +133,7 @@ export abstract class WorkAndHandlers extends Listening {
   private onFiberEnded(fiber: AnyFiber): void {
     if (this.winner !== undefined) return
     this.winner = fiber
+    if (fiber === this.handlersFiber) this.onHandlersEnded(fiber.pollUnsafe()!)
     // The state's own fiber may have yielded, and the loser must not go on meanwhile.
     this.interruptFibers()
     this.driver?.wake()

@@ -5,8 +5,6 @@
  * survives retries, crashes and deploys. Undoing the work advances a counter in the key (its generation). Otherwise, an
  * external service would return the result that was just undone.
  *
- * If only a child workflow fails or is undone, the next child gets a new id. The caller keeps its key.
- *
  * These are the keys of step 3 in a run whose prefix (origin) is `o`:
  *
  *     o/3               the state's main handler and its join function
@@ -180,15 +178,6 @@ export class Generations {
     return Object.fromEntries(this.ended)
   }
 
-  /**
-   * Whether anything in the state was undone. Always false once a child run's id has been retired, because that child's
-   * steps may still be in effect.
-   */
-  get hasUndoneWork(): boolean {
-    const names = [...this.ended.keys()]
-    return names.length > 0 && !names.some((name) => name.startsWith(`/${continuationMarker("")}`))
-  }
-
   /** Identifies the current version of the idempotency key for a branch, or for the state's own work. */
   current(branch: Named | undefined, attempt: GuardAttempt | undefined): WorkId {
     const state = attempt?.branch?.state ?? this.currentNumber("")
@@ -225,21 +214,7 @@ export class Generations {
   }
 
   /**
-   * Retires the id of a child run that failed or was undone. The next child gets a new id, but the calling work keeps
-   * its idempotency key. Returns the changes to write to the journal.
-   */
-  endChildCall(generation: WorkId): ReadonlyArray<WorkId> {
-    if (!this.end(generation)) return []
-    const next = withNumber(generation, generation.number + 1)
-    // Normally, the caller moves to the next counter value and keeps its idempotency key. However, a stored hedge of an
-    // earlier release may have used up that value. The caller then gets a new key.
-    if (this.hasEnded(next) && !this.isContinued(next)) return [generation]
-    this.end(toContinuationMarker(generation))
-    return [generation, toContinuationMarker(generation)]
-  }
-
-  /**
-   * Marks the idempotency key of undone work as used up. After child workflows fail, several counter values can share
+   * Marks the idempotency key of undone work as used up. In a step of 0.12.0, several counter values can share
    * one key, so all are marked. Returns the changes to write to the journal.
    */
   endWork(generation: WorkId): ReadonlyArray<WorkId> {
@@ -251,7 +226,7 @@ export class Generations {
 
   /**
    * Returns the counter value that appears in the work's idempotency key. It may be lower than the current value
-   * (`generation`), because a failed child workflow advances the counter without changing the key.
+   * (`generation`), because up to 0.12.0 a failed child advanced the counter without changing the key.
    */
   keyGeneration(generation: WorkId): WorkId {
     if (generation.number === 1 || generation.call !== undefined) return generation
@@ -296,7 +271,7 @@ export const withNumber = ({ branch, state }: WorkId, number: number): WorkId =>
   branch === undefined ? { state: number, number } : { state, branch, number }
 
 /**
- * Builds a marker that means "the child run was replaced, but its caller keeps the same idempotency key". `Generations`
+ * Builds the marker with which 0.12.0 said "the child run was replaced, but its caller keeps its key". `Generations`
  * can only store `WorkId`s, so the marker is a `WorkId` with a special `call` name.
  */
 const toContinuationMarker = ({ branch, number }: WorkId): WorkId => ({

@@ -70,7 +70,7 @@ export const duplicatePolicyPrefix = (name: string): string => `${name} #`
 // Names that record when work gets a new idempotency key
 
 /**
- * Names a marker in the journal: a child workflow failed or was undone, but its caller's idempotency key stays the
+ * Names a marker of releases up to 0.12.0: a child workflow failed or was undone, but its caller's idempotency key stays the
  * same. The marker is stored in the format of an undone handler call.
  */
 export const continuationMarker = (workName: string): string => `continued${workName}`
@@ -124,22 +124,8 @@ export const crashUsage = "crashed"
 /** Counts the `forEach` items that share a name. That name follows the prefix. */
 export const duplicateItemPrefix = "equal."
 
-/**
- * Prefix of a metadata entry: an operator has manually undone a failed state, branch or handler call. Its name follows
- * the prefix.
- */
-export const resolvedPrefix = "resolved "
-
-/** Marks a child call that failed because of a cancellation. Followed by JSON: the branch name and the child's id. */
-export const cancelledCallPrefix = "cancelled "
-
-/**
- * The stored status of a child workflow call:
- * - `cancelled`: the child was cancelled.
- * - `below`: a descendant of the child was cancelled.
- * - `over`: the cancellation no longer applies, so the child may be called again.
- */
-export const cancellationStates = { over: 0, cancelled: 1, below: 2 } as const
+/** Prefix of a metadata entry: an operator's retry with `repeat` has asked to replace the ended child whose id follows. */
+export const replacedChildPrefix = "replaced "
 
 /**
  * Prefix of the metadata entries in which a parent records what its in-memory children did, since those children have

@@ -29,6 +29,8 @@ export type BlockInState = { readonly reason: string; readonly undecided: Undeci
 interface BlockAtTimeout {
   readonly kind: "timeout"
   readonly reason: string
+  /** Set if the run is a child whose parent decides whether it rolls back. See `timedOutChildren.ts`. */
+  readonly failsCall: true | undefined
 }
 
 type Block = BlockAtClaim | BlockInState | BlockAtTimeout
@@ -37,10 +39,16 @@ type Block = BlockAtClaim | BlockInState | BlockAtTimeout
 export const blockedStatus = (graph: Graph, run: LoadedRun, resumeStatus: StatusRecord, block: Block): StatusRecord => {
   const { undecided, wakeAt } = consequencesOf(graph, run, block)
   const hasTimedOut = block.kind === "timeout" || undefined
+  const failsCall = block.kind === "timeout" ? block.failsCall : undefined
   const notes =
     undecided === undefined
       ? resumeStatus.notes
-      : JSON.stringify({ ...parseCheckpoint(resumeStatus.notes), hasTimedOut, undecided } satisfies CheckpointData)
+      : JSON.stringify({
+          ...parseCheckpoint(resumeStatus.notes),
+          failsCall,
+          hasTimedOut,
+          undecided
+        } satisfies CheckpointData)
   return { ...resumeStatus, status: "blocked", wakeAt, notes, reason: block.reason }
 }
 
@@ -74,7 +82,7 @@ const consequencesOf = (
         wakeAt: block.lastStatus === "running" ? wakeTimeWhileBlocked(graph, run) : undefined
       }
     case "timeout":
-      return { undecided: pendingDecisionOf(run) ?? { isOwed: true }, wakeAt: undefined }
+      return { undecided: pendingDecisionOf(run) ?? { isOwed: true }, wakeAt: block.failsCall && run.deadline }
     case "failure":
       return { undecided: block.undecided, wakeAt: run.deadline }
   }

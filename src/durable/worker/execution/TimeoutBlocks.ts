@@ -1,6 +1,7 @@
 /**
  * Blocks a run at its timeout, if a rollback must be wrong. A run in final work would be left half done, and a run that
- * waits longer than its whole timeout would give back what it only meant to hold.
+ * waits longer than its whole timeout would give back what it only meant to hold. Any other child is blocked too,
+ * because only its parent knows whether it is still wanted (see `timedOutChildren.ts`).
  *
  * The decision is made from what the journal holds, when the run is loaded. A run that is executing at its deadline is
  * first unloaded, as on a shutdown, because an ordinary interruption would undo its unfinished work.
@@ -14,6 +15,7 @@ import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
 import { mayHaveLongTimer, readLongTimer } from "../parking/longTimers.ts"
 import type { FinalStates } from "../steps/FinalStates.ts"
+import { parentKeyOf } from "../stopping/stopRule.ts"
 import type { RunWriter } from "../writing/RunWriter.ts"
 
 export class TimeoutBlocks {
@@ -30,11 +32,12 @@ export class TimeoutBlocks {
     this.waits = waits
   }
 
-  /** Whether `readObstacle` might find something. A run that has timed out must then be loaded again. */
+  /** Whether `blockOr` might block the run. A run that has timed out must then be loaded again. */
   get mayBlock(): boolean {
     const { owned } = this
     const { seq, status, stop, visit } = owned
     if (this.hasChosenRollback || status === "undoing" || stop.isCancelledOrTerminated) return false
+    if (parentKeyOf(owned.loaded) !== undefined) return true
     return visit.isInFinalWork || (visit.hasFinalWork && seq > 0) || mayHaveLongTimer(owned)
   }
 
@@ -64,15 +67,25 @@ export class TimeoutBlocks {
 
   /** Blocks a run that was loaded after its deadline, or else continues with `rollBack`. */
   blockOr<A, E, R>(rollBack: () => Effect.Effect<A, E, R>): Effect.Effect<A | void, E, R> {
-    return Effect.flatMap(this.readObstacle, (obstacle): Effect.Effect<A | void, E, R> => {
-      if (obstacle !== undefined) return this.block(obstacle)
+    return Effect.gen({ self: this }, function* () {
+      const obstacle = yield* this.readObstacle
+      if (obstacle !== undefined) return yield* this.block(obstacle, undefined)
+      if (yield* this.isAwaitedByParent)
+        return yield* this.block(`in state '${this.owned.run.state}': retry its parent`, true)
       this.hasChosenRollback = true
-      return rollBack()
+      return yield* rollBack()
     })
   }
 
+  private get isAwaitedByParent(): Effect.Effect<boolean> {
+    const { host, loaded } = this.owned
+    if (parentKeyOf(loaded) === undefined) return Effect.succeed(false)
+    const isOrphan = host.ancestors.isOrphan(loaded, host)
+    return typeof isOrphan === "boolean" ? Effect.succeed(!isOrphan) : Effect.map(host.waitFor(isOrphan), (is) => !is)
+  }
+
   /** A run that is blocked already keeps its reason, which the operator has to deal with first. */
-  private block(obstacle: string): Effect.Effect<void> {
+  private block(obstacle: string, failsCall: true | undefined): Effect.Effect<void> {
     const { owned } = this
     const { host, loaded, run, visit } = owned
     const { graph } = host.code
@@ -82,10 +95,11 @@ export class TimeoutBlocks {
     // As after a failure, final work gets fresh attempts and time limits. The old limits would expire during the block.
     const notes = visit.isInFinalWork && !wasBlocked ? visit.checkpointForFailure(false) : loaded.notes
     const resumeStatus = { ...owned.buildStatus("running", { notes }), ...(wasBlocked && { since: loaded.since }) }
-    const standing = blockedStatus(graph, loaded, resumeStatus, { kind: "timeout", reason })
+    const standing = blockedStatus(graph, loaded, resumeStatus, { kind: "timeout", reason, failsCall })
     // A blocked run would ignore a cancellation that has already arrived. With `isFinal`, the journal rejects the write.
     return Effect.flatMap(this.writer.write({ standing, isFinal: true }), () => {
-      if (wasBlocked) return Effect.void
+      // If the parent cannot go on without this child, the parent reports its own block.
+      if (wasBlocked || failsCall) return Effect.void
       run.hooks?.blocked(reason)
       const message = `Run '${run.id}' of workflow '${run.workflow}' is blocked: ${reason}${describeKeptSlot(graph, loaded)}`
       return logWarning("run-blocked", run, message)

@@ -107,25 +107,23 @@ class Bill extends Workflow.durable("Bill", { timeout: Infinity })
 const Pay = Bill.task("Pay", ({ to }) => Effect.as(Effect.delay(Effect.fail("declined"), 1000), to.Paid()))
 const declined = Bill.implement({ Pay })
 
-itForDays(
-  "retrying a parent that waits for a blocked child fails with an error that names the child",
-  function* ({ memory }) {
-    class Order extends Workflow.durable("Order", { timeout: Infinity })
-      .failure(Schema.Unknown)
-      .state("Settle", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Settle") {}
-    const order = Order.implement({ Settle: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
-    yield* Effect.gen(function* () {
-      yield* Durable.start(Order, undefined, { id: "o" })
-      yield* Effect.sleep(5000)
-      const [child] = yield* Durable.list(Bill)
-      expect((yield* Effect.flip(Durable.retry(Order, "o"))).message).toBe(
-        `Run 'o' of workflow 'Order' is waiting: \`retry\` needs a run that is blocked. This run waits for run '${child!.id}' of workflow 'Bill', which is blocked: retry that run instead`
-      )
-    }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
-  }
-)
+itForDays("retrying a parent that waits for a blocked child retries that child", function* ({ memory }) {
+  class Order extends Workflow.durable("Order", { timeout: Infinity })
+    .failure(Schema.Unknown)
+    .state("Settle", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Settle") {}
+  const order = Order.implement({ Settle: Workflow.call(Bill, () => 1, { Paid: ({ to }) => to.Done() }) })
+  yield* Effect.gen(function* () {
+    yield* Durable.start(Order, undefined, { id: "o" })
+    yield* Effect.sleep(5000)
+    const [before] = yield* Durable.list(Bill)
+    yield* Effect.andThen(Durable.retry(Order, "o"), Effect.sleep(5000))
+    const [after] = yield* Durable.list(Bill)
+    expect([before!.status, after!.status, after!.id]).toEqual(["blocked", "blocked", before!.id])
+    expect(after!.since).not.toEqual(before!.since)
+  }).pipe(Effect.provide(inProcess(memory, Layer.provideMerge(Durable.layer(order), Durable.layer(declined)))))
+})
 
 describe("the `RunParked` event of a blocked run", () => {
   const observed = <A, E>(events: Array<RunEvent>, layer: Layer.Layer<A, E, Durable.Journal>) =>

@@ -1,4 +1,4 @@
-/** A crash between a child's failure and its item's catch may call the child again, as rare-cases.md says. */
+/** A crash between a child's failure and its item's catch must not call the child again. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -16,7 +16,7 @@ class Fair extends Workflow.durable("Fair", { timeout: "1 day" })
   .exit("Done")
   .start("Sell") {}
 
-it.effect("a crash before an item's catch repeats at most the failed child, which refunds again", () =>
+it.effect("a crash before an item's catch repeats no child", () =>
   Effect.gen(function* () {
     const ledger = new Map<string, string>()
     const book = (key: string, entry: string) => Effect.sync(() => void ledger.set(key, entry))
@@ -40,8 +40,6 @@ it.effect("a crash before an item's catch repeats at most the failed child, whic
       effects: () => [...ledger.values()].sort().join(" ")
     })
 
-    expect(new Set(report.crashes.map(({ effects }) => effects))).toEqual(
-      new Set(["+lost +sold -lost voucher", "+lost +lost +sold -lost -lost voucher"])
-    )
+    expect(new Set(report.crashes.map(({ effects }) => effects))).toEqual(new Set(["+lost +sold -lost voucher"]))
   })
 )

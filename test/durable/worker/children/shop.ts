@@ -46,8 +46,6 @@ export class Shop {
   refundTime: Duration.Input = "10 seconds"
   /** Rows whose refund fails. */
   readonly unrefundable = new Set<string>()
-  rejectsConcurrentRefunds = true
-  private isRefunding = false
 
   readonly order = Order.implement({
     Charge: Order.task("Charge", ({ payload: row, run, to }) => {
@@ -77,11 +75,8 @@ export class Shop {
     return Effect.gen({ self: this }, function* () {
       const row = this.charged.get(key)
       if (row === undefined) return
-      if (this.unrefundable.has(row) || (this.isRefunding && this.rejectsConcurrentRefunds))
-        return yield* Effect.fail("refund rejected")
-      this.isRefunding = true
+      if (this.unrefundable.has(row)) return yield* Effect.fail("refund rejected")
       yield* Effect.sleep(this.refundTime)
-      this.isRefunding = false
       this.charged.delete(key)
       this.refunded.push(row)
     })

@@ -22,7 +22,7 @@ class Trip extends Workflow.durable("Trip", { timeout: "1 day" })
   .start("Book") {}
 
 /** `plans` says how the first children end. Later ones are booked. The bank refuses refunds from the last plan on. */
-const seatOf = (bank: Bank, ...plans: ReadonlyArray<"abort" | "notify, then abort" | "timeout">) => {
+const seatOf = (bank: Bank, ...plans: ReadonlyArray<"abort" | "notify, then abort">) => {
   const ids: Array<string> = []
   return Seat.implement({
     Begin: ({ to }) => (plans.includes("notify, then abort") ? to.Notify() : to.Pay()),
@@ -34,7 +34,7 @@ const seatOf = (bank: Bank, ...plans: ReadonlyArray<"abort" | "notify, then abor
     Decide: ({ run, to }) => {
       if (!ids.includes(run.id) && ids.push(run.id) === plans.length) bank.down.add("refund")
       const plan = plans[ids.indexOf(run.id)]
-      return plan === "timeout" ? Effect.never : Effect.succeed(plan ? to.Aborted("no need") : to.Booked("12A"))
+      return plan ? to.Aborted("no need") : to.Booked("12A")
     }
   })
 }
@@ -122,22 +122,6 @@ it.live.each(shareOneIn(13)(cases.filter(({ repair }) => repair === "retry" || r
       expect(yield* repairTrip(bank, repair)).toBe("no need")
       expect(bank.statement).toEqual(["+letter", "+seat", ...(repair === "resolve" ? [] : ["-seat"])])
     })
-)
-
-local.it.live("a child with final steps that timed out is still not called again", () =>
-  play(function* ({ bank }) {
-    bank.down.add("refund")
-    yield* boot(liveOf(task(), seatOf(bank, "timeout", "notify, then abort")))
-    expect(yield* repairTrip(bank, "resolve")).toContain("does not repeat its call")
-    expect(bank.statement).toEqual(["+letter", "+seat"])
-  })
-)
-
-local.it.live.each(repairs)("a child that timed out is called again after %s", (repair) =>
-  play(function* ({ bank }) {
-    yield* boot(liveOf(task(), seatOf(bank, "timeout")))
-    expect(yield* repairTrip(bank, repair)).toBe("12A")
-  })
 )
 
 local.it.live("several items all get their exits", () =>

@@ -1,4 +1,4 @@
-/** A parent repeats the failed early refund of a timed-out child only once, and never against a policy or an operator. */
+/** The failed refund of a timed-out child blocks its parent. Only an operator repeats it. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Schedule } from "effect"
 import { Join } from "sluice"
@@ -27,14 +27,14 @@ import {
 const buyInOutage = (bank: Bank, endSecond: number) =>
   Effect.all([downUntil(bank, endSecond, "refund", "pack a"), downUntil(bank, 780, "pack slow"), buy("a", "slow")])
 
-it.live.each(hosts)("a hopeless refund blocks its batch within two rounds of attempts, with %s", (host) =>
+it.live.each(hosts)("a hopeless refund blocks its batch after its own attempts, with %s", (host) =>
   playPurchase(function* (world) {
     const { bank } = world
     yield* Effect.all([serve(world, host, workersOf(bank, batch)), buyInOutage(bank, 1700)])
     expect(yield* statusAt(1700)).toBe("blocked")
-    expect(bank.timesOf("refund").length).toBeLessThanOrEqual(22)
+    expect(bank.timesOf("refund").length).toBeLessThanOrEqual(12)
     yield* retryAt(1710)
-    expect([yield* statusAt(1800), ledgerOf(bank)]).toEqual(["done", "+a +a +parcel a +parcel slow +slow -a"])
+    expect([yield* statusAt(1800), ledgerOf(bank)]).toEqual(["done", "+a +parcel slow +slow -a"])
   })
 )
 
@@ -82,11 +82,11 @@ it.live("the refund of a child that has not timed out has only its own attempts"
   })
 )
 
-it.live("a stalled child of a blocked batch ships, and is charged once", () =>
+it.live("the retry of a blocked batch finishes the refunds of its timed-out children", () =>
   playPurchase(function* ({ bank }) {
     const Buy = timedParcels().join(Join.allSettled({ failures: 2 }), done)
     yield* Effect.all([downUntil(bank, 600, "refund"), downUntil(bank, 60, "pack a", "pack b")])
     yield* Effect.all([boot(workersOf(bank, Purchase.implement({ Buy }))), buy(..."abc"), retryAt(1200)])
-    expect([yield* statusAt(1300), ledgerOf(bank)]).toEqual(["done", "+a +b +b +c +parcel a +parcel b +parcel c -b"])
+    expect([yield* statusAt(1300), ledgerOf(bank)]).toEqual(["done", "+a +b +c +parcel c -a -b"])
   })
 )

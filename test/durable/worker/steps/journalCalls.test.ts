@@ -43,7 +43,7 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "a cancellation",
     false,
     "cancelled, parcel a",
-    "29 commit, 10 deletion, 3 entry, 12 find, 4 inbox, 17 row, 5 toUndo, 6 visits"
+    "28 commit, 10 deletion, 3 entry, 13 find, 4 inbox, 17 row, 5 toUndo, 6 visits"
   ],
   [
     "waits for all",
@@ -58,42 +58,42 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, parcel a",
-    "24 commit, 11 deletion, 2 entry, 9 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
+    "23 commit, 11 deletion, 2 entry, 9 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
   ],
   [
     "has a timeout",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "29 commit, 13 deletion, 4 entry, 13 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
+    "28 commit, 13 deletion, 4 entry, 17 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timeout",
     "nothing",
     true,
     "GaveUp, parcel a",
-    "29 commit, 13 deletion, 4 entry, 16 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
+    "28 commit, 13 deletion, 4 entry, 20 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
   ],
   [
     "has a timer",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "31 commit, 12 deletion, 5 entry, 13 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "30 commit, 12 deletion, 5 entry, 12 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ],
   [
     "has branch timeouts",
     "nothing",
     false,
     "Done, a, parcel a",
-    "25 commit, 13 deletion, 3 entry, 11 find, 4 inbox, 19 row, 2 toUndo, 2 visits"
+    "26 commit, 14 deletion, 3 entry, 17 find, 4 inbox, 20 row, 2 toUndo, 2 visits"
   ],
   [
     "handles a signal",
     "a signal",
     false,
     "GaveUp, parcel a",
-    "28 commit, 11 deletion, 4 entry, 11 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "27 commit, 11 deletion, 4 entry, 12 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
   ]
 ])(
   "a cart that %s and meets %s makes a fixed number of calls (killed before: %s)",
@@ -122,7 +122,7 @@ it.live.each<keyof typeof carts>(["has a timeout", "has branch timeouts"])(
       )
       yield* Effect.all([Effect.flatMap(boot(workers), Effect.delay(1000)), untilSecond(25), boot(workers)])
       yield* family.resultOf(bank)
-      expect([warnings, wholeReads.take()]).toEqual([[expect.stringContaining("late, and undoes its child")], ""])
+      expect([warnings, wholeReads.take()]).toEqual([[], ""])
     })
 )
 
@@ -135,9 +135,9 @@ class Checkout extends Workflow.durable("Checkout", { timeout: "1 day" })
   .start("Buy") {}
 
 it.live.each<[string, number | undefined, string]>([
-  ["is never killed", undefined, "9 commit, 4 deletion, 3 entry, 2 find, 1 inbox, 3 row, 2 toUndo"],
-  ["is killed later", 3, "9 commit, 4 deletion, 3 entry, 2 find, 1 inbox, 3 row, 2 toUndo"]
-])("a parent that %s writes the mark of a final child only while it needs that mark", ([, killAt, expected]) =>
+  ["is never killed", undefined, "9 commit, 4 deletion, 2 entry, 2 find, 1 inbox, 3 row, 2 toUndo"],
+  ["is killed later", 3, "9 commit, 4 deletion, 2 entry, 2 find, 1 inbox, 3 row, 2 toUndo"]
+])("a parent that %s writes no mark for the final child of a plain call", ([, killAt, expected]) =>
   family.playFamily(function* (world) {
     const calls = new Tally()
     const checkout = Checkout.implement({

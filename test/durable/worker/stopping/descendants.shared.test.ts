@@ -22,7 +22,7 @@ import {
 import { local, shareOf } from "../../../support/shares.ts"
 
 const rows = ["a", "b", "c"]
-const allRefunded = ["+a", "+b", "+c", "-c", "-b", "-a"]
+const allRefunded = ["+a", "+b", "+c", "-a", "-b", "-c"]
 const batches = Durable.layer(Batch.implement({ All: allOrders }), abruptly)
 type Shipping = Pick<Workflow.Context<typeof Order, "Ship">, "run" | "to">
 
@@ -95,7 +95,7 @@ describe.each(shareOf(Struct.keys(shipments(new Bank()))))("children that are ab
     ["cancel", "timeout", "move"].flatMap((end) =>
       ["nothing", "the parent", "everything"].map((down) => ({ down, end }))
     )
-  )("no child ships, and refunds do not overlap (parent stopped by: $end, down meanwhile: $down)", ({ down, end }) =>
+  )("no child ships, and each is refunded (parent stopped by: $end, down meanwhile: $down)", ({ down, end }) =>
     play(function* ({ bank }) {
       const { stopOrders, workers } = yield* begin(bank, end === "timeout" ? 5500 : undefined)
       const parents = end === "move" ? Durable.layer(Batch.implement({ All: allOrders.timeout(1000) })) : batches
@@ -111,7 +111,7 @@ describe.each(shareOf(Struct.keys(shipments(new Bank()))))("children that are ab
       if (down !== "nothing") yield* Effect.delay(boot(parents), "2 minutes")
       const { status } = yield* batchAfter("1 minute")
       expect(status).toBe({ cancel: "cancelled", timeout: "failed", move: "undone" }[end])
-      expect([bank.statement, bank.haveRefundsOverlapped]).toEqual([allRefunded, false])
+      expect(bank.statement.toSorted()).toEqual(allRefunded)
     })
   )
 })
@@ -186,14 +186,11 @@ local.describe("descendants of a stopped run", () => {
       yield* Durable.start(Batch, rows, { id: "b" })
       yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
       yield* Effect.sleep("1 minute")
-      expect([bank.statement, seen]).toEqual([
-        ["+b", "+c", "-c", "-b", "+a", "-a"],
-        [1, 1, 1]
-      ])
+      expect([bank.statement.toSorted(), seen]).toEqual([allRefunded, [1, 1, 1]])
     })
   )
 
-  it.live("no child stays paused or ships when the rollback after a move times out", () =>
+  it.live("no child ships when the rollback after a move times out", () =>
     play(function* ({ bank }) {
       for (const row of rows) bank.slow.set(row, 3000).set("refund", 30_000)
       yield* boot(
@@ -201,18 +198,15 @@ local.describe("descendants of a stopped run", () => {
       )
       yield* Durable.start(Batch, rows, { id: "b", compensationTimeout: 1500 })
       yield* Effect.delay(Durable.retry(Batch, "b", { from: { Cancelled: undefined } }), 2000)
-      expect([(yield* batchAfter("5 minutes")).status, yield* Durable.list(Order, { status: "paused" })]).toEqual([
-        "failed",
-        []
-      ])
+      expect((yield* batchAfter("5 minutes")).status).toBe("failed")
       bank.slow.clear()
       yield* Effect.andThen(Durable.undoAgain(Batch, "b"), Effect.sleep("1 minute"))
-      expect(bank.statement).toEqual(allRefunded)
+      expect(bank.statement.toSorted()).toEqual(allRefunded)
     })
   )
 })
 
-local.describe("refunds that fail while other children are paused", () => {
+local.describe("refunds that fail while other children roll back", () => {
   const cancelWith = function* (
     bank: Bank,
     refund: (context: Parameters<Bank["refund"]>[0] & { input: string }) => Effect.Effect<void, Down>
@@ -225,35 +219,35 @@ local.describe("refunds that fail while other children are paused", () => {
     yield* boot(Layer.merge(batches, Durable.layer(order)))
     yield* Durable.start(Batch, rows, { id: "b" })
     yield* Effect.delay(Durable.cancel(Batch, "b"), 1000)
-    return [(yield* batchAfter("5 minutes")).status, bank.statement.slice(3), bank.haveRefundsOverlapped]
+    return [(yield* batchAfter("5 minutes")).status, bank.statement.slice(3).toSorted()]
   }
 
-  it.live("refunds that gave up on the lock of a paused child are made after that child is undone", () =>
+  it.live("refunds that need the lock of a sibling are made once that sibling is undone", () =>
     play(function* ({ bank }) {
       const result = yield* cancelWith(bank, (context) =>
         context.input === "a" || bank.statement.includes("-a") ? bank.refund(context) : Effect.fail(new Down())
       )
-      expect(result).toEqual(["cancelled", ["-a", "-c", "-b"], false])
+      expect(result).toEqual(["cancelled", ["-a", "-b", "-c"]])
     })
   )
 
-  it.live("a brief outage of the bank changes neither the order of refunds nor makes them overlap", () =>
+  it.live("a brief outage of the bank loses no refund", () =>
     play(function* ({ bank }) {
       let failures = 3
       const result = yield* cancelWith(bank, (context) =>
         failures-- > 0 ? Effect.fail(new Down()) : bank.refund(context)
       )
-      expect(result).toEqual(["cancelled", ["-c", "-b", "-a"], false])
+      expect(result).toEqual(["cancelled", ["-a", "-b", "-c"]])
     })
   )
 
-  it.live("a refund that never works gets only one more round of attempts, and fails the parent", () =>
+  it.live("a refund that never works has only its own attempts, and fails the parent", () =>
     play(function* ({ bank }) {
       bank.down.add("never")
       const result = yield* cancelWith(bank, (context) =>
         context.input === "c" ? Effect.asVoid(bank.pay("never", context.run)) : bank.refund(context)
       )
-      expect([result, bank.timesOf("never").length]).toEqual([["failed", ["-b", "-a"], false], 10])
+      expect([result, bank.timesOf("never").length]).toEqual([["failed", ["-a", "-b"]], 5])
     })
   )
 })

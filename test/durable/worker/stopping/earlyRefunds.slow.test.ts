@@ -1,23 +1,10 @@
 /** The refund of a timed-out child, which begins before its join decides, costs no healthy run its turn. */
 import { expect, it } from "@effect/vitest"
 import { Array, Effect, Layer } from "effect"
-import { Join, Workflow } from "sluice"
+import { Join } from "sluice"
 import * as Durable from "sluice/durable"
-import { abruptly, type Bank, Batch, boot } from "../../../support/business.ts"
-import { bootUntil, mishaps } from "../decisions/mishaps.ts"
-import {
-  Cart,
-  cartsOf,
-  done,
-  eachSale,
-  giveUp,
-  line,
-  oneSale,
-  playFamily,
-  resultOf,
-  saleWorkflowOf,
-  untilSecond
-} from "./family.ts"
+import { abruptly, type Bank, boot } from "../../../support/business.ts"
+import { Cart, cartsOf, done, eachSale, line, playFamily, resultOf, saleWorkflowOf, untilSecond } from "./family.ts"
 
 const workersOf = (bank: Bank, concurrency: number, items = concurrency) => {
   const Buy = eachSale(items)
@@ -51,21 +38,6 @@ it.live.each([
   })
 )
 
-it.live("the refund of a timed-out child's own child takes no slot either", () =>
-  playFamily(function* ({ bank }) {
-    bank.slow.set("refund", 20_000)
-    const cart = Workflow.call(Cart, ({ item }: { readonly item: string }) => [line(item, item === "late" ? 10 : 3)])
-    const All = Batch.forEach("All", ({ payload }) => payload, cart, { concurrency: 1 })
-      .policy((call) => call.timeout(9000))
-      .join(Join.allSettled, ({ results, to }) => (results.successes.length > 0 ? to.Done() : to.Cancelled()))
-    yield* boot(Durable.layer(saleWorkflowOf(bank), { concurrency: 1 }))
-    yield* boot(cartsOf(Cart.implement({ Buy: oneSale.catch(giveUp) })))
-    yield* boot(Durable.layer(Batch.implement({ All })))
-    yield* Effect.all([Durable.start(Batch, ["late", "ok"], { id: "b" }), Durable.wait(Batch, "b")])
-    expect(bank.statement).toEqual(["+late", "+ok", "+parcel ok", "-late"])
-  })
-)
-
 it.live("children that time out together are refunded `concurrency` at a time, without gaps", () =>
   playFamily(function* ({ bank }) {
     bank.slow.set("refund", 20_000)
@@ -73,18 +45,6 @@ it.live("children that time out together are refunded `concurrency` at a time, w
     yield* Durable.start(Cart, [...late(20), line("patient", 300)], { id: "c" })
     yield* untilSecond(220)
     expect([bank.statement.filter((entry) => entry.startsWith("-")).length, peakRefunds(bank)]).toEqual([20, 2])
-    expect(yield* resultOf(bank)).toEqual(["Done", "parcel patient", "patient"])
-  })
-)
-
-it.live.each(mishaps)("an early refund that continues after %s leaves the only slot free", (mishap) =>
-  playFamily(function* (world) {
-    const { bank } = world
-    bank.slow.set("refund", 100_000)
-    const restart = yield* bootUntil(mishap, world, workersOf(bank, 1, 2))
-    yield* Durable.start(Cart, [...late(1), line("patient", 30)], { id: "c" })
-    yield* Effect.all([untilSecond(15), restart, untilSecond(32)])
-    expect(bank.statement).toContain("+parcel patient")
     expect(yield* resultOf(bank)).toEqual(["Done", "parcel patient", "patient"])
   })
 )

@@ -6,6 +6,7 @@ import * as Durable from "sluice/durable"
 import { type Bank, boot } from "../../../support/business.ts"
 import {
   allSales,
+  bothOf,
   Cart,
   type CartWorkflow,
   cartsOf,
@@ -37,13 +38,26 @@ describe.each(Struct.keys(cartsWithDeadlines))("a parent is loaded after its dea
     })
   )
 
-  it.live("a child that ended late does not count", () =>
+  it.live("a child that has finished despite a limit counts, but not after a timer has left the state", () =>
     playFamily(function* ({ bank }) {
-      // A branch's timeout keeps the child from starting a late request, so there the request begins in time.
-      const shipsAt = by === "a branch's timeout" ? 15 : 40
-      bank.slow.set("parcel a", (40 - shipsAt) * 1000)
-      expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", shipsAt))).toEqual(["GaveUp", "parcel a"])
+      const expected = by.includes("timer") ? ["GaveUp", "parcel a"] : ["Done", "a", "parcel a"]
+      expect(yield* loadLate(bank, cartsWithDeadlines[by], line("a", 40))).toEqual(expected)
     })
+  )
+
+  it.live.each([
+    ["before the limit keeps its charge", 15, ["+a"]],
+    ["after the limit is refunded", 25, ["+a", "-a"]]
+  ] as const)(
+    "a child whose delayed final state was due %s, although its cancellation came later",
+    ([, dueAt, statement]) =>
+      playFamily(function* ({ bank }) {
+        const cart = cartsWithDeadlines[by]
+        yield* Durable.start(Cart, [line("a", dueAt, "Commit")], { id: "c" })
+        yield* Effect.flatMap(boot(bothOf(bank, cart)), Effect.delay(8000))
+        yield* Effect.all([untilSecond(30), boot(cartsOf(cart)), untilSecond(33), boot(salesOf(bank)), untilSecond(45)])
+        expect(bank.statement).toEqual(statement)
+      })
   )
 
   it.live("an unfinished child is undone immediately", () =>
@@ -68,10 +82,11 @@ describe.each(["timeout", "timer"])("a join is loaded after its %s", (by) => {
     })
   )
 
-  it.live("a quorum that was reached too late gives up", () =>
+  it.live("a quorum that was reached late counts, but not after a timer has left the state", () =>
     playFamily(function* ({ bank }) {
       const cart = cartOf(eachSale().join(Join.allSettled({ until: ({ successes }) => successes.length > 1 }), done))
-      expect(yield* loadLate(bank, cart, line("a", 10), line("b", 40))).toEqual(["GaveUp", "parcel a", "parcel b"])
+      const kept = by === "timer" ? ["GaveUp"] : ["Done", "a", "b"]
+      expect(yield* loadLate(bank, cart, line("a", 10), line("b", 40))).toEqual([...kept, "parcel a", "parcel b"])
     })
   )
 

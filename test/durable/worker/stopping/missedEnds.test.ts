@@ -178,55 +178,27 @@ it.live.each<[string, string, shop.Form]>([
   })
 )
 
-describe("the warning about a late parent's undo", () => {
-  const late = (warnings: ReadonlyArray<string>) =>
-    warnings.filter((warning) => /^Run 'c' .* late, and undoes its child 'c\//.test(warning))
+describe("a late parent that gives up", () => {
   const cancelAt = (second: number) =>
     Effect.andThen(untilSecond(second), Durable.signal(Cart, "c", { signal: "Cancel" }))
   const cancellable = Cart.implement({ Buy: allSales.on({ Cancel: giveUp }) })
 
-  it.live.each(["a signal", "an operator"])("it is logged once if %s cancels after the children have ended", (who) =>
-    playFamily(function* ({ bank, warnings }) {
+  it.live.each(["a signal", "an operator"])("it undoes children that had ended before %s cancelled", (who) =>
+    playFamily(function* ({ bank }) {
       const cancelling = Effect.gen(function* () {
         yield* who === "a signal" ? cancelAt(20) : Effect.delay(Durable.cancel(Cart, "c"), 19_000)
       })
       yield* Effect.andThen(start(line("a", 5), line("b", 5)), withParentAway(bank, cancellable, 20, cancelling))
-      expect([(yield* resultOf(bank)).slice(1), late(warnings).length]).toEqual([["parcel a", "parcel b"], 1])
+      expect((yield* resultOf(bank)).slice(1)).toEqual(["parcel a", "parcel b"])
     })
   )
 
-  it.live("it is not logged if a batch that is still under way is cancelled soon after a deploy", () =>
+  it.live("it undoes a batch that is still under way, and is cancelled soon after a deploy", () =>
     playFamily(function* ({ bank, warnings }) {
       yield* start(line("a", 5), line("b", 500))
       yield* Effect.all([withParentAway(bank, cancellable, 40), cancelAt(50)])
       expect([yield* resultOf(bank), warnings]).toEqual([["GaveUp", "parcel a"], []])
     })
-  )
-
-  it.live("it is logged if the parent is loaded too shortly before its deadline to finish", () =>
-    playFamily(function* ({ bank, warnings }) {
-      const Buy = oneSale
-        .guard((call) => Effect.tap(call, Effect.sleep(1000)))
-        .timeout(30_000)
-        .catch(giveUp)
-      yield* Effect.andThen(start(line("a", 5)), withParentAway(bank, Cart.implement({ Buy }), 29.5))
-      expect([yield* resultOf(bank), late(warnings).length]).toEqual([["GaveUp", "parcel a"], 1])
-    })
-  )
-
-  it.live.each(outages)(
-    "a second cancellation after the cooling-off period refunds the customer or warns (%s)",
-    (outage) =>
-      playFamily(function* (world) {
-        yield* Effect.all([
-          start(line("a", 20, "ShipFinal")),
-          serveExcept(world, cancellable, outage, [8, 60]),
-          cancelAt(15),
-          cancelAt(40)
-        ])
-        const isCharged = (yield* resultOf(world.bank)).includes("a")
-        expect(late(world.warnings).length).toBe(isCharged ? 1 : 0)
-      })
   )
 
   it.live.each(outages)(
@@ -240,13 +212,11 @@ describe("the warning about a late parent's undo", () => {
       })
   )
 
-  it.live.each(Object.entries(cartsWithDeadlines))(
-    "it is not logged under `work` if %s stops a child that is really late",
-    ([, cart]) =>
-      playFamily(function* (world) {
-        yield* Effect.andThen(start(line("a", 100)), serveExcept(world, cart, "a gap between calls of `work`", [8, 60]))
-        expect([yield* resultOf(world.bank), world.warnings]).toEqual([["GaveUp"], []])
-      })
+  it.live.each(Object.entries(cartsWithDeadlines))("under `work`, %s stops a child that is really late", ([, cart]) =>
+    playFamily(function* (world) {
+      yield* Effect.andThen(start(line("a", 100)), serveExcept(world, cart, "a gap between calls of `work`", [8, 60]))
+      expect([yield* resultOf(world.bank), world.warnings]).toEqual([["GaveUp"], []])
+    })
   )
 })
 

@@ -1,4 +1,4 @@
-/** A timed-out child whose join is still waiting for a sibling is either cancelled, or held with an explanation. */
+/** A timed-out child whose join is still waiting for a sibling never keeps a lock that the sibling needs. */
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"
 import { Join, Workflow } from "sluice"
@@ -29,31 +29,27 @@ it.live.each(
         Buy: timed(bank).join(Join.allSettled, done).timeout("1 hour").catchTag("JoinTimeout", giveUp)
       }),
     "a caught race": (bank: Bank) => Cart.implement({ Buy: timed(bank).join(Join.any, done).catch(giveUp) }),
-    "a caught Join.all": (bank: Bank) => Cart.implement({ Buy: timed(bank).join(Join.all, done).catch(giveUp) })
-  })
-)("a child is refunded as soon as it has work due under %s", ([, cartOf]) =>
-  playFamily(function* ({ bank, warnings }) {
-    yield* Effect.all([boot(bothOf(bank, cartOf(bank))), start("a", 20), untilSecond(25)])
-    expect([(yield* Durable.get(Cart, "c")).status, bank.statement, warnings]).toEqual(["done", ["+a", "-a"], []])
-  })
-)
-
-it.live.each(
-  Object.entries({
-    "Join.all": (bank: Bank) => Cart.implement({ Buy: timed(bank).join(Join.all, done) }),
+    "a caught Join.all": (bank: Bank) => Cart.implement({ Buy: timed(bank).join(Join.all, done).catch(giveUp) }),
     "Join.any": (bank: Bank) => Cart.implement({ Buy: timed(bank).join(Join.any, done) }),
     "a limit on failures": (bank: Bank) =>
       Cart.implement({ Buy: timed(bank).join(Join.allSettled({ failures: 1 }), done) }),
     "an uncaught timeout": (bank: Bank) =>
       Cart.implement({ Buy: timed(bank).join(Join.allSettled, done).timeout("1 hour") })
   })
-)("a child stays held under %s, and `stalled` and one warning name the cure", ([, cartOf]) =>
+)("a child is refunded at its timeout under %s", ([, cartOf]) =>
   playFamily(function* ({ bank, warnings }) {
-    yield* Effect.all([boot(bothOf(bank, cartOf(bank))), start("a", 20), untilSecond(150)])
-    const { id, stalled } = yield* Durable.get(Sale, yield* saleOf("a"))
-    expect(stalled).toMatch(/its branch in run 'c' of 'Cart' has timed out.* add a `.catch` after the `.join`/)
-    expect([bank.statement, warnings]).toEqual([["+a"], [`Run '${id}' of workflow 'Sale' is stalled: ${stalled}`]])
-    yield* untilSecond(210)
+    yield* Effect.all([boot(bothOf(bank, cartOf(bank))), start("a", 20), untilSecond(15)])
+    expect([(yield* Durable.get(Cart, "c")).status, bank.statement, warnings]).toEqual(["done", ["+a", "-a"], []])
+  })
+)
+
+it.live("a child goes on if its timeout is going to block the parent, whose retry then finds its outcome", () =>
+  playFamily(function* ({ bank }) {
+    const cart = Cart.implement({ Buy: timed(bank).join(Join.all, done) })
+    yield* Effect.all([boot(bothOf(bank, cart)), start("a", 20), untilSecond(30)])
+    expect((yield* Durable.get(Cart, "c")).status).toBe("blocked")
+    yield* Durable.retry(Cart, "c")
+    expect(yield* resultOf(bank)).toEqual(["Done", "a", "parcel a"])
   })
 )
 
@@ -61,48 +57,35 @@ it.live("a request to a child that nobody needs any more is rejected within seco
   playFamily(function* ({ bank }) {
     yield* Effect.all([boot(bothOf(bank, settled(bank))), start("a", 0, "Listen"), untilSecond(12)])
     const error = yield* Effect.flip(Effect.timeout(Durable.signal(Sale, yield* saleOf("a"), { signal: "Ping" }), 3000))
-    expect(error._tag).toBe("NotWaiting")
+    expect(error._tag).toBe("RunNotFound")
   })
 )
 
-it.live.each(["Commit", "ShipToFinalExit"] as const)(
-  "a child that is on its way through %s ships, and stays paid",
-  (via) =>
-    playFamily(function* ({ bank, warnings }) {
-      bank.slow.set("parcel a", 15_000)
-      yield* Effect.all([boot(bothOf(bank, settled(bank))), start("a", 0, via)])
-      expect([yield* resultOf(bank), warnings]).toEqual([["Done", "a", "parcel a"], []])
-    })
-)
-
-it.live.each([2060, 2150, 3500])(
-  "a branch never reports its child's early cancellation after a kill at %i ms",
-  (killAt) =>
-    playFamily(function* (world) {
-      const { bank } = world
-      const errors: Array<string> = []
-      const Buy = Cart.split("Buy", { a: Workflow.call(Sale, () => line("a", 2)), sibling: () => Effect.sleep(9000) })
-        .policy({ a: (call) => call.timeout(2000) })
-        .join(Join.allSettled, ({ results, to }) => {
-          errors.push(...results.failures.map(({ error }) => error._tag))
-          return done({ to })
-        })
-      const kill = yield* bootUntil("a kill", world, bothOf(bank, Cart.implement({ Buy })))
-      yield* Effect.all([start("a"), Effect.sleep(killAt), kill])
-      // A timeout that was not stored yet starts over, and nothing has been undone because of it.
-      expect([yield* resultOf(bank), errors]).toEqual(
-        killAt < 2100 ? [["Done", "a", "parcel a"], []] : [["Done"], ["BranchTimeout"]]
-      )
-    })
-)
-
-it.live("a child that has lost a race goes on, so that a sibling which needs its lock can stop in time", () =>
-  playFamily(function* ({ bank }) {
-    const Buy = withSibling(bank)
-      .join(Join.allSettled({ within: 1000 }), done)
-      .timeout(25_000)
-      .catch(giveUp)
-    yield* Effect.all([boot(bothOf(bank, Cart.implement({ Buy }))), start("a", 10)])
-    expect((yield* resultOf(bank))[0]).toBe("Done")
+it.live.each([2060, 2150, 3500])("a branch never reports its child's cancellation after a kill at %i ms", (killAt) =>
+  playFamily(function* (world) {
+    const { bank } = world
+    const errors: Array<string> = []
+    const Buy = Cart.split("Buy", { a: Workflow.call(Sale, () => line("a", 2)), sibling: () => Effect.sleep(9000) })
+      .policy({ a: (call) => call.timeout(2000) })
+      .join(Join.allSettled, ({ results, to }) => {
+        errors.push(...results.failures.map(({ error }) => error._tag))
+        return done({ to })
+      })
+    const kill = yield* bootUntil("a kill", world, bothOf(bank, Cart.implement({ Buy })))
+    yield* Effect.all([start("a"), Effect.sleep(killAt), kill])
+    expect([yield* resultOf(bank), errors]).toEqual([["Done"], ["BranchTimeout"]])
   })
+)
+
+it.live(
+  "a child that has lost a race is refunded at once, so that a sibling which needs its lock can stop in time",
+  () =>
+    playFamily(function* ({ bank }) {
+      const Buy = withSibling(bank)
+        .join(Join.allSettled({ within: 1000 }), done)
+        .timeout(25_000)
+        .catch(giveUp)
+      yield* Effect.all([boot(bothOf(bank, Cart.implement({ Buy }))), start("a", 10)])
+      expect((yield* resultOf(bank))[0]).toBe("Done")
+    })
 )

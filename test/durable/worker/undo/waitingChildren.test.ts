@@ -1,4 +1,4 @@
-/** Children wait for their turn to be undone. They start no step meanwhile, and none is left waiting for ever. */
+/** Unfinished children roll back together, so none waits for a lock that a sibling holds. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -70,15 +70,15 @@ const cancelFair = (bank: Bank, options: Options) =>
 const all = "cancelled cancelled cancelled"
 const secondsOfRefunds = (bank: Bank) => bank.timesOf("refund").map((millis) => Math.floor(millis / 1000))
 
-it.live.each([undefined, "agents"] as const)(
-  "sales are paused while the others are refunded (through: %s)",
-  (through) =>
-    playFair(function* ({ bank }) {
-      bank.slow.set("refund", 20_000)
-      const paused = Effect.delay(Durable.list(Sale, { status: "paused" }), 8000)
-      const [outcome, { length }] = yield* Effect.all([cancelFair(bank, { through }), paused], { concurrency: 2 })
-      expect([outcome, length, secondsOfRefunds(bank)]).toEqual([["cancelled", all, "-c -b -a"], 2, [5, 25, 45]])
-    })
+it.live.each([undefined, "agents"] as const)("sales are refunded together (through: %s)", (through) =>
+  playFair(function* ({ bank }) {
+    bank.slow.set("refund", 20_000)
+    const outcome = yield* cancelFair(bank, { through })
+    expect([outcome, secondsOfRefunds(bank)]).toEqual([
+      ["cancelled", all, "-a -b -c"],
+      [5, 5, 5]
+    ])
+  })
 )
 
 /** The refund of "c" hangs until `holder` has been refunded. */
@@ -92,26 +92,14 @@ const lockHeldBy = (holder: string) => {
         })
 }
 
-it.live.each<[string, string, Options, string, ReadonlyArray<number>]>([
-  ["after 30 seconds, the oldest first", "a", {}, "-a -c -b", [35, 35, 35]],
-  ["one per second", "b", {}, "-a -b -c", [35, 36, 36]],
-  ["after half of `compensationTimeout`", "a", { compensationTimeout: 20_000 }, "-a -c -b", [15, 15, 15]],
-  [
-    "only if they have work due",
-    "b",
-    { shipsAt: (name) => (name === "a" ? 900_000 : 10_000) },
-    "-b -c -a",
-    [35, 35, 35]
-  ],
-  ["at doubling intervals while none is due", "a", { shipsAt: () => 70_000 }, "-a -c -b", [125, 125, 125]]
-])("a stalled refund cancels waiting children %s", ([, holder, options, refunds, seconds]) =>
+it.live.each(["a", "b"])("a refund that needs the lock of the sibling %s gets it immediately", (holder) =>
   playFair(function* ({ bank }) {
-    expect(yield* cancelFair(bank, { ...options, refund: lockHeldBy(holder) })).toEqual(["cancelled", all, refunds])
-    expect(secondsOfRefunds(bank)).toEqual(seconds)
+    expect(yield* cancelFair(bank, { refund: lockHeldBy(holder) })).toEqual(["cancelled", all, "-a -b -c"])
+    expect(secondsOfRefunds(bank)).toEqual([5, 5, 5])
   })
 )
 
-it.live("under `Durable.work`, a refund that keeps failing cancels the child that holds its lock", () =>
+it.live("under `Durable.work`, a refund that keeps failing gets the lock of a sibling", () =>
   playFair(function* ({ bank }) {
     const refund = (account: string) =>
       account === "c" && !bank.statement.includes("-a") ? Effect.fail("locked") : Effect.void
@@ -120,33 +108,15 @@ it.live("under `Durable.work`, a refund that keeps failing cancels the child tha
   })
 )
 
-it.live.each<[string, number, number, Record<string, number>, string, string]>([
-  ["gets a second try after the others", 8000, 10_000, { c: 1 }, "cancelled", "c b a c"],
-  ["gets only one second try", 8000, 10_000, { c: 9 }, "failed", "c b a c"],
-  ["shares its second try with a child that failed meanwhile", 8000, 10_000, { c: 1, b: 1 }, "cancelled", "c b a c b"],
-  ["gets none if it failed immediately", 900, 5500, { c: 1 }, "failed", "c b a"],
-  ["gets none if no waiting child has work due", 8000, 900_000, { c: 1 }, "failed", "c b a"]
-])("a failed refund %s", ([, millis, shipsAt, failures, status, order]) =>
-  playFair(function* ({ bank }) {
-    const tries: Array<string> = []
-    const refund = (account: string) => {
-      tries.push(account)
-      const fails = tries.filter((tried) => tried === account).length <= (failures[account] ?? 0)
-      return fails ? Effect.delay(Effect.fail("locked"), millis) : Effect.void
-    }
-    const [ended] = yield* cancelFair(bank, { refund, shipsAt: () => shipsAt })
-    expect([ended, tries.join(" ")]).toEqual([status, order])
-  })
-)
-
 it.live.each([undefined, "agents"] as const)(
-  "a rollback that times out ends the sales that still wait, and `undoAgain` refunds them (through: %s)",
+  "`undoAgain` refunds the sales of a rollback that has timed out (through: %s)",
   (through) =>
     playFair(function* ({ bank }) {
-      bank.slow.set("refund", 3000)
+      bank.slow.set("refund", 5000)
       const options = { through, compensationTimeout: 4000, shipsAt: () => 100_000 }
-      expect(yield* cancelFair(bank, options)).toEqual(["failed", all, "-c -b"])
+      expect((yield* cancelFair(bank, options))[0]).toBe("failed")
+      bank.slow.clear()
       yield* Effect.andThen(Durable.undoAgain(Fair, "f"), Effect.sleep(20_000))
-      expect(bank.statement.slice(3)).toEqual(["-c", "-b", "-a"])
+      expect(bank.statement.slice(3).sort()).toEqual(["-a", "-b", "-c"])
     })
 )

@@ -132,28 +132,28 @@ it.live.each<[Form, keyof typeof hosts, string, string, string]>([
     "a kill",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "23 commit, 11 deletion, 2 entry, 8 find, 16 row, 2 toUndo, 2 visits"
+    "19 commit, 10 deletion, 2 entry, 8 find, 15 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "a shutdown",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "24 commit, 11 deletion, 3 entry, 8 find, 16 row, 2 toUndo, 2 visits"
+    "20 commit, 10 deletion, 3 entry, 8 find, 15 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "the end of `work`",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "24 commit, 11 deletion, 3 entry, 8 find, 16 row, 2 toUndo, 2 visits"
+    "20 commit, 10 deletion, 3 entry, 8 find, 15 row, 2 toUndo, 2 visits"
   ],
   [
     "a child's stored catch",
     "a kill",
     once,
     "2 aside, 2 called, 1 item, 1 list, 1 over",
-    "25 commit, 11 deletion, 3 entry, 8 find, 18 row, 2 toUndo, 2 visits"
+    "21 commit, 10 deletion, 3 entry, 8 find, 17 row, 2 toUndo, 2 visits"
   ],
 
   ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 9 row"],
@@ -175,13 +175,13 @@ it.live.each<[Form, string, string, string]>([
     "a child's catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 list, 1 over, 1 run",
-    "17 commit, 7 deletion, 3 entry, 6 find, 1 inbox, 13 row, 1 toUndo, 1 visits"
+    "15 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 12 row, 1 toUndo, 1 visits"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 item, 1 list, 1 over, 1 run",
-    "19 commit, 7 deletion, 3 entry, 6 find, 1 inbox, 15 row, 1 toUndo, 1 visits"
+    "17 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 14 row, 1 toUndo, 1 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
   playParty(function* (world) {

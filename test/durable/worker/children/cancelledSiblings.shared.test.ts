@@ -1,4 +1,4 @@
-/** While a parent undoes its children one at a time, the others must not start new steps. */
+/** A parent cancels its unfinished children all together, so none starts a step while another is being refunded. */
 import { describe, expect, it } from "@effect/vitest"
 import { Context, Effect, Layer, Schema, Semaphore } from "effect"
 import { Join, Workflow } from "sluice"
@@ -63,26 +63,23 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
     ({ All, cancels, end, extra, timeout }) =>
       playInShop(function* () {
         const shop = new Shop()
-        shop.rejectsConcurrentRefunds = All !== timedOrders
-
         yield* Durable.start(Batch, extra ? [...rows, extra] : rows, { id: "batch", timeout })
         yield* host(shop.layerOf(Batch.implement({ All: All as typeof allOrders })))
         if (cancels) yield* cancelAfter(2)
         const winners = extra === "wins" ? ["wins"] : []
         expect([yield* endOfBatch, shop.kept, [...shop.shipped]]).toEqual([end, winners, winners])
-        if (shop.rejectsConcurrentRefunds) expect(shop.refunded).toEqual(rows.toReversed())
       })
   )
 
   // The children are waiting for a signal.
-  it.live("cancelling a parent compensates its children one at a time, from the last started to the first", () =>
+  it.live("cancelling a parent compensates its unfinished children concurrently", () =>
     playInShop(function* () {
       const shop = new Shop()
       shop.refundTime = "10 minutes"
       yield* Durable.start(Batch, rows, { id: "batch" })
       yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
       yield* cancelAfter(20)
-      expect([yield* endOfBatch, shop.refunded]).toEqual(["cancelled", rows.toReversed()])
+      expect([yield* Effect.timeout(endOfBatch, "11 minutes"), shop.refunded.toSorted()]).toEqual(["cancelled", rows])
     })
   )
 
@@ -105,60 +102,56 @@ describe.each(shareOf(Object.entries(hosts)))("parents with several unfinished c
     )
   }
 
-  // The grandchildren are compensated one at a time.
   it.live.each([
     { when: "executing a step", seconds: 2, shipped: [] },
     { when: "waiting for a signal", seconds: 20, shipped: rows }
-  ])(
-    "cancelling a parent compensates its grandchild runs from the last started to the first (grandchildren's activity: $when)",
-    ({ seconds, shipped }) =>
-      playInShop(function* () {
-        const shop = new Shop()
-        yield* Durable.start(Batch, rows, { id: "batch" })
-        yield* host(withAgents(shop))
-        yield* cancelAfter(seconds)
-        expect([yield* endOfBatch, shop.refunded, [...shop.shipped]]).toEqual(["cancelled", rows.toReversed(), shipped])
-      })
-  )
-
-  // A rollback pauses the runs that it is about to undo. None of them may stay paused.
-  it.live("every grandchild ends up cancelled even if the parent's rollback exceeds `compensationTimeout`", () =>
+  ])("cancelling a parent compensates its grandchild runs (grandchildren's activity: $when)", ({ seconds, shipped }) =>
     playInShop(function* () {
       const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* Durable.start(Batch, rows, { id: "batch" })
+      yield* host(withAgents(shop))
+      yield* cancelAfter(seconds)
+      expect([yield* endOfBatch, shop.refunded.toSorted(), [...shop.shipped]]).toEqual(["cancelled", rows, shipped])
+    })
+  )
+
+  it.live("every grandchild ends if the rollback exceeds `compensationTimeout`, and `undoAgain` refunds them", () =>
+    playInShop(function* () {
+      const shop = new Shop()
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "5 seconds" })
       yield* host(withAgents(shop))
       yield* cancelAfter(20)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["failed"], rows])
+      shop.refundTime = "1 second"
       yield* Durable.undoAgain(Batch, "batch")
       yield* endOfBatch
-      expect(shop.refunded).toEqual(rows.toReversed())
+      expect(shop.refunded.toSorted()).toEqual(rows)
     })
   )
 
-  // The operator calls `Durable.undoAgain` on the parent, which compensates the remaining children.
-  it.live("an operator can resume a parent's timed-out rollback to compensate the remaining children", () =>
+  it.live("an operator can resume a parent's timed-out rollback to compensate its children", () =>
     playInShop(function* () {
       const shop = new Shop()
-      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "25 seconds" })
+      yield* Durable.start(Batch, rows, { id: "batch", compensationTimeout: "5 seconds" })
       yield* host(shop.layerOf(Batch.implement({ All: allOrders })))
       yield* cancelAfter(2)
-      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["cancelled"], ["a"]])
+      expect([yield* endOfBatch, yield* statusesOfOrders, shop.kept]).toEqual(["failed", ["failed"], rows])
+      shop.refundTime = "1 second"
       yield* Durable.undoAgain(Batch, "batch")
       yield* endOfBatch
-      expect([shop.refunded, [...shop.shipped]]).toEqual([rows.toReversed(), []])
+      expect([shop.refunded.toSorted(), [...shop.shipped]]).toEqual([rows, []])
     })
   )
 
-  // The parent pauses its children before it compensates them. None may stay paused if a compensation fails.
-  it.live("a parent leaves no child paused when it fails to compensate one of them", () =>
+  it.live("a parent refunds its other losers when it fails to compensate one of them", () =>
     playInShop(function* () {
       const shop = new Shop()
       shop.unrefundable.add("d")
       yield* Durable.start(Batch, [...rows, "wins"], { id: "batch" })
       yield* host(shop.layerOf(Batch.implement({ All: firstOrder })))
       expect(yield* endOfBatch).toBe("blocked")
-      expect(yield* statusesOfOrders).not.toContain("paused")
-      expect([...shop.shipped]).toEqual(["wins"])
+      yield* Effect.sleep("1 minute")
+      expect([shop.kept, [...shop.shipped]]).toEqual([["d", "wins"], ["wins"]])
     })
   )
 

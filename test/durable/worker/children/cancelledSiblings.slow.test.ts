@@ -14,8 +14,7 @@ class Region extends Workflow.durable("Region", { timeout: Infinity })
   .start("All") {}
 
 /** Charges take five minutes, so that no order gets as far as shipping while the process is down. */
-const makeShop = () =>
-  Object.assign(new Shop(), { chargeTime: "5 minutes", refundTime: "7 minutes", rejectsConcurrentRefunds: false })
+const makeShop = () => Object.assign(new Shop(), { chargeTime: "5 minutes", refundTime: "7 minutes" })
 
 const ledgerOf = (shop: Shop) => ({
   reset: () => {
