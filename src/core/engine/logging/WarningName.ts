@@ -20,7 +20,6 @@ export type WarningName =
   | "once-waiting"
   | "package-loaded-twice"
   | "pause-delayed"
-  | "payload-changed"
   | "postgres-lost-writes"
   | "postgres-no-sessions"
   | "postgres-prepared-statements"

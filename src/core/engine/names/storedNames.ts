@@ -75,8 +75,8 @@ export const duplicatePolicyPrefix = (name: string): string => `${name} #`
  */
 export const continuationMarker = (workName: string): string => `continued${workName}`
 
-// These entries record what a state used its idempotency keys for. A retry reads them to check that it is repeating the
-// same requests.
+// These entries record what a state used its idempotency keys for. A step that inherits a key reads them, to check
+// that it is repeating the same requests.
 
 export const usageEntry: (seq: number, name: string) => MetadataName = metadataNames.usage
 

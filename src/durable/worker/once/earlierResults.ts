@@ -1,4 +1,4 @@
-/** Finds the results that `Durable.once` committed in past states, so that `Durable.retry` does not rerun their SQL. */
+/** Finds the result that `Durable.once` committed under an inherited key (see `inheritedKeys.ts`), so that its SQL is not rerun. */
 import { Effect } from "effect"
 import type { EarlierWork, OnceRecord, RecordedResult } from "../../journal/entryValues.ts"
 import { runEntries } from "../../journal/runEntries.ts"
@@ -40,7 +40,7 @@ export const earlierResult = (
   })
 
 /**
- * Reads the `once` results from the run's history. `Durable.retry` normally copies them into the run, but earlier
+ * Reads the `once` results from the run's history. A retry normally copied them into the run, but the first
  * releases did not.
  */
 const readRecord = (

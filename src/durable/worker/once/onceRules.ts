@@ -1,4 +1,4 @@
-/** Decides whether a `Durable.once` function is called, and what becomes of its row. `OnceCall.ts` reads the facts. */
+/** Decides whether a `Durable.once` function is called. `OnceCall.ts` reads the facts. */
 import type { RecordedResult, StoreChanges, StoredResult } from "../../journal/entryValues.ts"
 
 export interface KnownResults {
@@ -27,24 +27,3 @@ export const judgeOnceCall = ({ hasRenames, recorded, row, version }: KnownResul
     }
   return { _tag: recorded === "unknown" ? "askOperator" : "call" }
 }
-
-export interface CommittedRow {
-  /** `child` is an in-memory child that its parent may call again. */
-  readonly owner: "durable" | "inMemory" | "child"
-  /** False for the first signal handler of a wait, which uses the state's key. */
-  readonly hasSignalKey: boolean
-  readonly isSignalHandler: boolean
-  /** Whether the row holds the only copy of a result that a retry may need. */
-  readonly isOnlyRecord: boolean
-}
-
-/** Says whether a later step may overwrite the row, and whether the row must be deleted in case none does. */
-export const judgeCommittedRow = ({
-  hasSignalKey,
-  isOnlyRecord,
-  isSignalHandler,
-  owner
-}: CommittedRow): { readonly isReplaceable: boolean; readonly needsDeletion: boolean } => ({
-  isReplaceable: !hasSignalKey && (isSignalHandler || !isOnlyRecord),
-  needsDeletion: owner === "child" || (owner === "durable" && !hasSignalKey)
-})

@@ -102,7 +102,7 @@ it.live.each<[keyof typeof forms, string, string, string, number]>([
     "wait",
     "nothing",
     "7 BEGIN, 4 delete, 5 insert, 10 select",
-    "8 commit, 1 deletion, 4 entry, 4 find, 4 inbox, 2 row",
+    "8 commit, 1 deletion, 3 entry, 4 find, 4 inbox, 2 row",
     2
   ],
   [
@@ -200,7 +200,7 @@ it.live("the rows of finished runs are deleted together, at most once a second, 
   })
 )
 
-it.live("the journal keeps the results of a timer's first 20 calls, and the table keeps the later ones", () =>
+it.live("the journal keeps the results of a timer's first 20 calls, and the table only the latest", () =>
   playTab(function* () {
     const ledger = new Ledger()
     let resultCount = 0
@@ -214,7 +214,7 @@ it.live("the journal keeps the results of a timer's first 20 calls, and the tabl
     yield* boot(Layer.provide(Durable.layer(tabOf(Serve), abruptly), [ledger.layer, rewriting(record)]))
     yield* Effect.sleep(23 * 3000 + 2000)
     const rows = ledger.column("select run from sluice_once")
-    expect([ledger.booked.length, resultCount, rows.length]).toEqual([1 + 23, 20, 3])
+    expect([ledger.booked.length, resultCount, rows.length]).toEqual([1 + 23, 20, 1])
   })
 )
 

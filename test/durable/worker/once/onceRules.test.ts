@@ -1,10 +1,5 @@
 import { expect, it } from "vitest"
-import {
-  type CommittedRow,
-  judgeCommittedRow,
-  judgeOnceCall,
-  type KnownResults
-} from "../../../../src/durable/worker/once/onceRules.ts"
+import { judgeOnceCall, type KnownResults } from "../../../../src/durable/worker/once/onceRules.ts"
 
 const row = { target: "Booked", payload: "1", later: null, cells: "{}", version: 2 }
 
@@ -22,16 +17,4 @@ it.each<[string, Partial<KnownResults>, string]>([
   ["an earlier release left nothing", { recorded: "unknown" }, "askOperator"]
 ])("a call of `Durable.once`, if %s", (_, known, verdict) => {
   expect(judgeOnceCall({ recorded: undefined, row: undefined, version: 2, ...known })._tag).toBe(verdict)
-})
-
-it.each<[Partial<CommittedRow>, boolean, boolean]>([
-  [{}, true, true],
-  [{ isOnlyRecord: true }, false, true],
-  [{ isOnlyRecord: true, isSignalHandler: true }, true, true],
-  [{ hasSignalKey: true, isSignalHandler: true }, false, false],
-  [{ owner: "inMemory" }, true, false],
-  [{ owner: "child", hasSignalKey: true, isSignalHandler: true }, false, true]
-])("a committed row with %o is replaceable: %s, and needs deletion: %s", (changes, isReplaceable, needsDeletion) => {
-  const task = { owner: "durable", hasSignalKey: false, isSignalHandler: false, isOnlyRecord: false } as const
-  expect(judgeCommittedRow({ ...task, ...changes })).toEqual({ isReplaceable, needsDeletion })
 })
