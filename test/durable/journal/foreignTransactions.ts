@@ -81,7 +81,7 @@ export const testForeignTransactions = (setup: Setup): void => {
         cancel: Durable.cancel(Sale, "waits"),
         pause: Durable.pause(Sale, "waits"),
         retry: Durable.retry(Sale, "fails"),
-        fork: Durable.fork(Sale, "sells", { from: 0 }),
+        fork: Durable.fork(Sale, "sells", { from: 0, repeat: true }),
         deletion: deleteRuns(journal, [sold]),
         "trigger of a job": Jobs.trigger("sale"),
         "pause of a job": Jobs.pause("sale"),
