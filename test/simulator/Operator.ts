@@ -7,7 +7,7 @@ import { Operator as OperatorName } from "sluice/durable"
 import type { Auditor, Report } from "./Auditor.ts"
 import type { Cluster } from "./Cluster.ts"
 import { type Act, needsApproval } from "./life/Life.ts"
-import { hasOwnTimeout } from "./oracle/finalWork.ts"
+import { hasOwnTimeout, isBlockedInFinalWork } from "./oracle/finalWork.ts"
 import type { Money } from "./oracle/Money.ts"
 import type { Order } from "./oracle/Order.ts"
 import type { Business } from "./program/Program.ts"
@@ -246,11 +246,13 @@ export class Operator {
   private cancelChild(order: Order): Effect.Effect<void> {
     const { auditor, business } = this.parts
     return Effect.gen(function* () {
-      const child = (yield* auditor.children(order)).findLast(({ run }) => !endedStatuses.has(run.status))
-      if (child === undefined) return
-      business.world.log(`cancel ${child.run.input?.path}`)
-      order.attempt.mayBeCancelled = true
-      yield* auditor.ask(child.definition, Effect.ignore(Durable.cancel(child.definition, child.run.id)))
+      const open = (yield* auditor.children(order)).filter(({ run }) => !endedStatuses.has(run.status))
+      const { isMended, life } = business.world
+      for (const child of isMended ? open.filter(({ run }) => isBlockedInFinalWork(life, run)) : open.slice(-1)) {
+        business.world.log(`cancel ${child.run.input?.path}`)
+        order.attempt.mayBeCancelled = true
+        yield* auditor.ask(child.definition, Effect.ignore(Durable.cancel(child.definition, child.run.id)))
+      }
     })
   }
 

@@ -10,7 +10,7 @@ import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
 import { judgeChildren, judgeTimedOutChild } from "./oracle/children.ts"
 import { judgeDeadline } from "./oracle/deadlines.ts"
-import { judgeRollback } from "./oracle/finalWork.ts"
+import { awaitsBlockedFinalWork, isBlockedInFinalWork, judgeRollback } from "./oracle/finalWork.ts"
 import { judgeLimits } from "./oracle/limits.ts"
 import { judgeList } from "./oracle/lists.ts"
 import { Money } from "./oracle/Money.ts"
@@ -196,7 +196,7 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     judgeRates(business, network)
     for (const [workflow, timeoutMillis] of timeoutsOf(world))
       for (const run of yield* auditor.storedRuns(workflow)) {
-        judgeDeadline(world, run, timeoutMillis)
+        if (!awaitsBlockedFinalWork(life, runs, run.id)) judgeDeadline(world, run, timeoutMillis)
         judgeTimedOutChild(business, run)
       }
     if (life.stream) for (const { run } of all) judgeStream(business, run, yield* auditor.stream(run))
@@ -223,7 +223,13 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
     if (life.retriesAtEnd)
       for (const report of yield* repeatAction("retry", (one) => whyBlocked(one) !== undefined))
         judgeRetried(world, report)
-    const cancelled = yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
+    yield* repeatAction("cancel", ({ run }) => !endedStatuses.has(run.status))
+    // A parent's cancellation waits for a child that is blocked in final work.
+    const cancelled = yield* repeatAction(
+      "cancelChild",
+      ({ children, run }) =>
+        !endedStatuses.has(run.status) && children.some((child) => isBlockedInFinalWork(life, child.run))
+    )
     const wasEnded = new Set(cancelled.flatMap(({ run }) => (endedStatuses.has(run.status) ? run.id : [])))
     const owes = ({ run, toUndo }: Report) => run.status === "failed" && toUndo.length > 0
     yield* repeatAction("undoAgain", owes)

@@ -34,6 +34,7 @@ const unreleased = [
   "grace/*/*",
   "run/timeout/own",
   "run/timeout/renewal",
+  "deferred cancellation",
   "signals left over"
 ]
 

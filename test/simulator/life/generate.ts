@@ -1,22 +1,23 @@
 /** Generates a random scenario from a seed. */
 import { Struct } from "effect"
 import { withSharedRates, withSkippedSignals } from "./backlog.ts"
+import { withBlocks } from "./blocks.ts"
 import { withBursts } from "./bursts.ts"
 import { Dice } from "./Dice.ts"
 import { withDelayedLoop } from "./delayedLoops.ts"
-import { withLateCharge } from "./lateCharges.ts"
 import { withEarlyRetries } from "./earlyRetries.ts"
+import { withFinalWork, withoutFinalCycles } from "./finalWork.ts"
 import { withFirstDeadline } from "./firstDeadlines.ts"
-import { withBlocks } from "./blocks.ts"
 import { withJoinConditions } from "./joinConditions.ts"
 import { withKillsInUndos } from "./killsInUndos.ts"
 import { type Act, type Job, type Life, mapSteps, withoutRejectedRetry, withoutRetriedCall } from "./Life.ts"
+import { withLateCharge } from "./lateCharges.ts"
 import { withFullWorkers, withStalls } from "./load.ts"
+import { withMixedFleet } from "./mixedFleet.ts"
 import { withPhaseDelay } from "./phaseDelays.ts"
 import { withPhases } from "./phases.ts"
 import { randomSteps, withFallbacks } from "./randomSteps.ts"
 import { actsOnChildren, randomTroubles } from "./randomTroubles.ts"
-import { withMixedFleet } from "./mixedFleet.ts"
 import { withRefundOutage } from "./refundOutages.ts"
 import { withShop } from "./shops.ts"
 import { withCleanShutdowns, withPoisonRuns, withShipping } from "./stops.ts"
@@ -113,7 +114,9 @@ const stages: ReadonlyArray<(life: Life, dice: Dice) => Life> = [
   withPhaseDelay,
   withBursts,
   withMixedFleet,
-  withRepeats
+  withRepeats,
+  withFinalWork,
+  withoutFinalCycles
 ]
 
 const withAllowedRetries = (life: Life): Life => ({ ...life, steps: mapSteps(life.steps, withoutRetriedCall) })

@@ -6,6 +6,7 @@ import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
 import { dateOf, stepAfter, stepFrom } from "../program/route.ts"
 import type { Payment } from "../world/Bank.ts"
+import { mayHaveFinalWork } from "./finalWork.ts"
 import type { Order } from "./Order.ts"
 
 export class Wishes {
@@ -107,6 +108,8 @@ export class Wishes {
     if (!next.step.final && !place?.final && !this.finalVisits.has(next.visit)) return false
     if (place?.id !== next.step.id) return true
     const entry = Math.max(at, next.notBefore ?? (next.step.date ? dateOf(next.step) : 0))
+    // A stop waits until the run has left its final work.
+    if (entry === at && mayHaveFinalWork(this.business.world.life, stepOf(decision.visit))) return true
     if (!isRoot) return !this.business.stops.forbids(decision, entry)
     const attempt = order.attemptAt(at)
     const halts = order.sent.filter(

@@ -6,6 +6,7 @@ import { deadlineOf } from "../program/route.ts"
 import type { Run } from "../program/untyped.ts"
 import { endedStatuses } from "../world/Network.ts"
 import { judgeCoins } from "./conversions.ts"
+import { mayHaveFinalWork } from "./finalWork.ts"
 import type { Order } from "./Order.ts"
 
 /**
@@ -56,7 +57,10 @@ export const judgeMessages = (business: Business, release: Release, order: Order
   const { world } = business
   const { attempt, id, sent } = order
   const isHalted = sent.some((one) => one.signal === "Halt" && one.answer === "accepted" && one.attempt === attempt)
-  if (run.status === "done" && attempt.cancelledAt !== undefined) world.violate("cancelled, and done", id)
+  const lastStep = business.runs.find(run.id)?.position.previous?.place
+  // A cancellation comes too late if final work leads straight to an exit.
+  if (run.status === "done" && attempt.cancelledAt !== undefined && !mayHaveFinalWork(world.life, lastStep))
+    world.violate("cancelled, and done", id)
   if (run.status === "done" && isHalted && order.attempts.length === 1) world.violate("halted, and done", id)
   if (run.status === "cancelled" && !order.attempts.some(({ mayBeCancelled }) => mayBeCancelled))
     world.violate("cancelled without a cancellation", id)

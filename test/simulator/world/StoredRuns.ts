@@ -22,7 +22,7 @@ export interface StoredMessage extends Write, Pick<Message, "kind" | "n" | "name
 /** Where a run is. */
 export interface Position {
   readonly place: string
-  readonly previousPlace?: string
+  readonly previous?: Position
   /** When the delay of the transition into the place ends, if it has one. */
   readonly delayedUntil?: number | undefined
   /** Whether the place is final, and the run has entered it for good. */
@@ -154,7 +154,7 @@ export class StoredRuns {
       run.childIds = []
       const delayedUntil = parseCheckpoint(standing?.notes).limits[startLayer]
       const { at: enteredAt, place } = next
-      run.position = { place, previousPlace: run.position.place, delayedUntil, isPastReturn: false, enteredAt }
+      run.position = { place, previous: run.position, delayedUntil, isPastReturn: false, enteredAt }
     }
     if (isFinal && standing?.status !== "blocked") run.position = { ...run.position, isPastReturn: true }
     if (standing === undefined || standing.status === run.status) return

@@ -12,7 +12,7 @@ export interface Write<A> {
   readonly change: Change
   /**
    * Called once the run's earlier writes have ended, perhaps more than once. If the change must be stored together with
-   * events of the run's stream, it returns the function that does so.
+   * events of the run's stream, or has to get past a cancellation, it returns the function that sends it.
    */
   readonly withEvents?: (() => Send | undefined) | undefined
   /**

@@ -122,7 +122,10 @@ export class ListAttempt {
       const label = labelOf(item, index, isUnneeded)
       return { index, label, named: nameOf(label), kind }
     })
-    if (source instanceof StreamSource && attempt.node.hasFinalWork) this.stored.markAsStream()
+    if (source instanceof StreamSource && attempt.node.hasFinalWork) {
+      this.stored.markAsStream()
+      this.host.owned.cancellation.onStream()
+    }
     return source
   }
 

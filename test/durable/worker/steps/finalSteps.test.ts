@@ -67,19 +67,23 @@ const saleOf = (bank: Bank, definition = Sale) =>
   })
 
 it.live.each([
-  ["is cancelled before the restart", "cancelled"],
-  ["fails after the restart, and is then cancelled,", "failed"]
-] as const)("if a deploy makes the current state final, a run that %s undoes only that state's work", ([, status]) =>
+  ["is cancelled before the restart", true],
+  ["is not cancelled before it fails", false]
+] as const)("if a deploy makes the current state final, a run that %s undoes only that state's work", ([, isEarly]) =>
   playFinal(function* ({ bank }) {
     bank.losing.add("parcel")
     bank.slow.set("parcel", 5000)
     yield* Durable.start(Sale, undefined, { id: "s", timeout: "1 minute" })
     yield* Effect.flatMap(boot(Durable.layer(saleOf(bank, defineSale(false)), abruptly)), Effect.delay(3000))
-    if (status === "cancelled") yield* Durable.cancel(Sale, "s")
+    if (isEarly) yield* Durable.cancel(Sale, "s")
     yield* Effect.andThen(boot(Durable.layer(saleOf(bank))), Effect.sleep("2 minutes"))
-    if (status === "failed") yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.sleep("1 minute"))
-    const run = yield* Durable.get(Sale, "s")
-    const parcels = status === "failed" ? ["+parcel", "-parcel"] : []
-    expect([run.status, bank.statement, bank.timesOf("refund").length]).toEqual(["cancelled", ["+a", ...parcels], 1])
+    expect(yield* Durable.get(Sale, "s")).toMatchObject({ status: "blocked" })
+    yield* Effect.andThen(Durable.cancel(Sale, "s"), Effect.sleep("1 minute"))
+    const { status } = yield* Durable.get(Sale, "s")
+    expect([status, bank.statement, bank.timesOf("refund").length]).toEqual([
+      "cancelled",
+      ["+a", "+parcel", "-parcel"],
+      1
+    ])
   })
 )

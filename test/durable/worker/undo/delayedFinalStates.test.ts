@@ -97,7 +97,7 @@ it.effect.each([
   ["a signal during the delay", after(1, cancel()), []],
   ["a cancellation during the delay", after(1, Durable.cancel(Order, id)), []],
   ["a signal after the delay", after(15, cancel()), ["charge"]],
-  ["a cancellation after the delay", after(15, Durable.cancel(Order, id)), ["charge"]]
+  ["a cancellation after the delay, which waits for the work", after(15, Durable.cancel(Order, id)), ["charge", "fee"]]
 ] as const)(
   "a run can be rolled back until its delayed transition to a `final` (irreversible) state is due (rollback request: %s)",
   ([, act, kept]) =>
@@ -158,9 +158,13 @@ describe.each([
         })
         const ended = Effect.gen(function* () {
           if (end === "cancellation") assert.lengthOf(yield* Durable.toUndo(Order, id), 1 - kept.length)
+          if (end === "cancellation") yield* Durable.cancel(Order, id)
           // A timeout in final work only blocks the run.
           if (end === "deadline") yield* Effect.exit(Durable.wait(Order, id, { unlessBlocked: true }))
-          yield* Effect.ignore(Durable.cancel(Order, id))
+          if (end === "deadline" && (yield* Durable.get(Order, id)).status === "blocked") {
+            yield* Durable.retry(Order, id)
+            yield* after(1, cancel())
+          }
           return yield* Effect.exit(Durable.wait(Order, id))
         })
         const scenario = Effect.andThen(

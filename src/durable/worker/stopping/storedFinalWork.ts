@@ -1,0 +1,23 @@
+/** Reads from a run's rows whether it is in final work. An executing run keeps track of that in `CurrentVisit`. */
+import type { Machine } from "../../../core/engine/visit/Visit.ts"
+import { readListRow } from "../../encoding/listRows.ts"
+import { parseCheckpoint, startLayer } from "../../journal/checkpointData.ts"
+import type { LoadedRun } from "../../journal/Journal.ts"
+import { readLastFinalVisit } from "../../records/entries.ts"
+import { partNumbers } from "../../records/parts.ts"
+
+/** No write marks the entry into a run's first state, so there any sign of a start counts. */
+export const hasPassedPointOfNoReturn = (run: LoadedRun): boolean => {
+  const { notes, recoveries, visit } = run
+  if (visit.seq > 0) return readLastFinalVisit(run) === visit.seq
+  if (notes === undefined) return recoveries > 0
+  const { begun, limits } = parseCheckpoint(notes)
+  return begun > 0 || limits[startLayer] === undefined
+}
+
+export const isInFinalWork = ({ nodes }: Machine, run: LoadedRun): boolean => {
+  const { parts, visit } = run
+  if (!nodes.get(visit.place)?.hasFinalWork || !hasPassedPointOfNoReturn(run)) return false
+  const firstListRow = parts.find((part) => part.kind === "list" && part.n === partNumbers.list)
+  return firstListRow === undefined || !readListRow(firstListRow).isStream
+}
