@@ -6,16 +6,6 @@ import { withStorages } from "../world/storages.ts"
 import { itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
-  "a child that a former owner creates after the rollback cancels itself": {
-    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }, { id: "S0z" }] } }],
-    runTimeout: 3000,
-    faults: [{ step: "S0b" }],
-    events: [
-      { act: "cutOff", step: "S0", on: "written" },
-      { act: "slowWrite", down: 45000, step: "S0", on: "write", nth: 4 }
-    ],
-    retriesAtEnd: true
-  },
   "a run may stay blocked if every child polls for longer than its branch's timeout": {
     steps: [
       {
@@ -43,6 +33,16 @@ itHoldsWithPayments({
 })
 
 itHoldsWithoutLimits({
+  "a child that a former owner creates after the rollback cancels itself": {
+    steps: [{ id: "S0", child: { steps: [{ id: "S0a", undo: true }, { id: "S0b" }, { id: "S0z" }] } }],
+    runTimeout: 3000,
+    faults: [{ step: "S0b" }],
+    events: [
+      { act: "cutOff", step: "S0", on: "written" },
+      { act: "slowWrite", down: 45000, step: "S0", on: "write", nth: 4 }
+    ],
+    retriesAtEnd: true
+  },
   "a child keeps paying after an operator has taken its waiting parent back a step": {
     work: 10_000,
     steps: [
