@@ -12,6 +12,7 @@ import type { TimerHandover } from "./claiming/TimerHandover.ts"
 import { interruptionTime } from "./host/Invocation.ts"
 import { ShutdownTime } from "./host/options.ts"
 import type { WorkerHost } from "./host/WorkerHost.ts"
+import { releaseLastParents } from "./lastParents.ts"
 import { awaitStragglers } from "./slowShutdown.ts"
 
 interface Host extends WorkerHost {
@@ -87,7 +88,11 @@ export class Shutdown {
       worker.poller.recheck()
       const remaining =
         invocation === undefined ? timeout : Duration.millis(Math.max(0, interruptionTime(invocation) - worker.now()))
-      if (Option.isSome(yield* Effect.timeoutOption(allReleased, Duration.min(timeout, remaining)))) return
+      const mayHaveParents = invocation === undefined && active.all.size > 0
+      const releasing = mayHaveParents
+        ? Effect.raceFirst(allReleased, releaseLastParents(worker.journal, active, transfers))
+        : allReleased
+      if (Option.isSome(yield* Effect.timeoutOption(releasing, Duration.min(timeout, remaining)))) return
       this.isClosed = true
       yield* beforeInterrupting
       const { size } = active.all

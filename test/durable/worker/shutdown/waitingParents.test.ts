@@ -1,6 +1,6 @@
 /** A parent that only waits for its children delays no shutdown, however it calls them and however they are provided. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Duration, Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
@@ -103,6 +103,21 @@ describe.each(Object.entries(layouts))("with %s", (_, layerOf) => {
       })
   )
 })
+
+it.live.each(["a race", "a guarded join"] as const)(
+  "a parent with %s leaves once its children have stopped working",
+  (form) =>
+    play(function* ({ bank }) {
+      const slow = Payout.implement({
+        Hold: Payout.task("Hold", ({ payload, to }) => Effect.as(Effect.sleep("10 seconds"), to.Send(payload))),
+        Send: Payout.wait("Send", { Release: ({ to }) => to.Paid() })
+      })
+      const stop = yield* boot(Layer.provide(Durable.layer(payrollOf(bank, form)), Durable.layer(slow)))
+      yield* Durable.start(Payroll, 0, { id: "p" })
+      const [took] = yield* Effect.delay(Effect.timed(stop), "1 second")
+      expect([Math.floor(Duration.toSeconds(took)), yield* statusOf("p")]).toEqual([9, "waiting"])
+    })
+)
 
 describe("while another run delays the shutdown", () => {
   const beginShutdown = Effect.fnUntraced(function* (bank: Bank, form: Form) {
