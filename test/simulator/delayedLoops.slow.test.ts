@@ -43,16 +43,3 @@ it("a run may stay blocked if the delay in its child is longer than the branch's
   expect(violation).toBeUndefined()
   expect(blocks.at(-1)).toContain("BranchTimeout")
 })
-
-it("a child's timer may be late if its branch has timed out, and the parent blocks before it undoes the child", async () => {
-  const child = {
-    steps: [{ id: "S0a", undo: true, back: "S0a", slowLoop: true, overall: "refuse" }]
-  } as const
-  const { trace, violation } = await outcomeOf({
-    retriesAtEnd: true,
-    steps: [{ id: "S0", kind: "forEach", name: true, child, join: "allSettled", eachTimeout: "all" }],
-    faults: [{ step: "S0", part: 2, refund: true, times: 99 }]
-  })
-  expect(violation).toBeUndefined()
-  expect(trace.join("\n")).toMatch(/Run 'o-1' .* is blocked.*\n.*S0a lapses/)
-})

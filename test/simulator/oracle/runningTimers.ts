@@ -1,12 +1,10 @@
 /** Checks that neither a timer with `since: "first"` nor a phase's deadline waits for the end of a delay in which it is due. */
 import { needsApproval, type Step } from "../life/Life.ts"
-import { callerOf, framesOf } from "../program/businessIds.ts"
 import type { Decision, Diary } from "../program/Diary.ts"
 import type { Business } from "../program/Program.ts"
 import { dateOf } from "../program/route.ts"
-import { branchTimeoutOf } from "../program/timeLimits.ts"
 import { endedStatuses } from "../world/Network.ts"
-import { lineOf, type StoredRun, wasBlockedOrEnded } from "../world/StoredRuns.ts"
+import type { StoredRun } from "../world/StoredRuns.ts"
 import type { World } from "../world/World.ts"
 
 /** Covers a slow journal, a signal handler that is still running, and the gap between two calls of `Durable.work`. */
@@ -16,12 +14,6 @@ const mayKeepRunsWaiting = ({ life }: World): boolean =>
   Boolean(life.slots || life.childSlots || life.limit) ||
   (life.events ?? []).some(({ act }) => act !== "tip" && act !== "move") ||
   (life.faults ?? []).some(({ by }) => by === "tip" || by === "reminder")
-
-/** A child whose branch has timed out waits to be undone. It goes on if the parent blocks before that. */
-const wasStoppedUntilBlock = ({ life, now }: World, { createdAt, parent, path }: StoredRun, dueAt: number): boolean =>
-  parent !== undefined &&
-  createdAt + branchTimeoutOf(callerOf(life, path)!, framesOf(path).at(-1)!.part) <= dueAt &&
-  wasBlockedOrEnded(parent, now - toleranceMillis, now)
 
 /** The timer of a run that has ended cannot fire. It has expired by the time an operator forks the run. */
 const endedWithin = (run: StoredRun | undefined, from: number, to: number): boolean =>
@@ -74,7 +66,6 @@ const isLate = (
     (needsApproval(step) && "an approval may come first") ||
     (mayKeepRunsWaiting(world) && "the run may not be executing") ||
     (endedWithin(run, decision.at, dueAt) && "the run had ended before the timer was due") ||
-    (timedOutWithin(run, decision.at, dueAt) && "the run's timeout had blocked it") ||
-    (lineOf(run).some((one) => wasStoppedUntilBlock(world, one, dueAt)) && "the child's branch had timed out")
+    (timedOutWithin(run, decision.at, dueAt) && "the run's timeout had blocked it")
   return world.cases.admit(cases, excuse) && world.now > dueAt + toleranceMillis
 }

@@ -23,6 +23,9 @@ export const differences: Readonly<Record<string, Difference>> = {
   // The ledger retries these runs, which have ended.
   "r-failed": staying("failed at Ship"),
   "t-signal": staying("failed at Ship"),
+  // These calls were about to replace a child that had failed, which now needs an operator. The test cancels them.
+  "p-Branch": staying("cancelled at Branch"),
+  "p-Continued": staying("cancelled at Continued"),
   // These children had failed in memory, so a durable child would send their requests under other keys. That blocks
   // their parents. The test cancels the first, whose steps were already undone, and skips the call of the second.
   "p-Repeated": staying("cancelled at Repeated"),

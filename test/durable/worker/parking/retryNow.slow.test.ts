@@ -211,11 +211,9 @@ it.live("`now` reaches a branch while its sibling is working", () =>
   })
 )
 
-it.live("a parent names its waiting child, which refuses `now` once its branch has timed out", () =>
+it.live("a parent names its waiting child, which refuses `now` once that parent is cancelled", () =>
   playWithCarriers(function* ({ carriers }) {
-    const Book = Shipment.split("Book", { a: Workflow.call(Parcel, () => "down") })
-      .policy({ a: (work) => work.timeout("10 minutes") })
-      .join(Join.all, send)
+    const Book = Shipment.split("Book", { a: Workflow.call(Parcel, () => "down") }).join(Join.all, send)
     yield* boot(workerOf(forms["an activity"](carriers)))
     const stopParent = yield* boot(workerOf(Book, undefined, Shipment))
     yield* Durable.start(Shipment, "", { id: "s" })
@@ -223,7 +221,7 @@ it.live("a parent names its waiting child, which refuses `now` once its branch h
     const { message } = yield* Effect.flip(Durable.retry(Shipment, "s", { now: true }))
     expect(message).toContain(`waits for run '${id}' of workflow 'Parcel'`)
     expect(yield* retryNow(id)).toBe("accepted")
-    yield* stopParent
+    yield* Effect.andThen(stopParent, Durable.cancel(Shipment, "s"))
     expect(yield* Effect.delay(retryNow(id), "10 minutes")).toContain("no further attempt")
     expect(carriers.minutesOf()).toEqual([0, 2])
   })
