@@ -105,9 +105,7 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
             () => dateAt(12),
             logging("earlier", ({ stay }) => stay())
           )
-      // In memory, `.on` has always started the timers with the delay.
-      const earlier = where === "memory" && shape.policy !== "after" ? "earlier 12" : "earlier 15"
-      expect(await driveSeat(where, { ...shape, review })).toEqual([earlier, ...released])
+      expect(await driveSeat(where, { ...shape, review })).toEqual(["earlier 15", ...released])
     }
   )
 
@@ -148,7 +146,8 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
         const options: DriveOptions = { input: -1, script: [[20, signal]] }
         const log = await driveSeat(where, seat, options)
         expect(log).toEqual(await driveSeat(where, { ...seat, isByHand: true }, options))
-        if (signal === "Next" || shape.policy !== "after, on") expect(log[0]).toMatch(/^lapsed/)
+        const hasQuit = signal === "Quit" && shape.policy !== "after"
+        expect(log[0]).toBe(hasQuit ? "quit 20" : "lapsed 60")
       }
     }
   )

@@ -44,19 +44,16 @@ const guarded = {
 
 describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
   it.each([10, 30])(
-    "a signal handler that moves the date to %i moves only a timer that has not started",
+    "a signal handler that moves the date to %i moves the deadline, because its signal starts no timer",
     async (moved) => {
-      for (const [shape, expected] of [
-        [ownDeadline, moved],
-        [concurrentDeadline, 15]
-      ] as const) {
+      for (const shape of [ownDeadline, concurrentDeadline]) {
         const dates = [15]
         const ping = (stayed: unknown) => {
           dates.unshift(moved)
           return stayed
         }
         const log = await driveSeat(where, { ...shape, ping, date: () => dateAt(dates[0]!) }, { script: [[5, "Ping"]] })
-        expect(log, shape.policy).toEqual(["ping 5", `lapsed ${expected}`, "undone"])
+        expect(log, shape.policy).toEqual(["ping 5", `lapsed ${moved}`, "undone"])
       }
     }
   )

@@ -60,14 +60,6 @@ export class PhaseDeadlines {
     return first
   }
 
-  /** Whether a deadline falls within the delay or at its very end, or is not known before the end. */
-  get mayPrecedeWork(): boolean {
-    return [...this.names].some((name) => {
-      const at = this.read(name)?.at
-      return at === undefined || (this.delay.beganAt < at && at <= this.delay.endsAt)
-    })
-  }
-
   /** Whether the timer is a phase's deadline whose function has failed. It is asked again when the delay ends. */
   isUnknown(name: string): boolean {
     return this.names.has(name) && this.read(name) === undefined

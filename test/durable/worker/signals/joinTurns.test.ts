@@ -54,7 +54,9 @@ describe.each(places)("%s", (place) => {
       )
     )
 
-  describe.each(Object.entries(works))("%s", (_, make) => {
+  describe.each(Object.entries(works))("%s", (kind, make) => {
+    // Such a parent is parked, and sees its child's end only when it is loaded for its work after the first handler.
+    const isParked = kind === "a call" && place === "in a journal"
     const work = (conclude: Conclude) => untyped<LooseHandler>(make(conclude))
 
     check(
@@ -79,9 +81,9 @@ describe.each(places)("%s", (place) => {
       "a later signal that would leave the state does not overtake the join",
       {
         work: (log) => work(log.end("joined")).on({ Poke: slowly(log, "poke", 4), Go: log.end("left") }),
-        actions: { 8: "Poke", 11: "Go" }
+        actions: { 7: "Poke", 8: "Poke", 12: "Go" }
       },
-      ["poke 8", "joined 12"]
+      ["poke 7", "poke 11", "joined 15"]
     )
 
     const withDeadline = (deadline: number, joinMinutes: number): Trial => ({
@@ -96,7 +98,7 @@ describe.each(places)("%s", (place) => {
       "poke 8",
       "joined 15"
     ])
-    check("that deadline still ends a function that hangs", withDeadline(12, 1000), ["poke 8", "late 18"])
+    check("that deadline still ends a function that hangs", withDeadline(12, 1000), ["poke 8", isParked ? "late 26" : "late 18"])
 
     const withTimeout = (joinMinutes: number): Trial => ({
       work: (log) =>
