@@ -24,8 +24,8 @@ class Order extends Workflow.define("Order")
 
 // A signal that is dropped in its turn has the types of any other, in both forms of declaration.
 class Call extends Workflow.define("Call")
-  .signal("Bye", Schema.String, { early: "dropInTurn" })
-  .signals({ Who: { reply: Schema.Int, early: "dropInTurn" } })
+  .signal("Bye", Schema.String, { early: "drop" })
+  .signals({ Who: { reply: Schema.Int, early: "drop" } })
   .state("Talking", Schema.Void, ["Ended"])
   .exit("Ended", Schema.String)
   .start("Talking") {}

@@ -7,7 +7,7 @@ import { declare, inMemoryLayer } from "../support/bothWays.ts"
 
 const defineForm = (isDurable: boolean) =>
   declare("Form", isDurable)
-    .signals({ Open: {}, Submit: { early: "dropInTurn", reply: Schema.String } })
+    .signals({ Open: {}, Submit: { early: "drop", reply: Schema.String } })
     .state("Closed", Schema.Void, ["Loading"])
     .state("Loading", Schema.Void, ["Editing"])
     .state("Editing", Schema.Void, ["Done"])

@@ -1,4 +1,4 @@
-/** Tests `early: "dropInTurn"` in Chromium, whose scheduler differs from Node's. */
+/** Tests `early: "drop"` in Chromium, whose scheduler differs from Node's. */
 import { fileURLToPath } from "node:url"
 import { expect, it } from "@effect/vitest"
 import { Effect } from "effect"

@@ -1,4 +1,4 @@
-/** Tests `early: "dropInTurn"`. Sends a scenario's `bursts` to a single run, and records the order of their arrival. */
+/** Tests `early: "drop"`. Sends a scenario's `bursts` to a single run, and records the order of their arrival. */
 import { Effect } from "effect"
 import type { Auditor } from "./Auditor.ts"
 import type { Answer, Cluster } from "./Cluster.ts"

@@ -1,4 +1,4 @@
-/** Plays bursts of `dropInTurn` signals, and plants bugs in the engine to show that their oracle notices them. */
+/** Plays bursts of `drop` signals, and plants bugs in the engine to show that their oracle notices them. */
 import { Array } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
 import { Mailbox } from "../../src/core/engine/signals/mailbox.ts"
@@ -66,7 +66,7 @@ it.each<[string, Life, () => unknown, string]>([
 
 it("a signal that a paused run drops is counted as a stated limit", async () => {
   expect(await limitsOf({ steps: [{ id: "S0" }], bursts: [pause, { ...answer, after: 100 }] })).toEqual([
-    "a paused run drops a `dropInTurn` signal"
+    "a paused run drops a `drop` signal"
   ])
 })
 

@@ -38,36 +38,34 @@ describe.each([
   ["SQLite", sqliteJournal],
   ["PostgreSQL", postgresJournal(() => server().url)]
 ])("in %s", (_, makeJournal) => {
-  it.live.each(["running", "down"])(
-    "a burst of `dropInTurn` signals is handled in order if the worker is %s",
-    (worker) =>
-      Effect.forEach(
-        fc.sample(anyMachineWithoutWork, 8),
-        Effect.fnUntraced(
-          function* (machine) {
-            const calls: Array<string> = []
-            const expected = predict(machine, true)
-            yield* playInJournal(
-              yield* makeJournal,
-              build(machine, calls),
-              function* ({ replies, send, state, whileDown }) {
-                yield* worker === "down" ? whileDown(send(...machine.sent)) : send(...machine.sent)
-                const result = Effect.map(state, (state) => ({ calls: [...calls], replies: [...replies], state }))
-                yield* Effect.ignore(Effect.timeout(until(result, Equal.equals(expected)), "1 minute"))
-                expect(yield* result).toEqual(expected)
-              }
-            )
-          },
-          Effect.scoped,
-          Effect.provide(Logger.layer([]))
-        ),
-        { concurrency: 4 }
-      )
+  it.live.each(["running", "down"])("a burst of `drop` signals is handled in order if the worker is %s", (worker) =>
+    Effect.forEach(
+      fc.sample(anyMachineWithoutWork, 8),
+      Effect.fnUntraced(
+        function* (machine) {
+          const calls: Array<string> = []
+          const expected = predict(machine, true)
+          yield* playInJournal(
+            yield* makeJournal,
+            build(machine, calls),
+            function* ({ replies, send, state, whileDown }) {
+              yield* worker === "down" ? whileDown(send(...machine.sent)) : send(...machine.sent)
+              const result = Effect.map(state, (state) => ({ calls: [...calls], replies: [...replies], state }))
+              yield* Effect.ignore(Effect.timeout(until(result, Equal.equals(expected)), "1 minute"))
+              expect(yield* result).toEqual(expected)
+            }
+          )
+        },
+        Effect.scoped,
+        Effect.provide(Logger.layer([]))
+      ),
+      { concurrency: 4 }
+    )
   )
 })
 
 class Call extends Workflow.durable("Call", { timeout: "1 day" })
-  .signals({ Answer: { early: "dropInTurn" }, Bye: { early: "dropInTurn" }, Who: { reply: z.string() } })
+  .signals({ Answer: { early: "drop" }, Bye: { early: "drop" }, Who: { reply: z.string() } })
   .state("Dialing", z.void(), ["Talking"])
   .state("Talking", z.void(), ["Ended"])
   .exit("Ended")
@@ -89,7 +87,7 @@ const leaveDialing = async () => {
   return { filename, journal }
 }
 
-describe("`dropInTurn` signals from an operator, while no worker runs,", () => {
+describe("`drop` signals from an operator, while no worker runs,", () => {
   it("are handled in order if the CLI sends them without the definition", async () => {
     const { filename, journal } = await leaveDialing()
     for (const signal of ["Bye", "Answer", "Bye"])
@@ -111,21 +109,29 @@ describe("`dropInTurn` signals from an operator, while no worker runs,", () => {
   })
 })
 
-describe("by default, a request that the state does not handle is refused immediately,", () => {
-  it("even if a running handler awaits it", async () => {
-    const refusals: Array<string> = []
-    const webhook = async (): Promise<number> => refusals.push(await calls.signal("c", { signal: "Who" }).catch(tagOf))
+describe("by default, a request that the state does not handle waits for its turn,", () => {
+  it("if a running handler is about to lead to its state", async () => {
+    const answers: Array<Promise<string>> = []
+    const webhook = async (): Promise<number> => answers.push(calls.signal("c", { signal: "Who" }).catch(tagOf))
     await using calls = await open(callWith(webhook), { journal: MemoryJournal.layer })
     await calls.start(undefined, { id: "c" })
+    expect(await calls.signal("c", { signal: "Who" }).catch(tagOf)).toBe("NotWaiting")
     await calls.signal("c", { signal: "Answer" })
     await calls.wait("c", { until: "Talking" })
-    expect(refusals).toEqual(["NotWaiting"])
+    expect(await Promise.all(answers)).toEqual(["Ada"])
   })
 
-  it("even if no worker runs", async () => {
-    await using web = await open.client(Call, { journal: (await leaveDialing()).journal })
-    await web.signal("c", { signal: "Answer" })
-    expect(await web.signal("c", { signal: "Who" }).catch(tagOf)).toBe("NotWaiting")
+  it("if no worker runs", async () => {
+    const { journal } = await leaveDialing()
+    const request = { signal: "Who", id: "who" } as const
+    {
+      await using web = await open.client(Call, { journal })
+      await web.signal("c", { signal: "Answer" })
+      const unanswered = web.with({ signal: AbortSignal.timeout(100) }).signal("c", request)
+      await expect(unanswered).rejects.toMatchObject({ name: "TimeoutError" })
+    }
+    await using calls = await open(callWith(), { journal })
+    expect(await calls.signal("c", request)).toBe("Ada")
   })
 })
 

@@ -285,7 +285,7 @@ export interface Life {
    * `inTransactions`, some are sent inside a transaction.
    */
   readonly letters?: "alone" | "inTransactions"
-  /** If set, a separate workflow receives these signals, which have `early: "dropInTurn"`. */
+  /** If set, a separate workflow receives these signals, which have `early: "drop"`. */
   readonly bursts?: ReadonlyArray<BurstAct>
 
   /** The number of orders, which all belong to one customer. Defaults to 1. */

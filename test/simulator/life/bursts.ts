@@ -1,4 +1,4 @@
-/** Adds bursts of `dropInTurn` signals, with crashes, deploys, outages, pauses and slow writes between the signals. */
+/** Adds bursts of `drop` signals, with crashes, deploys, outages, pauses and slow writes between the signals. */
 import type { Dice } from "./Dice.ts"
 import { type BurstAct, burstStep, type Event, type Life } from "./Life.ts"
 

@@ -1,5 +1,5 @@
 /**
- * Checks that a burst of `dropInTurn` signals has the same result as the same signals sent slowly, in the order in which
+ * Checks that a burst of `drop` signals has the same result as the same signals sent slowly, in the order in which
  * the journal stored them. Each signal is handled once if the earlier ones led to a state that handles it, and otherwise
  * never. A request's answer says which of the two happened.
  */
@@ -39,7 +39,7 @@ const limitOf = ({ messages, statuses }: StoredRun, { at, n, signal }: Arrival):
     ({ at, status }, index) =>
       /paused|blocked/.test(status) && at <= droppedAt && signal.sentAt <= (statuses[index + 1]?.at ?? Infinity)
   )
-  return stop && `a ${stop.status} run drops a \`dropInTurn\` signal`
+  return stop && `a ${stop.status} run drops a \`drop\` signal`
 }
 
 /** `handled` lists the signals' numbers, as the run's handlers have stored them. */

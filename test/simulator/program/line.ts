@@ -1,5 +1,5 @@
 /**
- * A separate workflow whose signals all have `early: "dropInTurn"`. `Answer` leads through a state that returns
+ * A separate workflow whose signals all have `early: "drop"`. `Answer` leads through a state that returns
  * immediately to one that handles `Say` and `Bye`, and `Bye` leads back. Each signal also exists as a request. Its
  * payload is a number, which the handler adds to a list in the store.
  */
@@ -10,7 +10,7 @@ import { burstStep } from "../life/Life.ts"
 import type { Process, World } from "../world/World.ts"
 import type { AnyLayer, Definition } from "./untyped.ts"
 
-const plain = { payload: Schema.Int, early: "dropInTurn" } as const
+const plain = { payload: Schema.Int, early: "drop" } as const
 const request = { ...plain, reply: Schema.Int } as const
 
 const define = ({ suffix }: World) =>

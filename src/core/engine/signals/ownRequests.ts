@@ -1,35 +1,43 @@
 /**
- * A run calls one signal or timer handler at a time. So a handler that awaited a request to its own run would wait for
- * itself forever. We know such a handler by its fiber. A fiber that it forks may ask, because the handler need not wait.
+ * Keeps a run from waiting forever for the reply to a request that it has sent to itself.
+ *
+ * A run calls one signal or timer handler at a time, so a handler that awaited such a request would wait for itself. We
+ * know a handler by its fiber. A fiber that it forks may ask, because the handler need not wait for that fiber.
  */
 import { Effect } from "effect"
 import { type AnyFiber, isExit } from "../../base/effectInternals.ts"
-import type { RunData } from "../model/RunData.ts"
 import { toEffect } from "../userCode/handlerResult.ts"
 import { PromiseAwaiter } from "../userCode/PromiseAwaiter.ts"
-import type { Perform } from "../visit/Visit.ts"
+import { CurrentRun } from "../visit/runFiber.ts"
+import type { Perform, Run } from "../visit/Visit.ts"
 
-const runsByHandlerFiber = /* @__PURE__ */ new WeakMap<AnyFiber, RunData>()
+const handlerFibers = /* @__PURE__ */ new WeakSet<AnyFiber>()
 
 /** Wrap the handler itself, because a policy may give it another fiber. */
 export const withKnownFiber =
   (handler: Perform): Perform =>
   (visit) => {
-    const { runtime: run } = visit
-    if (run.machine.signalsWithReply.size === 0) return handler(visit)
+    if (visit.runtime.machine.signalsWithReply.size === 0) return handler(visit)
     const call = toEffect(handler(visit))
     if (isExit(call) || call instanceof PromiseAwaiter) return call
     return Effect.withFiber((fiber) => {
-      runsByHandlerFiber.set(fiber, run)
-      return Effect.onExitPrimitive(call, () => void runsByHandlerFiber.delete(fiber))
+      handlerFibers.add(fiber)
+      return Effect.onExitPrimitive(call, () => void handlerFibers.delete(fiber))
     })
   }
 
-/** Throws if `sender` is executing a signal or timer handler of the run that the request is for. */
-export const rejectOwnRequest = (sender: AnyFiber, request: string, isRecipient: (run: RunData) => boolean): void => {
-  const run = runsByHandlerFiber.get(sender)
-  if (run === undefined || !isRecipient(run)) return
-  throw new Error(
-    `A signal or timer handler in state '${run.state}' of workflow '${run.workflow}' sent the request '${request}' to its own run, which cannot reply until that handler has ended: read the store instead, or send a signal without a reply`
-  )
+/**
+ * Call this before a request is sent. Throws if `sender` is executing a signal or timer handler of the recipient.
+ *
+ * Returns `false` if any other code of the recipient sends a request that its state would drop. Such a request must not
+ * wait for its turn, because the run may be waiting for that code, such as a finalizer or a compensation.
+ */
+export const checkOwnRequest = (sender: AnyFiber, request: string, isRecipient: (run: Run) => boolean): boolean => {
+  const run = sender.getRef(CurrentRun)
+  if (run === undefined || !isRecipient(run)) return true
+  if (handlerFibers.has(sender))
+    throw new Error(
+      `A signal or timer handler in state '${run.state}' of workflow '${run.workflow}' sent the request '${request}' to its own run, which cannot reply until that handler has ended: read the store instead, or send a signal without a reply`
+    )
+  return !run.machine.droppedSignals.has(request) || run.signals.handledSignals.has(request)
 }

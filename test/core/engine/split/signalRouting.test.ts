@@ -18,7 +18,7 @@ const declareBallot = (isDurable: boolean) =>
     .signal("Vote", Schema.String)
     .signal("Veto", Schema.String)
     .signal("Hint", Schema.String, { early: "drop" })
-    .signal("Turn", Schema.String, { early: "dropInTurn" })
+    .signal("Turn", Schema.String, { early: "drop" })
     .signal("Ping", Schema.String)
     .state("Ask", Schema.Void, ["Tidy"])
     .state("Tidy", Schema.Void, ["Done"])
@@ -224,7 +224,7 @@ const rowsOf = (
     "30 joined v1 h"
   ],
   [
-    "a `dropInTurn` signal is kept for an item that a stream has yet to produce",
+    "a `drop` signal is kept for an item that a stream has yet to produce",
     Ballot.forEach("Ask", found({ a: 50 }), Workflow.signal("Turn")).join(Join.all, all),
     "10 t Turn",
     "50 joined t"
@@ -238,7 +238,7 @@ const rowsOf = (
     `60 ${unaccepted}, 60 ${unaccepted}, 60 joined a1 c1, 60 left b1`
   ],
   [
-    "a `dropInTurn` signal is kept for a branch that a guard delays",
+    "a `drop` signal is kept for a branch that a guard delays",
     inTurn.policy({ turn: (turn) => turn.guard((work) => Effect.delay(work, 50)) }).join(Join.all, both),
     "10 t Turn, 20 v1",
     "50 joined v1 t"

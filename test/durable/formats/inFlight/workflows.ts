@@ -381,7 +381,7 @@ const delay = (name: string): Ported => {
 const inbox = (name: string): Ported => {
   const D = durable(name)
     .signal("Tip", Schema.Void, { early: "keep" })
-    .signal("Hint", Schema.Void, { early: "dropInTurn" })
+    .signal("Hint", Schema.Void, { early: "drop" })
     .state("Work", Schema.Void, ["Confirm"])
     .state("Confirm", Schema.Void, ["Done"])
     .exit("Done")

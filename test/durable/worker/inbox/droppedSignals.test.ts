@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { boot, play } from "../../../support/business.ts"
 import { playIn } from "../signals/places.ts"
 
-type Early = "keep" | "drop" | "dropInTurn"
+type Early = "keep" | "drop"
 
 const quizWith = (early: Early) => {
   const Quiz = Workflow.durable("Quiz", { timeout: Infinity })
@@ -43,10 +43,8 @@ describe.each(["memory", "a journal"] as const)("in %s", (place) => {
     ["keep", "a wait with `.on`", "Won"],
     ["drop", "a wait", "Ask"],
     ["drop", "a wait with `.on`", "Ask"],
-    ["dropInTurn", "a wait with `.on`", "Ask"],
     ["keep", "a wait with a running timer", "Won"],
-    ["drop", "a wait with a running timer", "Late"],
-    ["dropInTurn", "a wait with a running timer", "Late"]
+    ["drop", "a wait with a running timer", "Late"]
   ] as const)(
     "a `%s` signal that is pending when the delay of %s begins leaves the run in %s",
     (early, kind, expected) =>
@@ -56,8 +54,8 @@ describe.each(["memory", "a journal"] as const)("in %s", (place) => {
       })
   )
 
-  it("a `dropInTurn` request behind a rollback exit is refused without waiting for the compensations", () =>
-    playIn(place, quizWith("dropInTurn")("a wait"), function* ({ replies, send }) {
+  it("a `drop` request behind a rollback exit is refused without waiting for the compensations", () =>
+    playIn(place, quizWith("drop")("a wait"), function* ({ replies, send }) {
       yield* Effect.all([aMinute, send("Quit", "Score"), aMinute])
       expect(replies).toEqual([undefined, "NotWaiting"])
     }))
@@ -66,9 +64,7 @@ describe.each(["memory", "a journal"] as const)("in %s", (place) => {
 it.live.each([
   ["drop", "drop", 40, ["Late", "Late"]],
   ["drop", "drop", 70, ["Late", "Late"]],
-  ["dropInTurn", "dropInTurn", 40, ["Late", "Late"]],
-  ["keep", "drop", 40, ["Ask", "Won"]],
-  ["keep", "dropInTurn", 40, ["Ask", "Won"]]
+  ["keep", "drop", 40, ["Ask", "Won"]]
 ] as const)(
   "a signal holds back a running timer until the delay's end only if it was sent to be kept (sent as %s, read as %s after %i minutes)",
   ([before, after, minutesDown, expected]) =>
@@ -87,29 +83,27 @@ it.live.each([
     })
 )
 
-it.each(["drop", "dropInTurn"] as const)(
-  "a stray `%s` signal does not make a late worker end a delay, and so make a step final, before a running timer",
-  (early) => {
-    const Offer = Workflow.durable("Offer", { timeout: Infinity })
-      .failure(CompensationFailed)
-      .signal("Next", Schema.Int)
-      .signal("Buzz", Schema.Int, { early })
-      .state("Ask", Schema.Void, ["Hold", "Won", "Late"], { final: true })
-      .state("Hold", Schema.Void, ["Ask"])
-      .exit("Won")
-      .exit("Late", Schema.Void, { rollback: true })
-      .start("Ask")
-    let releases = 0
-    const workflow = Offer.implement({
-      Ask: Offer.wait("Ask", { Next: ({ to }) => to.Hold(), Buzz: ({ to }) => to.Won() })
-        .after("1 day", ({ to }) => to.Late())
-        .after("30 minutes", ({ to }) => to.Late(), { since: "first" }),
-      Hold: Offer.task("Hold", ({ to }) => to.Ask.after("1 hour")).undo(() => Effect.sync(() => releases++))
-    })
-    return playIn("a journal", { Definition: Offer, workflow }, function* ({ send, state, whileDown }) {
-      yield* Effect.andThen(send("Next"), aMinute)
-      yield* whileDown(Effect.andThen(send("Buzz"), Effect.sleep("2 hours")))
-      expect([yield* Effect.delay(state, "1 minute"), releases]).toEqual(["Late", 1])
-    })
-  }
-)
+it("a stray `drop` signal does not make a late worker end a delay, and so make a step final, before a running timer", () => {
+  const early = "drop"
+  const Offer = Workflow.durable("Offer", { timeout: Infinity })
+    .failure(CompensationFailed)
+    .signal("Next", Schema.Int)
+    .signal("Buzz", Schema.Int, { early })
+    .state("Ask", Schema.Void, ["Hold", "Won", "Late"], { final: true })
+    .state("Hold", Schema.Void, ["Ask"])
+    .exit("Won")
+    .exit("Late", Schema.Void, { rollback: true })
+    .start("Ask")
+  let releases = 0
+  const workflow = Offer.implement({
+    Ask: Offer.wait("Ask", { Next: ({ to }) => to.Hold(), Buzz: ({ to }) => to.Won() })
+      .after("1 day", ({ to }) => to.Late())
+      .after("30 minutes", ({ to }) => to.Late(), { since: "first" }),
+    Hold: Offer.task("Hold", ({ to }) => to.Ask.after("1 hour")).undo(() => Effect.sync(() => releases++))
+  })
+  return playIn("a journal", { Definition: Offer, workflow }, function* ({ send, state, whileDown }) {
+    yield* Effect.andThen(send("Next"), aMinute)
+    yield* whileDown(Effect.andThen(send("Buzz"), Effect.sleep("2 hours")))
+    expect([yield* Effect.delay(state, "1 minute"), releases]).toEqual(["Late", 1])
+  })
+})

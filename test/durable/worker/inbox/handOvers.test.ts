@@ -6,7 +6,7 @@ import * as Durable from "sluice/durable"
 import { Down, play } from "../../../support/business.ts"
 import { playIn } from "../signals/places.ts"
 
-const exportWith = (early: "keep" | "drop" | "dropInTurn") =>
+const exportWith = (early: "keep" | "drop") =>
   Workflow.durable("Export", { timeout: "1 day" })
     .signal("Stop", Schema.Int, { early })
     .signal("Abort", Schema.Int, { early, reply: Schema.String })
@@ -23,8 +23,6 @@ const slowToInterrupt = Effect.andThen(
 it.each([
   ["drop", "Stop", undefined],
   ["drop", "Abort", "aborted"],
-  ["dropInTurn", "Stop", undefined],
-  ["dropInTurn", "Abort", "aborted"],
   ["keep", "Abort", "aborted"]
 ] as const)(
   "with `%s`, the next process handles a signal %s that is sent during a slow shutdown",

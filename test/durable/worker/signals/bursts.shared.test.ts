@@ -1,4 +1,4 @@
-/** With `early: "dropInTurn"`, a burst of signals has the same result as the same signals sent slowly. */
+/** With `early: "drop"`, a burst of signals has the same result as the same signals sent slowly. */
 import { Effect } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"

@@ -160,7 +160,7 @@ export const build = ({ shared, signals, states }: Machine, calls: Array<string>
     isMember(state) ? [...new Set(Object.values(state.on).flatMap(({ to }) => to ?? [])), "Done"] : [state.next.to]
   const declare = ({ isKept, isRequest }: Machine["signals"][string]) => ({
     payload: Schema.Int,
-    early: isKept ? "keep" : "dropInTurn",
+    early: isKept ? "keep" : "drop",
     ...(isRequest && { reply: Schema.String })
   })
   const signalled = durable("Burst").signals({

@@ -1,4 +1,4 @@
-/** Tests what `early: "dropInTurn"` does beside timers, delays, retries, operators and deploys. See also `bursts.ts`. */
+/** Tests what `early: "drop"` does beside timers, delays, retries, operators and deploys. See also `bursts.ts`. */
 import { describe, expect, it } from "@effect/vitest"
 import { Clock, Deferred, Effect, Fiber, Latch, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
@@ -10,7 +10,7 @@ import { inMemoryLayer } from "../../../support/bothWays.ts"
 import { boot, Down, play } from "../../../support/business.ts"
 import { playIn } from "./places.ts"
 
-const callWith = (early: "keep" | "drop" | "dropInTurn") =>
+const callWith = (early: "keep" | "drop") =>
   Workflow.durable("Call", { timeout: "1 day" })
     .signal("Answer", Schema.Int)
     .signal("Bye", Schema.Int, { early })
@@ -23,7 +23,7 @@ const callWith = (early: "keep" | "drop" | "dropInTurn") =>
     .exit("Ended")
     .start("Dialing")
 
-class Call extends callWith("dropInTurn") {}
+class Call extends callWith("drop") {}
 
 const dialing = Call.wait("Dialing", { Answer: async ({ to }) => to.Connecting() })
 const connecting = Call.task("Connecting", ({ to }) => to.Talking())
@@ -281,7 +281,7 @@ describe("in memory", () => {
   it.effect("a long burst loses nothing in passing states, wherever Effect yields by itself", () =>
     Effect.gen(function* () {
       class Lamp extends Workflow.define("Lamp")
-        .signals({ Begin: {}, On: { early: "dropInTurn" }, Off: { early: "dropInTurn" }, End: {} })
+        .signals({ Begin: {}, On: { early: "drop" }, Off: { early: "drop" }, End: {} })
         .state("Idle", Schema.Void, ["Dark"])
         .state("Dark", Schema.Int, ["Warming", "Done"])
         .state("Warming", Schema.Int, ["Lit"])
@@ -458,15 +458,13 @@ describe("in a journal", () => {
   it.live("the signal cannot start a run", () =>
     play(function* () {
       const starting = Durable.signal(Call, "c", { signal: "Bye", payload: 0, start: { input: undefined } })
-      expect(String(yield* Effect.exit(withCalls(starting)))).toContain('`early: "dropInTurn"` cannot start a run')
+      expect(String(yield* Effect.exit(withCalls(starting)))).toContain("a new run would drop this signal")
     })
   )
 
   it.live.each([
-    ["dropInTurn", "keep", "Ended"],
-    ["dropInTurn", "drop", "Talking"],
-    ["keep", "dropInTurn", "Ended"],
-    ["drop", "dropInTurn", "Talking"]
+    ["drop", "keep", "Ended"],
+    ["keep", "drop", "Ended"]
   ] as const)("after a deploy from %s to %s, pending signals do not keep waking runs", ([before, after, expected]) =>
     play(function* () {
       const [Before, After] = [callWith(before), callWith(after)]

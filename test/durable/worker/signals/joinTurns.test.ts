@@ -98,7 +98,10 @@ describe.each(places)("%s", (place) => {
       "poke 8",
       "joined 15"
     ])
-    check("that deadline still ends a function that hangs", withDeadline(12, 1000), ["poke 8", isParked ? "late 26" : "late 18"])
+    check("that deadline still ends a function that hangs", withDeadline(12, 1000), [
+      "poke 8",
+      isParked ? "late 26" : "late 18"
+    ])
 
     const withTimeout = (joinMinutes: number): Trial => ({
       work: (log) =>

@@ -5,7 +5,7 @@ import { Join, Workflow } from "sluice"
 import { type LooseDefinition, untyped } from "../../../support/loose.ts"
 import { type Place, type Program, playIn } from "./places.ts"
 
-const seatWith = (early: "keep" | "drop" | "dropInTurn") =>
+const seatWith = (early: "keep" | "drop") =>
   Workflow.durable("Seat", { timeout: "1 day" })
     .signal("Next", Schema.Int)
     .signal("Note", Schema.Int)
@@ -75,22 +75,19 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
       expect(await stateAfter(place, seat, { 10: "Pay", 30: "Cancel" })).toBe("Cancelled")
     })
 
-    it.each(["drop", "dropInTurn"] as const)(
-      "a `%s` signal is early only if it is sent before the delay ends",
-      async (early) => {
-        class Strict extends seatWith(early) {}
-        const Hold = Strict.wait("Hold", { Pay: ({ to }) => to.Paid() }).on({
-          Note: ({ stay }) => Effect.as(Effect.sleep("5 seconds"), stay())
-        })
-        const seat = seatOf(
-          Strict.task("Choose", ({ to }) => to.Hold.after(second(60))),
-          Hold,
-          Strict
-        )
-        expect(await stateAfter(place, seat, { 58: "Note", 62: "Pay" })).toBe("Paid")
-        expect(await stateAfter(place, seat, { 30: "Pay", 58: "Note" })).toBe("Hold")
-      }
-    )
+    it("a `drop` signal is early only if it is sent before the delay ends", async () => {
+      class Strict extends seatWith("drop") {}
+      const Hold = Strict.wait("Hold", { Pay: ({ to }) => to.Paid() }).on({
+        Note: ({ stay }) => Effect.as(Effect.sleep("5 seconds"), stay())
+      })
+      const seat = seatOf(
+        Strict.task("Choose", ({ to }) => to.Hold.after(second(60))),
+        Hold,
+        Strict
+      )
+      expect(await stateAfter(place, seat, { 58: "Note", 62: "Pay" })).toBe("Paid")
+      expect(await stateAfter(place, seat, { 30: "Pay", 58: "Note" })).toBe("Hold")
+    })
   })
 
   describe("if a wait has not started", () => {
@@ -162,8 +159,8 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
     ["after a timer reaches the next state", { 5: "Pay", 55: "Pay" }, "Paid"],
     ["before an `.on` signal is dropped", { 5: "Pay", 11: "Pay", 20: "Cancel" }, "Late"],
     ["after an `.on` signal reaches the next state", { 5: "Pay", 20: "Cancel", 30: "Pay" }, "Paid"]
-  ] as const)("after downtime, a branch's second `dropInTurn` signal that was sent %s", async (_, script, expected) => {
-    class Strict extends seatWith("dropInTurn") {}
+  ] as const)("after downtime, a branch's second `drop` signal that was sent %s", async (_, script, expected) => {
+    class Strict extends seatWith("drop") {}
     const Hold = Strict.split("Hold", { payment: Workflow.signal("Pay"), note: Workflow.signal("Note") })
       .join(Join.all, ({ to }) => to.Paid())
       .after(second(50), ({ to }) => to.Late())

@@ -1,12 +1,12 @@
-/** `early: "dropInTurn"` judges a state in the same way, whether `Effect.runSync` or `runPromise` has started the run. */
+/** `early: "drop"` judges a state in the same way, whether `Effect.runSync` or `runPromise` has started the run. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Exit, Fiber, Schema, Scope } from "effect"
 import { Workflow } from "sluice"
 import { onTestFinished } from "vitest"
 
 class Call extends Workflow.define("Call")
-  .signal("Answer", Schema.Void, { early: "dropInTurn" })
-  .signal("Bye", Schema.Void, { early: "dropInTurn", reply: Schema.String })
+  .signal("Answer", Schema.Void, { early: "drop" })
+  .signal("Bye", Schema.Void, { early: "drop", reply: Schema.String })
   .state("Ring", Schema.Void, ["Check"])
   .state("Check", Schema.Void, ["Talk"])
   .state("Talk", Schema.Void, ["Ended"])

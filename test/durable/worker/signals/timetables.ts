@@ -34,7 +34,7 @@ interface State {
 
 export interface Timetable {
   readonly mishap: Mishap
-  readonly early: Readonly<Record<string, "keep" | "drop" | "dropInTurn">>
+  readonly early: Readonly<Record<string, "keep" | "drop">>
   /** Each state leads to the next. */
   readonly states: ReadonlyArray<State>
   /** One signal is sent every ten seconds. */
@@ -81,16 +81,11 @@ const randomState = (dice: Dice, index: number, mishap: Mishap): State => {
 export const generate = (seed: number, mishap: Mishap): Timetable => {
   const dice = new Dice(seed, [])
   const states = dice.some(4, 4, (index) => randomState(dice, index, mishap))
-  // Downtime rightly changes the fate of an `early: "drop"` signal, which is judged when a worker reads it. So does
-  // unloading a run, if the signal is for a branch that already has one (see `rare-cases.md`).
-  const mayDrop = (name: string) =>
-    mishap !== "downtime" && !states.some(({ kind, own }) => kind === "all" && name in own)
-  const modeOf = (name: string): Timetable["early"][string] =>
-    dice.pick(["keep", "dropInTurn", mayDrop(name) ? "drop" : "dropInTurn"])
+  const modeOf = (): Timetable["early"][string] => dice.pick(["keep", "drop", "drop"])
   let last = dice.pick(signalNames)
   return {
     mishap,
-    early: Object.fromEntries(signalNames.map((name) => [name, modeOf(name)])),
+    early: Object.fromEntries(signalNames.map((name) => [name, modeOf()])),
     states,
     sent: dice.some(5, maxSignals, () => (last = dice.next() < 0.45 ? last : dice.pick(signalNames))),
     undisturbed: dice.pick([0, 0, 1, 2])
