@@ -384,8 +384,6 @@ export class Operator {
       order.attempts.push({ since })
       money.moved(order, inForce, since)
       money.forbidRepeats(order, repeat ? [] : inForce, state)
-      if (act === "retryVisit")
-        order.leftRunning.push(...report.children.flatMap(({ run }) => (endedStatuses.has(run.status) ? [] : run.id)))
       this.approve(order)
     })
   }

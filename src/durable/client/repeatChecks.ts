@@ -24,6 +24,7 @@ import {
 import type { RunReader } from "./duplicateStart.ts"
 import {
   hasIncompleteRollback,
+  rejectIfChildUnfinished,
   rejectIfRepeatsCompletedStep,
   rejectIfRollbackIncomplete,
   rejectIfUnfinished
@@ -71,6 +72,7 @@ export const checkMove = (client: RunReader, run: LoadedRun, target: string): Ch
     yield* rejectIfUnfinished(run, target)
     yield* rejectIfRepeatsCompletedStep(client, run, target)
     const steps = yield* readNamedSteps(client, run, 0)
+    if (steps.some(({ state }) => state === target)) yield* rejectIfChildUnfinished(journal, run)
     // Only the steps after the last deleted one are known to follow each other.
     const path = steps.slice(steps.findLastIndex(({ seq }, index) => steps[index - 1]?.seq !== seq - 1))
     const states = path.map(({ state }) => state)
@@ -89,6 +91,7 @@ export const checkRewind = (client: RunReader, run: LoadedRun, seq: number): Che
   Effect.gen(function* () {
     yield* rejectIfRollbackIncomplete(client, run)
     yield* rejectIfRepeatsCompletedStep(client, run, seq)
+    yield* rejectIfChildUnfinished(client.journal, run)
     yield* rejectIfSkipsUndoneStep("retry", run, (yield* readRollbacks(client.journal, run))(seq))
     return completedSince(yield* readCompletedWork(client, run, yield* readNamedSteps(client, run, seq)), seq)
   })

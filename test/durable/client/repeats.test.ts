@@ -233,6 +233,23 @@ describe("a child that an operator has cancelled", () => {
     })
   )
 
+  it.live.each([0, 1])("lets its parent go back to step %s, which an unfinished child prevents", (visit) =>
+    playPayout(function* ({ bank }) {
+      bank.down.add("a")
+      yield* begin(bank, {
+        Pay: Payout.task(
+          "Pay",
+          Workflow.call(Courier, () => "a", { Done: toHold })
+        )
+      })
+      bank.down.clear()
+      expect(yield* refusalOf(retry({ visit, repeat: true }))).toMatch(/its child 'p\/.*' has not ended/)
+      yield* Effect.andThen(cancelCouriers, retry({ visit, repeat: true }))
+      expect(bank.statement).toEqual(["+a", "+mail"])
+      expect((yield* Durable.list(Courier)).map(({ status }) => status).sort()).toEqual(["cancelled", "done"])
+    })
+  )
+
   it.live("stays cancelled if a plain retry lets the join succeed without it", () =>
     playPayout(function* ({ bank }) {
       bank.down.add("a").add("post")

@@ -28,8 +28,6 @@ export class Order {
   runId: string
   readonly sent: Array<Sent> = []
   readonly attempts: Array<Attempt> = [{ since: 0 }]
-  /** The ids of the children that were still running when an operator moved the run. They keep working. */
-  readonly leftRunning: Array<string> = []
   /** Whether the first `start` call has returned. */
   isStarted = false
   /**

@@ -1,5 +1,5 @@
 /** Checks that a payment is only refunded and made again if the program called for that. */
-import { isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
+import { hasBranches, isRace, type Life, retryOf, type Step, stepIn } from "../life/Life.ts"
 import { callerOf, framesOf, orderOf } from "../program/businessIds.ts"
 import type { Business } from "../program/Program.ts"
 import { timeoutOf } from "../program/timeLimits.ts"
@@ -32,6 +32,12 @@ const isRetryAfterCrash = (
   const frame = framesOf(later.id).at(-1)!
   const step = stepIn(world.life, frame.step)
   if (step === undefined || earlier.by === later.by) return false
+  // A guard that repeats a failed join first undoes all its branches, including those that succeeded.
+  const visit = later.id.slice(0, later.id.lastIndexOf("/") + 1)
+  const hasFailedBranch = bank.services.some(
+    ({ fails, from, id, kind }) => fails && kind === "pay" && id.startsWith(visit) && from <= later.at
+  )
+  if (step.guard !== undefined && hasBranches(step) && hasFailedBranch) return true
   return bank.services.some(({ fails, from, id, kind, to }) => {
     const hasTimedOut = step.timeout === "attempt" && to - from >= timeoutOf(step)
     const isRetried = retryOf(world.life, step.id) && step.undoFirst && (fails || hasTimedOut)

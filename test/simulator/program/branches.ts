@@ -96,7 +96,10 @@ const items = (state: State, context: Context) => {
   const { bank, diary, table, world } = program.business
   const visit = visitIn(context, step)
   const hasPaid = bank.payments.some(
-    ({ id, key }) => id.startsWith(`${visit}/`) && key.startsWith(context.run.idempotencyKey.split("/")[0]!)
+    ({ id, key }) =>
+      id.startsWith(`${visit}/`) &&
+      !id.startsWith(`${visit}/reminder`) &&
+      key.startsWith(context.run.idempotencyKey.split("/")[0]!)
   )
   if (hasPaid && readsOnce(state) && program.counts({}, context)) world.violate("list read again", visit)
   const isPaid = (part: string) => {
