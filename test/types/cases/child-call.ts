@@ -115,3 +115,15 @@ export const misspeltExit = Purchase.task(
     Declind: ({ to }) => to.Cancelled("") // expect: "'Declind' is not an exit"
   })
 )
+declare const isStrict: boolean
+const cancel = ({ to }: Workflow.Context<typeof Purchase, "Pay">) => to.Cancelled("")
+const sometimes = { Paid: cancel, ...(isStrict && { Declined: cancel }) }
+export const optionalExit = Purchase.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => ({ sum: payload }), sometimes) // expect: "exit 'Declined'"
+)
+const either = isStrict ? { Paid: cancel, Declined: cancel } : { Paid: cancel }
+export const exitInOneChoice = Purchase.task(
+  "Pay",
+  Workflow.call(Payment, ({ payload }) => ({ sum: payload }), either) // expect: "exit 'Declined'"
+)
