@@ -140,11 +140,12 @@ describe.each([
 ] as const)("14-day delays before `final` (irreversible) states (kind of state: %s)", (_, implement) => {
   it.effect.each([
     ["cancellation", 13, []],
-    ["cancellation", 15, ["charge"]],
+    // The run has been paused since the first day, so it never enters the state.
+    ["cancellation", 15, []],
     ["deadline", 13, []],
     ["deadline", 15, ["charge"]]
   ] as const)(
-    "a rollback compensates earlier steps only if it starts during the delay (cause of the rollback: %s on day %d)",
+    "a rollback compensates earlier steps only if the run has not entered the state (cause of the rollback: %s on day %d)",
     ([end, day, kept]) =>
       Effect.gen(function* () {
         const bank = new Bank()
