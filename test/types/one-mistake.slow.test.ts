@@ -95,7 +95,7 @@ const mistakes: Readonly<Record<string, Mistake>> = {
   "an unknown branch of a journal": inHandlers("journal({ local:", "journal({ lokal:", "'lokal'", '"local"'),
   "a wrong schema of a journal": inHandlers("local: Schema.Number", "local: Schema.String", "'local'"),
   "an unknown signal": inHandlers("Approval: ({ signal, to })", "Aproval: ({ signal, to })", "'Aproval'", '"Approval"'),
-  "an unknown exit": inHandlers("Ko: ({ to })", "Kp: ({ to })", "{ Ok: ", "Kp: ", "Property 'Ko' is missing"),
+  "an unknown exit": inHandlers("Ko: ({ to })", "Kp: ({ to })", "'Kp' is not an exit", '"Ko"'),
   "one exit too many": inHandlers(
     "Ko: ({ to }) => to.Wait()",
     "Ko: ({ to }) => to.Wait(), Extra: ({ result, to }) => to.Wait()",
