@@ -35,16 +35,19 @@ const measureInRounds = (subjects: ReadonlyArray<Subject>) => {
 
 /**
  * The budgets are ratios to plain Effect, because XState's time varies more. They guard against regression: a run also
- * orders its signals and timers, and records events.
+ * orders its signals and timers, and keeps its snapshot up to date.
  */
 const rows = [
-  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 3.4, bytes: 1.65 } },
-  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 3.8, bytes: 2.25 } },
-  { name: "toggle with .on", ours: "toggleWithOn", peers: "toggle", budgets: { cpuMicros: 5.9, bytes: 2.95 } }
+  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 1.6, bytes: 0.95 } },
+  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 1.3, bytes: 1.2 } },
+  { name: "toggle with .on", ours: "toggleWithOn", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.3 } },
+  { name: "toggle in a phase", ours: "toggleInPhase", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.3 } },
+  { name: "toggle with async handlers", ours: "asyncToggle", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.2 } },
+  { name: "toggle with work", ours: "toggleWithWork", peers: "toggle", budgets: { cpuMicros: 1.6, bytes: 1.45 } }
 ] as const
 
-/** The CPU time of the toggle with `.on`, relative to the toggle. Each of its visits races two more fibers. */
-const onBudget = 2
+/** The CPU time of the toggle with `.on`, relative to the toggle. */
+const onBudget = 1.6
 
 const labels = [
   ["cpuMicros", "CPU time, µs"],
@@ -110,7 +113,7 @@ export const printMachines = (beside: string | undefined): void => {
 
 const starts = [
   ["fork", "toggle"],
-  ["fork with telemetry: false", "toggleWithoutTelemetry"],
+  ["fork with events: true, and a reader", "toggleWithEvents"],
   ["run with an id", "toggleWithId"]
 ] as const
 
@@ -124,5 +127,9 @@ export const printHandles = (): void => {
     columns(name, ...[medianOf([workload], "cpuMicros"), bytes, growth].map((figure) => String(Math.round(figure))))
   }
   const count = Math.ceil(machineCount / 20)
-  columns(`fork, after 400 signals, each of ${count}`, "", measure(["oldToggle"], count).laterBytes.toFixed(0))
+  columns(
+    `fork with events, after 400 signals, each of ${count}`,
+    "",
+    measure(["oldToggle"], count).laterBytes.toFixed(0)
+  )
 }

@@ -1,5 +1,5 @@
 /** A light that `Toggle` switches on and off, and that goes off by itself after 30 seconds. `Stop` ends it. */
-import { Effect, Fiber, Option, Queue, Schema } from "effect"
+import { Effect, Fiber, Option, Queue, Schema, type Scope, Stream } from "effect"
 import { Workflow } from "sluice"
 import { createActor, createMachine } from "xstate"
 import { type Start, startActor, startFiber } from "./Machine.ts"
@@ -21,6 +21,15 @@ class Light extends Workflow.define("Light")
   .exit("Stopped")
   .start("Off") {}
 
+class PhasedLight extends Workflow.define("PhasedLight")
+  .signal("Toggle")
+  .signal("Stop")
+  .state("Off", Schema.Void, ["On"])
+  .state("On", Schema.Void, ["Off"])
+  .exit("Stopped")
+  .phase("Powered", ["Off", "On"], ["Stopped"])
+  .start("Off") {}
+
 const handlers = {
   Off: Light.wait("Off", { Toggle: ({ to }) => counted("switchedOn", to.On()), Stop: ({ to }) => to.Stopped() }),
   On: Light.wait("On", { Toggle: ({ to }) => to.Off(), Stop: ({ to }) => to.Stopped() }).after("30 seconds", ({ to }) =>
@@ -38,11 +47,51 @@ const lightWithOn = Light.implement({
     .on({ Stop: ({ to }) => to.Stopped() })
 })
 
-const fork = (workflow: typeof light): Start<Command> =>
-  Effect.map(workflow.fork(), (run) => ({
-    send: (command) => run.signal(command),
-    join: Fiber.join(run.fiber)
-  }))
+const lightInPhase = PhasedLight.implement(
+  Workflow.phase(
+    PhasedLight,
+    "Powered",
+    {
+      Off: PhasedLight.wait("Off", { Toggle: ({ to }) => counted("switchedOn", to.On()) }),
+      On: PhasedLight.wait("On", { Toggle: ({ to }) => to.Off() }).after("30 seconds", ({ to }) =>
+        counted("timedOut", to.Off())
+      )
+    },
+    (step) => step.on({ Stop: ({ to }) => to.Stopped() })
+  )
+)
+
+const asyncLight = Light.implement({
+  Off: Light.wait("Off", {
+    Toggle: async ({ to }) => counted("switchedOn", to.On()),
+    Stop: async ({ to }) => to.Stopped()
+  }),
+  On: Light.wait("On", { Toggle: async ({ to }) => to.Off(), Stop: async ({ to }) => to.Stopped() }).after(
+    "30 seconds",
+    async ({ to }) => counted("timedOut", to.Off())
+  )
+})
+
+/** Being on is work that takes 30 seconds, and that `Toggle` interrupts. */
+const workingLight = Light.implement({
+  Off: handlers.Off,
+  On: Light.task("On", ({ to }) => Effect.map(Effect.sleep(30_000), () => counted("timedOut", to.Off()))).on({
+    Toggle: ({ to }) => to.Off(),
+    Stop: ({ to }) => to.Stopped()
+  })
+})
+
+interface Handle {
+  signal(command: Command): Effect.Effect<unknown, unknown>
+  readonly fiber: Fiber.Fiber<unknown, unknown>
+}
+
+const drive = (fork: Effect.Effect<Handle, never, Scope.Scope>): Start<Command> =>
+  Effect.map(fork, (run) => ({ send: (command) => run.signal(command), join: Fiber.join(run.fiber) }))
+
+const forkWithEvents = Effect.tap(light.fork(undefined, { events: true }), ({ events }) =>
+  Effect.forkScoped(Stream.runDrain(events), { startImmediately: true })
+)
 
 let runCount = 0
 
@@ -74,9 +123,12 @@ const chart = createMachine({
 })
 
 export const toggles = {
-  fork: fork(light),
-  forkWithOn: fork(lightWithOn),
-  forkWithoutTelemetry: fork(Light.implement(handlers, { telemetry: false })),
+  fork: drive(light.fork()),
+  forkWithOn: drive(lightWithOn.fork()),
+  forkInPhase: drive(lightInPhase.fork()),
+  forkAsync: drive(asyncLight.fork()),
+  forkWithWork: drive(workingLight.fork()),
+  forkWithEvents: drive(forkWithEvents),
   runWithId,
   effect: startFiber(byHand),
   xstate: startActor(

@@ -103,10 +103,13 @@ export const workloads = {
   toggleWithOn: toggle(toggles.forkWithOn, furtherToggleSignals),
   toggleInEffect: toggle(toggles.effect, furtherToggleSignals),
   toggleInXState: toggle(toggles.xstate, furtherToggleSignals),
-  toggleWithoutTelemetry: toggle(toggles.forkWithoutTelemetry, furtherToggleSignals),
+  toggleInPhase: toggle(toggles.forkInPhase, furtherToggleSignals),
+  asyncToggle: toggle(toggles.forkAsync, furtherToggleSignals),
+  toggleWithWork: toggle(toggles.forkWithWork, furtherToggleSignals),
+  toggleWithEvents: toggle(toggles.forkWithEvents, furtherToggleSignals),
   toggleWithId: toggle(toggles.runWithId, furtherToggleSignals),
   // Enough signals to fill the handle's buffer of events.
-  oldToggle: toggle(toggles.fork, 400)
+  oldToggle: toggle(toggles.forkWithEvents, 400)
 }
 
 export type WorkloadName = keyof typeof workloads
