@@ -7,8 +7,8 @@
 import { type Clock, Effect, Exit } from "effect"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import { type Frame, reportJoinDecision, reportJoinFunction } from "../model/frame.ts"
+import type { Cutoff, SignalQueue } from "../signals/SignalQueue.ts"
 import type { Visit } from "../visit/Visit.ts"
-import type { Cutoff, SignalQueue } from "./SignalQueue.ts"
 
 /**
  * Calls `conclude` once the earlier signals have been handled. If a handler leaves the state, that interrupts the wait.
