@@ -137,6 +137,26 @@ describe("a blocked run", () => {
   )
 })
 
+describe("a step that has an undo", () => {
+  it.live("is never repeated in a run that a failure has blocked", () =>
+    playPayout(function* ({ bank }) {
+      yield* begin(bank, { Pay: payOf(bank).undo(bank.refund) })
+      expect(yield* refusalOf(retry({ visit: 1, repeat: true }))).toContain("that step has not been undone")
+      expect(bank.statement).toEqual(["+payout"])
+    })
+  )
+
+  it.live("is repeated in a waiting run with `repeat`, and a rollback undoes both steps", () =>
+    playPayout(function* ({ bank }) {
+      const Hold = Payout.wait("Hold", { Approve: ({ to }) => to.Notify() })
+      yield* begin(bank, { Pay: payOf(bank).undo(bank.refund), Hold })
+      expect(yield* refusalOf(retry({ visit: 1 }))).toContain("would repeat completed work of 'Pay'")
+      yield* Effect.andThen(retry({ visit: 1, repeat: true }), cancel(true))
+      expect(bank.statement).toEqual(["+payout", "+payout", "-payout", "-payout"])
+    })
+  )
+})
+
 describe("an ended run", () => {
   it.live.each(["done", "cancelled"])("cannot be retried, even with `repeat` (%s)", (status) =>
     playPayout(function* ({ bank }) {
