@@ -225,6 +225,26 @@ describe("an ended run", () => {
   )
 })
 
+describe("a step's number", () => {
+  it.live.each([undefined, {}, { repeat: true }])("is reported as missing from a fork with the options %j", (options) =>
+    playPayout(function* ({ bank }) {
+      yield* Effect.andThen(begin(bank), cancel(true))
+      const forking = Durable.fork(Payout, "p", untyped<never>(options))
+      expect(String(yield* Effect.exit(forking))).toContain("`from` is missing")
+    })
+  )
+
+  it.live.each([1.5, -1, Number.NaN, Infinity, "1", "Pay", null, { Pay: undefined }])("cannot be %o", (seq) =>
+    playPayout(function* ({ bank }) {
+      yield* begin(bank)
+      const retrying = retry({ visit: untyped<never>(seq), repeat: true })
+      expect(String(yield* Effect.exit(retrying))).toContain("`visit` must be a whole number")
+      yield* cancel(true)
+      expect(String(yield* Effect.exit(fork(untyped<never>(seq), true)))).toContain("`from` must be a whole number")
+    })
+  )
+})
+
 describe("a child that an operator has cancelled", () => {
   const call = (name: string) => Workflow.call(Courier, () => name)
   const cancelCouriers = Effect.flatMap(Durable.list(Courier), (runs) =>
