@@ -37,6 +37,7 @@ it.live("an operator can skip a signal whose failing handler has blocked the run
     yield* Effect.gen(function* () {
       const started = yield* send("POST", "/orders", { id: "o", input: 40, wait: "45s", unlessBlocked: true })
       expect(started).toMatchObject({ status: 202, body: { status: "blocked", state: "Ship" } })
+      expect((yield* send("GET", "/orders/o?wait=45s&unlessBlocked=true")).status).toBe(202)
       expect(started.text).not.toContain("carrier")
       for (const text of [yield* page, (yield* command("show")).stdout])
         expect(text).toMatch(/carrier is down.*orders\.ts/s)

@@ -37,7 +37,8 @@ it("every interface names the child in the parent's reason, without the child's 
     authorize: () => true
   })
   const read = async (path: string) => (await handler(new Request(`http://localhost${path}`))).text()
-  expect(JSON.parse(await read("/api/o?wait=45s&unlessBlocked=true"))).toMatchObject({ reason })
+  const waited = await handler(new Request("http://localhost/api/o?wait=45s&unlessBlocked=true"))
+  expect([waited.status, await waited.json()]).toMatchObject([202, { reason }])
   expect(JSON.parse(await read("/api"))).toMatchObject({ runs: [{ reason }] })
   expect(await read("/runs")).toMatch(/class="why error" title="its child workflow/)
   expect(await read("/runs/Order/o")).toMatch(

@@ -28,12 +28,15 @@ it.live(
       assert.deepStrictEqual(yield* get("o-1", "until=Pack"), [200, "Send"])
       assert.deepStrictEqual(yield* get("o-1", "until=Deliver"), [202, "Send"])
       assert.deepStrictEqual(yield* get("o-1", "until=Deliver&wait=1s"), [202, "Send"])
+      assert.deepStrictEqual(yield* get("o-1", "wait=1s"), [202, "Send"])
+      assert.deepStrictEqual(yield* get("o-1", ""), [200, "Send"])
       const delivered = yield* Effect.forkChild(get("o-1", "until=Deliver&wait=60s"), { startImmediately: true })
       yield* send("POST", "/orders/o-1/signals/Go")
       assert.strictEqual((yield* Fiber.join(delivered))[0], 200)
 
       yield* send("POST", "/orders", { id: "o-2", input: 0, wait: "60s" })
       assert.deepStrictEqual(yield* get("o-2", "until=Pack&wait=60s"), [200, "Declined"])
+      assert.deepStrictEqual(yield* get("o-2", "wait=60s"), [200, "Declined"])
       assert.strictEqual((yield* send("GET", "/orders/none?until=Pack&wait=60s")).status, 404)
 
       const { body, status } = yield* send("GET", "/orders/o-1?until=Pakc")
