@@ -131,6 +131,20 @@ describe("the CLI", () => {
     expect(payouts.size).toBe(3)
   })
 
+  it("a dry run lists a run whose child has ended only with `--repeat`", async () => {
+    const { cli, runs } = await blockIn("Send")
+    expect(await cli("retry", "--status", "blocked", "--dry-run")).toEqual({
+      code: 0,
+      stdout: "",
+      stderr: expect.stringMatching(`^Would skip run 'p' .*${replacesChild}`)
+    })
+    const refused = { code: 1, stdout: "", stderr: expect.stringContaining(replacesChild) }
+    expect([await cli("retry", "p", "--dry-run"), await cli("retry", "p")]).toEqual([refused, refused])
+    for (const selection of ["p", "--status=blocked"])
+      expect((await cli("retry", selection, "--dry-run", "--repeat")).stdout).toContain("blocked at Send")
+    expect((await runs.get("p")).status).toBe("blocked")
+  })
+
   it("a retry of many runs skips a run whose child has ended, unless it has `--repeat`", async () => {
     const { cli, untilCouriers } = await blockIn("Send")
     expect(await cli("retry", "--status", "blocked")).toMatchObject({

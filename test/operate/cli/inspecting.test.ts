@@ -53,7 +53,7 @@ const inspecting = [
   "runs check shipment.ts --db runs.db",
   "runs list --db runs.db",
   ...ids.map((id) => `runs show ${id} --db runs.db`),
-  "runs retry expire --dry-run --db runs.db",
+  "runs retry break --dry-run --db runs.db",
   "runs purge ship --descendants --dry-run --db runs.db"
 ]
 
