@@ -10,9 +10,10 @@ import { type Graph, targetsOf } from "../../core/graph/Graph.ts"
 import { isDurableChildCall } from "../encoding/childSteps.ts"
 import { hasValue } from "../encoding/storedBranches.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
-import { runEntries } from "../journal/runEntries.ts"
+import { type Entries, runEntries } from "../journal/runEntries.ts"
 import { workGroups } from "../journal/storedNames.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
+import { readDeparture } from "../records/entries.ts"
 import { readLastJoin } from "../records/joins.ts"
 import { readHandlers, relativesNote } from "../records/journalNotes.ts"
 import { undoRecordsByVisit } from "../records/parts.ts"
@@ -58,27 +59,56 @@ export const readCompletedWork = (
   Effect.gen(function* () {
     const undoRecords = [...undoRecordsByVisit(yield* client.journal.over(run.key)).values()]
     const isUndone = (seq: number) => undoRecords.some(({ undone }) => undone?.[seq]?.includes(workGroups.state))
+    const abandoned = yield* findAbandonedWaits(client, run, steps)
     const completed = new Map<string, number>()
     for (const [index, { seq, state }] of steps.entries()) {
       const next = steps[index + 1]
-      if (next === undefined ? yield* hasCompletedPart(client, run, state) : !isUndone(seq)) completed.set(state, seq)
+      if (next === undefined ? yield* hasCompletedPart(client, run, state) : !isUndone(seq) && !abandoned.has(seq))
+        completed.set(state, seq)
       if (next !== undefined && next.seq > seq + 1)
         for (const passed of statesBetween(client.graph, [state], next.state)) completed.set(passed, next.seq - 1)
     }
     return completed
   })
 
+/**
+ * Finds the waits that never completed, because an operator took the run back from them. A loop may have thousands of
+ * waits, so the search of each state ends at its latest completed one.
+ */
+const findAbandonedWaits = (
+  { journal }: RunReader,
+  { key, workflow }: LoadedRun,
+  steps: ReadonlyArray<NamedStep>
+): JournalEffect<ReadonlySet<number>> =>
+  Effect.gen(function* () {
+    const handlerOf = yield* readHandlers(journal, workflow)
+    const abandoned = new Set<number>()
+    const completedStates = new Set<string>()
+    for (const { seq, state } of steps.slice(0, -1).reverse()) {
+      if (completedStates.has(state) || handlerOf(state)?.kind !== "wait") continue
+      const cells = yield* journal.cellsAt(key, seq + 1)
+      const { to = Infinity } = readDeparture(key, seq, cells)
+      if (to <= seq && !hasCommittedOnce(cells, seq)) abandoned.add(seq)
+      else completedStates.add(state)
+    }
+    return abandoned
+  })
+
+const hasCommittedOnce = (cells: Entries, seq: number): boolean => {
+  const once = runEntries.onceResults.read(cells)
+  return once?.seq === seq && Object.values(once.results ?? {}).some(({ stored }) => stored !== undefined)
+}
+
 /** Whether a branch or a `Durable.once` function of the run's current step has completed, or the step has a child. */
 const hasCompletedPart = ({ journal }: RunReader, run: LoadedRun, state: string): JournalEffect<boolean> =>
   Effect.map(readHandlers(journal, run.workflow), (handlerOf) => {
     const { cells, parts, visit } = run
     const join = readLastJoin(run)
-    const once = runEntries.onceResults.read(cells)
     return (
       handlerOf(state)?.callee !== undefined ||
       parts.some((part) => hasValue(part) || isDurableChildCall(part)) ||
       (join?.seq === visit.seq && join.counts.succeeded > 0) ||
-      (once?.seq === visit.seq && Object.values(once.results ?? {}).some(({ stored }) => stored !== undefined))
+      hasCommittedOnce(cells, visit.seq)
     )
   })
 

@@ -181,6 +181,19 @@ describe("an ended run", () => {
     })
   )
 
+  it.live.each([
+    ["never completed", false, "'Pay' under"],
+    ["completed the second time", true, "'Pay', 'Hold' under"]
+  ] as const)("counts a wait that it was taken back from as work only if it completed (%s)", ([, isApproved, states]) =>
+    playPayout(function* ({ bank }) {
+      yield* begin(bank, { Hold: Payout.wait("Hold", { Approve: ({ to }) => to.Notify() }) })
+      yield* retry({ visit: 1, repeat: true })
+      if (isApproved) yield* settle(Payout.signal("p", "Approve"))
+      yield* cancel(true)
+      expect(yield* refusalOf(fork(1))).toContain(`would repeat completed work of ${states}`)
+    })
+  )
+
   it.live("can be forked at its failed step once, and again only with `repeat`", () =>
     playPayout(function* ({ bank }) {
       yield* Effect.andThen(begin(bank), cancel(false))
