@@ -350,7 +350,7 @@ it.live.each(["times out", "is cancelled"])("a parent that has left a blocked ch
     yield* Effect.delay(Batch.signal("b", "Skip"), "10 minutes")
     if (how === "is cancelled") yield* Effect.delay(Durable.cancel(Batch, "b"), "10 minutes")
     const { stalled } = yield* Effect.delay(Durable.get(Batch, "b"), "2 hours")
-    expect(stalled).toMatch(/of 'Payout' is blocked/)
+    expect(stalled).toMatch(/of 'Payout' is blocked in the final state 'Debit': retry that run$/)
 
     for (const { id } of yield* Durable.list(Payout)) yield* Durable.cancel(Payout, id)
     expect(yield* Effect.delay(Durable.get(Batch, "b"), "1 minute")).toMatchObject({
