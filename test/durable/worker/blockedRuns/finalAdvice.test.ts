@@ -37,3 +37,15 @@ it.live("the log and the parent advise a retry, also after the parent is cancell
     expect(yield* Effect.delay(Durable.list(Claim), "1 minute")).toMatchObject([{ status: "undoing", stalled }])
   })
 )
+
+it.live("a cancelled parent still names the child just after a shutdown has parked it", () =>
+  playWith(Durable.client(Claim))(function* () {
+    const stop = yield* boot(Durable.group().add(dispute).add(claim).layer())
+    yield* Durable.start(Claim, undefined, { id: "c" })
+    yield* Effect.delay(Durable.cancel(Claim, "c"), "1 minute")
+    yield* Effect.delay(stop, "6 seconds")
+    expect(yield* Durable.list(Claim)).toMatchObject([
+      { status: "undoing", stalled: expect.stringContaining("of 'Dispute' is blocked") }
+    ])
+  })
+)
