@@ -20,6 +20,8 @@ export const differences: Record<string, Difference | undefined> = {
   "MemoryGrandparent-afterPayment": withChildRuns("~/0/1", "~/0/1/0/1"),
   // The second call has paid under `~/0/1/1.2`, a key that no durable child would send again.
   "MemoryRepeater-running": () => ({ requests: [], runs: ["~ is blocked in Work"] }),
+  // The rollback had not begun, so the cancellation waits for the final work, which keeps its keys.
+  "Final-cancelled": () => ({ requests: ["notify: ~/2", "ship: ~/1"], runs: ["~ is cancelled in Confirm"] }),
   "Branches-cancelled": withKeysOfUndo,
   "Branches-finished": withKeysOfUndo,
   "OnFailure-cancelled": withKeysOfUndo,
