@@ -49,7 +49,7 @@ const Pack = Order.task("Pack", ({ payload, to }) => Effect.map(pack(payload), t
     },
     Ask: ({ signal, stay }) => stay(signal + 1)
   })
-  .after("1 day", ({ payload, stay }) => Effect.as(remind(payload), stay.after("1 day")))
+  .remind("nudge", "1 day", ({ payload, stay }) => Effect.as(remind(payload), stay.after("1 day")))
   .after("3 days", ({ payload, to }) => to.Late(payload))
 
 // The shared policy can handle a signal for every state, and its catch also covers the timer handler's error.

@@ -106,6 +106,7 @@ export const throwing: Cases<unknown> = {
   "Task.retry": (o) => pay.retry({ ...o }),
   "Task.after": (o) => pay.after(5, done, { ...o }),
   "Task.after, of a wait": (o) => Order.wait("Pay", { Go: done }).after(5, done, { ...o }),
+  "Task.remind": (o) => pay.remind("nudge", 5, ({ stay }) => stay(), { ...o }),
   "Task.undo": (o) => pay.undo(undo, { ...o }),
   "Task.undo retry": (o) => pay.undo(undo, { retry: { ...o } }),
   "SplitNeedingJoin.policy": (o) => split.policy({ card: (branch) => branch.retry({ ...o }) }),

@@ -51,7 +51,7 @@ const makeDelivery = (deliver: Effect.Effect<void>, remind: (order: string) => E
   Delivery.implement({
     Deliver: Delivery.task("Deliver", ({ payload, to }) => Effect.as(deliver, to.Delivered(payload.order)))
       .on({ Extend: ({ payload, signal, to }) => to.Deliver({ ...payload, until: signal }) })
-      .after("1 day", ({ payload, stay }) => Effect.as(remind(payload.order), stay()), { since: "first" })
+      .remind("nudge", "1 day", ({ payload, stay }) => Effect.as(remind(payload.order), stay()), { since: "first" })
       .after(
         ({ payload }) => payload.until,
         ({ payload, to }) => to.Late(payload.order)

@@ -197,7 +197,7 @@ const hasEnded = (result: string) => ["Shipped", "SoldOut", "Expired", "failed",
 const progress: Law = function* ({ disturbance, end: { reason, result }, hasJournal, scenario, world }) {
   // Every state has a deadline and every version has handlers, so every run must end.
   if (!hasEnded(result)) yield `the run does not end: ${result}, ${reason}`
-  // Retry policies do not cover `.on` and `.after` handlers, so an injected failure there may fail a run in memory.
+  // A retry policy does not cover the handlers that are chained after it, so an injected failure there may fail a run in memory.
   const mayFail = disturbance.fails && !hasJournal && /Down/.test(reason ?? "")
   if (result === "failed" && !mayFail) yield `the run fails without a cause: ${reason}`
   if (result === "cancelled" && !disturbance.cancels) yield "the run is cancelled without a cause"

@@ -38,7 +38,9 @@ const worksOf = (Job: Job) => {
     ),
     "a deadline": wait.after("2 minutes", ({ to }) => to.Finish()),
     "a retry": failTwice.retry({ schedule: everyMinute }),
-    "a retry while a timer fires": failTwice.retry({ schedule: everyMinute }).after("90 seconds", ({ stay }) => stay()),
+    "a retry while a timer fires": failTwice
+      .retry({ schedule: everyMinute })
+      .remind("nudge", "90 seconds", ({ stay }) => stay()),
     "a wait within a retry": wait
       .timeout("2 minutes")
       .retry({ schedule: everyMinute })

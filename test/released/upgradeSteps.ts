@@ -57,6 +57,12 @@ export const upgradeSteps: ReadonlyArray<UpgradeStep> = [
     files: "examples/order-fulfilment/fulfilment.ts",
     before: /\.fork\(request, \{/g,
     after: "$& events: true,"
+  },
+  {
+    heading: "An `.after` that stays is now `.remind`",
+    files: "{docs/docs-guide-*,examples/connection/connection}.ts",
+    before: /\.after\(("1 day"|heartbeat), (?=(?:async |function\* )?\(\{ [^}]*\bstay\b)/g,
+    after: '.remind("nudge", $1, '
   }
 ]
 

@@ -44,8 +44,8 @@ it.each<[HandlerChange, ReadonlyArray<string>]>([
   }
 )
 
-// The first deploy adds a timer to the run's state. The second delays a timer, which blocks the run.
-it("a run can be cancelled after it is blocked by an incompatible change to one of its timers", async () => {
+// The first deploy adds a timer to the run's state. The second delays one that has fired.
+it("a blocked run sends each reminder once, although two deploys change its timers", async () => {
   const { blocks, ledger, violation } = await played({
     retriesAtEnd: true,
     steps: [{ id: "S0", kind: "wait", remind: true }],
@@ -56,8 +56,9 @@ it("a run can be cancelled after it is blocked by an incompatible change to one 
     ]
   })
   expect(violation).toBeUndefined()
-  expect(blocks.at(-1)).toContain("a deploy has moved or replaced it")
-  expect(ledger).toEqual(["o-1/S0:/reminder to reminder is paid", "o-1 is cancelled"])
+  expect(blocks.join()).not.toContain("a deploy has moved or replaced it")
+  expect(ledger.filter((line) => line.includes("/reminder "))).toHaveLength(1)
+  expect(ledger.at(-1)).toBe("o-1 is done")
 })
 
 const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }

@@ -24,11 +24,11 @@ class Order extends Workflow.define("Order")
 
 const Pack = Order.task("Pack", ({ payload, to }) => Effect.delay(Effect.succeed(to.Approve(payload)), "3 days"))
   .on({ Move: ({ signal, stay, store }) => Effect.as(store.set("address", signal), stay()) })
-  .after("1 day", ({ stay }) => stay.after("1 day"))
+  .remind("nudge", "1 day", ({ stay }) => stay.after("1 day"))
   .after("7 days", ({ payload, to }) => to.Late(payload))
 
 const Approve = Order.wait("Approve", { Approval: ({ payload, to }) => to.Sent(payload) })
-  .after("1 day", ({ stay }) => stay.after("1 day"))
+  .remind("nudge", "1 day", ({ stay }) => stay.after("1 day"))
   .after("14 days", ({ payload, to }) => to.Late(payload))
 
 const order = Order.implement(
@@ -144,7 +144,8 @@ describe("coverage of signal handlers and timer handlers", () => {
     Effect.gen(function* () {
       const timed = Timed.implement({
         Work: Timed.task("Work", () => Effect.never)
-          .after(
+          .remind(
+            "nudge",
             () => 4,
             ({ stay }) => stay()
           )

@@ -8,8 +8,8 @@ import { Array } from "effect"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { executeSync } from "../support/children.ts"
 import { isLong } from "../support/long.ts"
-import { catches, exceptions, listens } from "./chains/exceptions.ts"
-import { type Chain, chainsOf, isOneOf, kinds, type Link, moduleOf, nameOf, policyNames } from "./chains/generate.ts"
+import { exceptions } from "./chains/exceptions.ts"
+import { type Chain, chainsOf, kinds, moduleOf, nameOf, policyNames } from "./chains/generate.ts"
 import type { Observed } from "./chains/run.ts"
 import { compile, here, makeProject } from "./project.ts"
 
@@ -74,37 +74,4 @@ it("nearly all chains are run, with every kind of work and every policy, and eve
   expect(
     Array.difference(new Set(singles.flatMap(({ inferred }) => inferred)), new Set(singles.flatMap(errorsOf)))
   ).toEqual(["never"])
-})
-
-/** Moves each `.on` and `.after` behind the retries that the advice is about, but past no catch or undo. */
-const followAdvice = (links: ReadonlyArray<Link>, moves: (link: Link) => boolean = listens): ReadonlyArray<Link> => {
-  const [before, [cover, ...after]] = Array.span(links, (link) => !catches(link) && link.policy !== "undo")
-  const end = before.findLastIndex(isOneOf("endless", "whileIs", "untilIs", "whileEffect", "whileAndUntil")) + 1
-  const moved = before.slice(0, end).toSorted((a, b) => Number(moves(a)) - Number(moves(b)))
-  return [...moved, ...before.slice(end), ...(cover ? [cover, ...followAdvice(after, moves)] : [])]
-}
-
-const reorder = ({ inner, kind, outer }: Chain): Chain => {
-  const hasDeadline = kind === "wait" && inner[0]?.policy === "after"
-  return {
-    kind,
-    // A state's own retry may not come directly after a call, or after the join of calls.
-    inner:
-      kind === "call"
-        ? inner
-        : followAdvice(inner, (link) => listens(link) && !(hasDeadline && link.policy === "after")),
-    outer: kind === "callingBranch" ? outer : followAdvice(outer)
-  }
-}
-
-it("a chain gets advice exactly if its handlers can move behind the retry, and following it changes no run", async () => {
-  const movable = results.filter(({ chain }) => nameOf(reorder(chain)) !== nameOf(chain))
-  const namesOf = (results: ReadonlyArray<Result>) => results.map(({ chain }) => nameOf(chain))
-  expect(namesOf(results.filter(({ hasAdvice }) => hasAdvice))).toEqual(namesOf(movable))
-  expect(movable.length).toBeGreaterThan(5)
-
-  const reordered = await compileAndRun(movable.map(({ chain }) => reorder(chain)))
-
-  expect(namesOf(reordered.filter(({ hasAdvice }) => hasAdvice))).toEqual([])
-  for (const [index, { chain, runs }] of movable.entries()) expect(reordered[index]?.runs, nameOf(chain)).toEqual(runs)
 })

@@ -72,10 +72,11 @@ export const phaseCallProblems = (
 
 const policyProblems = (policy: Policy): Problems => {
   if (policy._tag === "on" || hasTrait(policy, "catches")) return []
-  if (policy._tag !== "after") return ["it may only have `.on`, `.after` and catches: put other policies on the states"]
+  if (policy._tag !== "after" || policy.isReminder)
+    return ["it may only have `.on`, `.after` and catches: put other policies on the states"]
   if (typeof policy.until !== "function")
     return ["`.after` takes a function that returns a date, because a duration would restart in each state"]
-  return policy.since === "last" ? [] : ["`.after` takes no options"]
+  return policy.since === "last" ? [] : ["`.after` takes no `since`"]
 }
 
 /** If a phase has targets or a policy, the handlers of all its states must come from `Workflow.phase`. */

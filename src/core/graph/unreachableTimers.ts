@@ -3,6 +3,7 @@ import { Duration } from "effect"
 import { toLimit } from "../base/numericValidation.ts"
 import type { Graph } from "./Graph.ts"
 import type { HandlerSpec, Policy, WaitLimit } from "./HandlerSpec.ts"
+import { ownTimersOf, timersIn } from "./timerIds.ts"
 
 /** The handlers must have been validated. */
 export const unreachableTimerProblems = (
@@ -12,22 +13,14 @@ export const unreachableTimerProblems = (
 ): ReadonlyArray<string> => {
   if (durable === undefined) return []
   const problemsOf = (owner: string, timers: ReadonlyArray<WaitLimit>): ReadonlyArray<string> =>
-    timers.flatMap(({ until }) => {
+    timers.flatMap(({ isReminder, until }) => {
       const limit = typeof until === "function" ? undefined : toLimit(until)
       return Duration.isDuration(limit) && Duration.isFinite(limit) && !Duration.isLessThan(limit, durable.timeout)
-        ? `${owner}: the \`.after\` of ${Duration.format(limit)} can never fire, because a run times out after ${Duration.format(durable.timeout)}: raise the definition's \`timeout\``
+        ? `${owner}: the \`.${isReminder ? "remind" : "after"}\` of ${Duration.format(limit)} can never fire, because a run times out after ${Duration.format(durable.timeout)}: raise the definition's \`timeout\``
         : []
     })
   return [
-    ...problemsOf("the shared `policy`", timersOf(shared)),
-    ...[...specs].flatMap(([state, { policies, work }]) =>
-      problemsOf(`state '${state}'`, [
-        ...(work._tag === "wait" && work.limit ? [work.limit] : []),
-        ...timersOf(policies)
-      ])
-    )
+    ...problemsOf("the shared `policy`", timersIn(shared)),
+    ...[...specs].flatMap(([state, spec]) => problemsOf(`state '${state}'`, ownTimersOf(spec)))
   ]
 }
-
-const timersOf = (policies: ReadonlyArray<Policy>): ReadonlyArray<WaitLimit> =>
-  policies.filter((policy) => policy._tag === "after")

@@ -192,35 +192,6 @@ describe("a guard that provides a service", () => {
   )
 })
 
-describe("a retry after `.on` or `.after`", () => {
-  const listening = pay.on({ Go: done })
-
-  it.effect("gets advice that names the state, and does not call it a mistake", () =>
-    Effect.gen(function* () {
-      const Pay = listening.after(1, done).timeout(5).retry({ delay: 1 })
-      expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([
-        "Workflow 'Order', state 'Pay': `.retry` does not repeat the handlers of `.on` and `.after`, but may remove their errors from the type. In case they can fail, put `.on` and `.after` after `.retry`, which changes no run"
-      ])
-    })
-  )
-
-  it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, never>]>([
-    ["it has `times`", listening.retry({ times: 1, delay: 1 })],
-    ["it has no options, and so keeps the type", listening.retry({})],
-    ["a catch is in between", listening.catch(done).retry({ delay: 1 })],
-    ["an undo is in between", listening.undo(() => {}).retry({ delay: 1 })],
-    ["the timer is a wait's deadline", Order.wait("Pay", { Go: done }).after(1, done).retry({ delay: 1 })],
-    [
-      "moving a wait's timers would move its deadline",
-      Order.wait("Pay", { Go: done }).after(1, done).after(9, done).retry({ delay: 1 })
-    ]
-  ])("gets no advice (because: %s)", ([, Pay]) =>
-    Effect.gen(function* () {
-      expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([])
-    })
-  )
-})
-
 it.effect("`undefined` as an initial value gets a warning exactly if the key's type excludes it", () =>
   Effect.gen(function* () {
     const rejecting = {

@@ -113,7 +113,7 @@ describe("only work whose result is used is held", () => {
   )
   check(
     "work is held if its timer stays",
-    holding(slow.after(5, ({ stay }) => Effect.as(open("t"), stay()))),
+    holding(slow.remind("nudge", 5, ({ stay }) => Effect.as(open("t"), stay()))),
     "+a1 +t -t B -a1 C Done"
   )
   check(

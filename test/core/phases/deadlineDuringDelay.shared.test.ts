@@ -93,15 +93,18 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
     async (shape) => {
       const review: SeatOptions["review"] = (handler, logging) =>
         handler
-          .after(
+          .remind(
+            "nudge",
             "1 minute",
             logging("duration", ({ stay }) => stay())
           )
-          .after(
+          .remind(
+            "second",
             () => dateAt(16),
             logging("later", ({ stay }) => stay())
           )
-          .after(
+          .remind(
+            "third",
             () => dateAt(12),
             logging("earlier", ({ stay }) => stay())
           )
@@ -122,11 +125,13 @@ describe.each(shareOf<Where>(["memory", "a journal"]))("in %s", (where) => {
   it("the member's own timers still start when the delay ends, if the deadline comes later", async () => {
     const review: SeatOptions["review"] = (handler, logging) =>
       handler
-        .after(
+        .remind(
+          "nudge",
           "5 minutes",
           logging("first", ({ stay }) => stay())
         )
-        .after(
+        .remind(
+          "second",
           (context: Context) => dateAt(minutesOf(context) + 10),
           logging("second", ({ stay }) => stay())
         )
@@ -301,8 +306,7 @@ describe("a durable run", () => {
   it.each(sampled)(
     "an operator's retry calls the failed handler again, still in the delay: $kind with $policy",
     async (shape) => {
-      // Only a wait's own deadline is inside the retry.
-      let failures = shape.kind === "wait" && shape.policy !== "on, after" ? 2 : 1
+      let failures = 2
       const attempts = Array<string>(failures).fill("lapsed 15")
       const lapse = (_: Context, result: unknown) => (failures-- > 0 ? Effect.fail("down") : result)
       const policy = (step: LooseHandler) => step.retry({ times: 1, delay: "10 seconds" })

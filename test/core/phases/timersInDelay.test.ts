@@ -89,7 +89,7 @@ describe.each<Where>(["memory", "a journal"])("in %s", (where) => {
       log.push(`earlier ${minutesOf(context)}`)
       return context.stay()
     }
-    const options = { policy: (step: LooseHandler) => step.after(() => dateAt(12), remind) }
+    const options = { policy: (step: LooseHandler) => step.remind("nudge", () => dateAt(12), remind) }
     expect(await drive(where, seatOf(where, log, { kind: "wait", options }), log)).toEqual([
       "earlier 15",
       "lapsed 15",
@@ -187,7 +187,7 @@ describe("a durable run", () => {
     ["a concurrent timer", concurrentDeadline],
     [
       "the last of three timers",
-      { ...concurrentDeadline, review: (wait) => wait.after("1 day", stay).after("2 days", stay) }
+      { ...concurrentDeadline, review: (wait) => wait.remind("nudge", "1 day", stay).remind("second", "2 days", stay) }
     ]
   ])(
     "a restart repeats the deadline's handler first, despite a new date and a signal that was stored late: %s",
@@ -214,7 +214,7 @@ describe("a durable run", () => {
 
   it("a duration that a signal has started in the delay counts from the first attempt, if no worker ran until later", async () => {
     const review: SeatOptions["review"] = (wait, logging) =>
-      wait.after("1 day", stay).after("5 minutes", logging("duration", stay))
+      wait.remind("nudge", "1 day", stay).remind("second", "5 minutes", logging("duration", stay))
     const script: DriveOptions["script"] = [
       [5, "Ping"],
       [6, "stop"],
@@ -230,7 +230,7 @@ describe("a durable run", () => {
     "a date at minute %i does not overtake a signal that holds the deadline back, if an `.on` handler outlives the delay",
     async (minutes) => {
       const review: SeatOptions["review"] = (wait, logging) =>
-        wait.after("1 day", stay).after(() => dateAt(minutes), logging("date", stay))
+        wait.remind("nudge", "1 day", stay).remind("second", () => dateAt(minutes), logging("date", stay))
       const seat = { ...concurrentDeadline, review, ping: (stayed: unknown) => taking(60, stayed) }
       const script: DriveOptions["script"] = [
         [10, "Next"],

@@ -32,13 +32,13 @@ const offerOf = (timers: string, log: Array<string> = [], limitOf = (letter: str
     .state("Open", Schema.Finite, ["Over"])
     .exit("Over", Schema.Void)
   const Offer = phases.reduce((builder, letter) => builder.phase(letter, ["Open"], ["Over"]), states).start("Open")
-  const withTimer = (step: LooseHandler, letter: string) =>
-    step.after(limitOf(letter), (context: Context) => {
-      // A handler that has read its key may have had an effect, so the run blocks rather than risk repeating it.
-      expect(context.run.idempotencyKey).toContain("run")
+  const withTimer = (step: LooseHandler, letter: string) => {
+    const then = (context: Context) => {
       log.push(`${letter} ${minutesOf(context)}`)
       return isReminder(letter) ? context.stay() : context.to.Over!()
-    })
+    }
+    return isReminder(letter) ? step.remind(letter, limitOf(letter), then) : step.after(limitOf(letter), then)
+  }
   const wait = Offer.wait("Open", {
     Accept: ({ to }: Context) => to.Over!(),
     Ping: ({ stay }: Context) => stay(),
@@ -58,7 +58,7 @@ const deploy = async (before: string, after: string, minutes: number, earlier: S
 }
 
 const timerProblems = (before: Program, after: Program) =>
-  JSON.stringify(compare(untyped(before.workflow), untyped(after.workflow))).includes("mistake one timer for another")
+  JSON.stringify(compare(untyped(before.workflow), untyped(after.workflow))).includes("may be reminded twice")
 
 describe("a waiting run", () => {
   it.each([
@@ -93,20 +93,24 @@ describe("a waiting run", () => {
     expect(await deploy("Dr|", "r|D", 7, [[5, "Fail"]])).toBe("r 10, D 30")
   })
 
-  it("blocks if either of two reminders may be the one that it has sent, and the check fails", async () => {
-    expect(await deploy("r|D", "qr|D", 20)).toBe("r 10")
-    expect(timerProblems(offerOf("r|D"), offerOf("qr|D"))).toBe(true)
+  it("sends only the added one of two reminders at computed dates, and the check passes", async () => {
+    expect(await deploy("r|D", "qr|D", 20)).toBe("r 10, q 20, D 30")
+    expect(timerProblems(offerOf("r|D"), offerOf("qr|D"))).toBe(false)
   })
 
-  it.each([
-    ["r|D", "d|E", "d 10, E 30", "r 10, E 30"],
-    ["rD|", "dE|", "d 10, E 30", "r 10, E 30"],
-    ["r|D", "r|E", "r 10, E 30", "r 10, E 30"],
-    ["r|D", "s|D", "s 10, D 30", "r 10, D 30"],
-    ["r|D", "q|D", "q 10, D 30", "r 10, D 30"],
-    ["c|D", "c|D", "c 10, D 30", "c 10, D 30"]
-  ])("keeps its dates by position if only the functions change, from %s to %s", async (before, after, early, late) => {
-    expect([await deploy(before, after, 7), await deploy(before, after, 20)]).toEqual([early, late])
+  it("keeps the dates of its timers if only their functions change", async () => {
+    const log: Array<string> = []
+    const later = offerOf("rD|", log, (letter) => (letter === "r" ? limits.s : limits.E))
+    const script: Script = [
+      [7, later],
+      [8, "Ping"]
+    ]
+    expect(await drive("a journal", offerOf("rD|", log), log, { input: 30, script })).toEqual(["r 10", "D 30"])
+  })
+
+  it("takes a reminder with another name for a new one, and the check fails", async () => {
+    expect(await deploy("r|D", "s|D", 20)).toBe("r 10, s 25, D 30")
+    expect(timerProblems(offerOf("r|D"), offerOf("s|D"))).toBe(true)
   })
 })
 
@@ -154,36 +158,3 @@ it.each(["rD|", "rD|O"])(
     expect(await drive("a journal", offer, log, { input: 30, script })).toEqual(["asked", "asked", "r 10", "D 30"])
   }
 )
-
-describe("the deploy check", () => {
-  it.each([
-    ["r|", "rs|"],
-    ["rs|", "rs|D"],
-    ["r|DO", "r|D"],
-    ["kr|", "r|DO"]
-  ])("fails from %s to %s", (before, after) => {
-    expect(timerProblems(offerOf(before), offerOf(after))).toBe(true)
-  })
-
-  const withDays = (days: ReadonlyArray<number | "computed">) =>
-    offerOf(`${"abc".slice(0, days.length)}|`, [], (letter) => {
-      const limit = days["abc".indexOf(letter)]!
-      return limit === "computed" ? limits.r : limit * 1440 * minute
-    })
-
-  it.each<readonly [Array<number>, Array<number | "computed">, boolean]>([
-    [[3, 7], [8, 2], true],
-    [[3, 7], [9, 8], true],
-    [[1, 3, 7], [1, 8, 2], true],
-    [[3, 7], [4, 8], false],
-    [[3, 7], [9, 9], false],
-    [[3, 7], [9, 7], false],
-    [[3, 7], [4, "computed"], false],
-    [[3, 7], ["computed", "computed"], false]
-  ])(
-    "fails if several durations change, and another timer becomes the longest: %j to %j days is %s",
-    (before, after, fails) => {
-      expect(timerProblems(withDays(before), withDays(after))).toBe(fails)
-    }
-  )
-})

@@ -86,7 +86,7 @@ export const build = (where: Where, { inner, outer, policy, steps }: Trip, log: 
     }
     if (!isWait) return Trip.task(name, logging("work", goOn))
     const wait = Trip.wait(name, { Next: logging("Next", goOn) })
-    return hasReminder ? wait.after(reminderDelay * minute, logging("remind", stay)) : wait
+    return hasReminder ? wait.remind("nudge", reminderDelay * minute, logging("remind", stay)) : wait
   }
   const methods: Record<string, (step: LooseHandler) => LooseHandler> = {
     after: (step) => step.after(({ payload }: Context<Hold>) => dateAt(payload.until), logging("inner", leave)),

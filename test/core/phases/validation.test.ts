@@ -53,7 +53,7 @@ describe("`Workflow.phase`", () => {
 
   it.each<[string, (step: LooseHandler) => unknown]>([
     ["a duration would restart", (step) => step.after("1 hour", work)],
-    ["takes no options", (step) => step.after(work, work, { since: "first" })],
+    ["takes no `since`", (step) => step.after(work, work, { since: "first" })],
     ["may only have", (step) => catching(step).retry({ times: 1 })],
     ["may only have", (step) => catching(step).timeout(1)],
     ["may only have", (step) => catching(step).guard(work)],

@@ -28,7 +28,7 @@ const approval = Approval.implement(
     Work: ({ emit, to }) => Effect.andThen(emit.Progress(50), finish(to.Check("work"))),
     Try: Approval.task("Try", ({ to }) => (work.ends ? Effect.succeed(to.Check("try")) : Effect.fail("busy")))
       .retry(Schedule.spaced("20 days"))
-      .after("10 days", ({ stay, store }) =>
+      .remind("nudge", "10 days", ({ stay, store }) =>
         Effect.as(
           store.update("reminded", (n) => n + 1),
           stay()
@@ -40,7 +40,7 @@ const approval = Approval.implement(
       () => ["Ada", "Bob"],
       Workflow.signal("Signed", ({ item, signal }) => signal === item)
     ).join(Join.all, ({ results, to }) => to.Check(results.join(" and "))),
-    Late: Approval.task("Late", ({ to }) => finish(to.Check("late"))).after("1 second", ({ stay, store }) =>
+    Late: Approval.task("Late", ({ to }) => finish(to.Check("late"))).remind("nudge", "1 second", ({ stay, store }) =>
       Effect.as(
         store.update("reminded", (n) => n + 1),
         stay.after("20 days")

@@ -190,7 +190,7 @@ it.live("an old run's reminder gets converted data, but the run keeps its versio
     const reminded: Array<number> = []
     const reminding = Job.implement({
       Draft: Job.wait("Draft", { Go: ({ payload, to }) => to.Review(payload) }),
-      Review: Job.wait("Review", { Go: ({ to }) => to.Ship() }).after("10 minutes", ({ payload, stay }) => {
+      Review: Job.wait("Review", { Go: ({ to }) => to.Ship() }).remind("nudge", "10 minutes", ({ payload, stay }) => {
         reminded.push(payload)
         return stay()
       }),

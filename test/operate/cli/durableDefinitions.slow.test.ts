@@ -102,7 +102,7 @@ it("`publish` and `check` find the workflows and migrations of an exported group
   expect(await sluice(`check migrated.mjs --against ${published}`)).toMatchObject({ code: 0 })
 })
 
-it("`check` warns of a retry after a timer, an `undefined` initial value and an unused conversion, and still succeeds", async () => {
+it("`check` warns of an `undefined` initial value and an unused conversion, and still succeeds", async () => {
   writeFileSync(
     join(project, "bill.mjs"),
     `import { Schema } from "effect"
@@ -111,12 +111,11 @@ it("`check` warns of a retry after a timer, an `undefined` initial value and an 
     const define = (version, key) => Workflow.durable("Bill", { timeout: "1 day", version })
       .store({ [key]: Schema.Int }, { [key]: undefined }).state("Sum", Schema.Void, ["Done"]).exit("Done").start("Sum")
     const [Bill, done] = [define(2, "cents"), ({ to }) => to.Done()]
-    export const bill = Bill.implement({ Sum: Bill.task("Sum", done).after(1, done).retry({ delay: 1 }) })
+    export const bill = Bill.implement({ Sum: done })
     export const fromV1 = Durable.migrate(define(1, "euros"), Bill, { signals: { Tip: () => 0 } })`
   )
   const { code, stdout } = await sluice("check bill.mjs")
   expect(code).toBe(0)
   expect(stdout).toContain("warning: the initial value of the store key 'cents' is `undefined`")
-  expect(stdout).toContain("put `.after` after `.retry`")
   expect(stdout).toContain("warning: the migration of 'Bill' from version 1 to 2 never calls `signals.Tip`")
 })

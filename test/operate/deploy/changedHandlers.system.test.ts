@@ -19,11 +19,10 @@ const items = 'Order.forEach("Pay", () => [1], pay).join(Join.all, done)'
 const split = (...names: Array<string>) =>
   `Order.split("Pay", { ${names.map((name) => `${name}: pay`)} }).join(Join.all, done)`
 
-/** Returns `.after` calls for the given delays. A number is a count of days, and a string is source code. */
+/** Returns `.remind` calls for the given delays, named by position. A number is a count of days, and a string is source code. */
 const timers = (...limits: Array<number | string>) =>
-  limits
-    .map((limit) => `.after(${typeof limit === "number" ? `"${limit} days"` : limit}, ({ stay }) => stay())`)
-    .join("")
+  limits.map((limit, index) => remind(`r${index}`, typeof limit === "number" ? `"${limit} days"` : limit)).join("")
+const remind = (name: string, limit = '"1 day"') => `.remind("${name}", ${limit}, ({ stay }) => stay())`
 const wait = (...limits: Array<number | string>) => `Order.wait("Pay", { Go: done })${timers(...limits)}`
 const computed = '() => "1 day"'
 
@@ -49,11 +48,7 @@ describe("checking changed timers and parallel branches", () => {
     ["branch 'bank' to branch 'sepa'", split("bank", "log"), split("sepa", "log")],
     ["branch 'items' to the items of a forEach", split("items"), items],
     ["the items of a forEach to a handler without branches", items, task],
-    ["[2d, 6d] to [1d, 2d]", wait(2, 6), wait(1, 2)],
-    ["[1d, 3d] to [3d, 7d]", task + timers(1, 3), task + timers(3, 7)],
-    ["[3d, 7d] to [3d]", wait(3, 7), wait(3)],
-    ["[30d, 1d] to [30d, 3d, 7d]", wait(30, 1), wait(30, 3, 7)],
-    ["[computed, computed] to [computed]", wait(computed, computed), wait(computed)]
+    ["'mail' to 'nudge'", wait(3) + remind("mail"), wait(3) + remind("nudge")]
   ])(
     "`sluice check` fails if a change to branches or timers could make existing runs repeat or skip work (change: %s)",
     async (words, before, now) => {
@@ -73,7 +68,10 @@ describe("checking changed timers and parallel branches", () => {
     ["timer delays change but keep their positions", wait(3, 7, 9), wait(2, 7, 8)],
     ["a fixed timer delay becomes a computed one", wait(3, 7), wait(3, computed)],
     ["timers are reordered, and one is added", wait(3, 7), wait(7, 1, 3)],
-    ["the earlier of two timers is removed", wait(3, 7), wait(7)],
+    ["a timer gets the delay that another had", wait(2, 6), wait(1, 2)],
+    ["one of two computed timers is removed", wait(computed, computed), wait(computed)],
+    ["a reminder becomes a deadline", wait(3), `${wait()}.after("3 days", done)`],
+    ["one of two timers is removed", wait(3, 7), wait(7)],
     ["all timers are removed", wait(3, 7), wait()],
     [
       "a timer's date changes while another timer is infinite",
@@ -93,12 +91,10 @@ describe("checking changed timers and parallel branches", () => {
     expect(await check(changed.change(now))).toMatchObject({ code: 0, stderr: "" })
   })
 
-  // The timers are set in the `policy` option. The delay of 3 days moves from the first timer to the second.
-  it("the Markdown report marks a deploy as unsafe if a workflow-wide timer takes over another timer's delay", async () => {
-    const sharing = (...days: Array<number>) =>
-      moduleOf(task, { options: `{ policy: (step) => step${timers(...days)} }` })
-    const { code, stdout } = await change(sharing(3, 7), sharing(1, 3), "--markdown")
-    expect(stdout).toContain("- unsafe: at Pay: its timers change from [3d, 7d] to [1d, 3d]")
+  it("the Markdown report marks a deploy as unsafe if a workflow-wide reminder is renamed", async () => {
+    const sharing = (name: string) => moduleOf(task, { options: `{ policy: (step) => step${remind(name)} }` })
+    const { code, stdout } = await change(sharing("mail"), sharing("nudge"), "--markdown")
+    expect(stdout).toContain("- unsafe: at Pay: its reminders change from 'mail' to 'nudge'")
     expect(stdout).toContain("Add a new state")
     expect(code).toBe(1)
   })

@@ -97,7 +97,8 @@ export const withPolicies = (state: State, work: Handler): Handler => {
     handler = handler.timeout(program.limit(step.timeout, timeoutOf(step)))
   if (!step.undoFirst) handler = withUndo(state, handler)
   if (step.catch && !hasPhaseCatch(life, step)) handler = handler.catch(catchOf(state))
-  if (step.giveUp && !hasPhaseDeadline(life, step)) handler = handler.after(timer(giveUpMillis), giveUpOf(state))
+  if (step.giveUp && !hasPhaseDeadline(life, step))
+    handler = handler.after(timer(giveUpMillis), giveUpOf(state), { name: "giveUp" })
   const reminding = (part: string) =>
     program.function(step, function* (context) {
       yield send(state, context, part)
@@ -118,11 +119,11 @@ export const withPolicies = (state: State, work: Handler): Handler => {
       yield send(state, context, "reminder3")
       return context.stay()
     })
-    handler = handler.after(limit, onTime, { since: "first" })
+    handler = handler.remind("reminder3", limit, onTime, { since: "first" })
   }
-  if (step.moreTimers) handler = handler.after(timer(6000), reminding("reminder2"))
+  if (step.moreTimers) handler = handler.remind("reminder2", timer(6000), reminding("reminder2"))
   if (!step.remind || step.fewerTimers) return handler
-  return handler.after(timer(step.laterTimer ? 4000 : 2000), reminding("reminder"))
+  return handler.remind("reminder", timer(step.laterTimer ? 4000 : 2000), reminding("reminder"))
 }
 
 /**

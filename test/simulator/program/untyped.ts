@@ -92,7 +92,10 @@ export interface Context {
 type Method<A> = (...args: ReadonlyArray<unknown>) => A
 
 export interface Handler
-  extends Record<"timeout" | "retry" | "guard" | "catch" | "catchTag" | "undo" | "on" | "after", Method<Handler>> {}
+  extends Record<
+    "timeout" | "retry" | "guard" | "catch" | "catchTag" | "undo" | "on" | "after" | "remind",
+    Method<Handler>
+  > {}
 
 export interface Branches extends Record<"policy" | "journal" | "undo", Method<Branches>> {
   readonly join: Method<Handler>

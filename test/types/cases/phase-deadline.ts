@@ -18,12 +18,12 @@ step.after(({ payload, state }) => (state === "Fill" ? payload.due : "1 hour"), 
 // expect: "a phase's deadline must be a function: write () => date"
 step.after(new Date(0), drop)
 
-// expect: "Expected 2 arguments"
+// expect: "'since' does not exist"
 step.after(({ payload }) => payload.due, drop, { since: "first" })
 
 step.after(
   ({ payload }) => payload.due,
-  // expect: "the deadline would fire again in each later state of the phase 'Open'"
+  // expect: ".after must leave the state"
   async ({ state, stay, to }) => (state === "Fill" ? stay() : to.Dropped(""))
 )
 

@@ -28,10 +28,10 @@ export const unanswered = Charge.on({
 export const nothing = Charge.on({
   Move: ({ signal }) => Effect.log(signal) // expect: "state 'Charge' must return a transition on every path"
 })
-export const stayItself = Pack.after("1 day", ({ stay }) => stay) // expect: "state 'Pack' returns a function instead of the result of 'stay': call it"
-export const noDuration = Pack.after("1 dy", ({ stay }) => stay()) // expect: '"1 dy"'
+export const stayItself = Pack.remind("nudge", "1 day", ({ stay }) => stay) // expect: "state 'Pack' returns a function instead of the result of 'stay': call it"
+export const noDuration = Pack.remind("nudge", "1 dy", ({ stay }) => stay()) // expect: '"1 dy"'
 export const undeclared = Pack.after("1 day", ({ to }) => to.Charge(1)) // expect: "Property 'Charge' does not exist"
-export const again = Pack.after("1 day", ({ stay }) => stay.after("1 dy")) // expect: '"1 dy"'
+export const again = Pack.remind("nudge", "1 day", ({ stay }) => stay.after("1 dy")) // expect: '"1 dy"'
 const handlers = { Charge: Order.task("Charge", ({ payload, to }) => [to.Pack(1), to.Charge(payload)][0]!), Pack }
 // expect: "no policy goes to the fallback 'Cancelled': use { policy: (step) =>"
 export const neverTaken = Order.implement(handlers, { policy: (step) => step.on({ Move: ({ stay }) => stay() }) })

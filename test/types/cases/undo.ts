@@ -53,7 +53,7 @@ export const afterRetry = caught
   .undo(() => refund()) // expect: "put it before the catch"
 export const afterTimer = caught
   .on({ Stop: ({ stay }) => stay() })
-  .after("1 day", ({ stay }) => stay())
+  .remind("nudge", "1 day", ({ stay }) => stay())
   .undo(() => refund()) // expect: "put it before the catch"
 
 // Rejects `.undo` after a join.

@@ -2,18 +2,18 @@
 import { Array } from "effect"
 import { type Chain, isOneOf, type Link } from "./generate.ts"
 
-export const listens = isOneOf("on", "after")
-export const catches = isOneOf("catch", "catchTag", "catchTags", "orDie")
-const narrows = isOneOf("endless", "whileIs", "untilIs", "whileAndUntil", "maybeTimes")
+const listens = isOneOf("on", "after")
+const catches = isOneOf("catch", "catchTag", "catchTags", "orDie")
 
 const linksOf = ({ inner, outer }: Chain) => [...inner, ...outer]
 
-/** The policies after the one that failed with `tag`, if that is an `.on`, an `.after`, or a catch of their errors. */
+/** The policies after the one that failed with `tag`, if that is an `.on`, an `.after`, or a catch or retry of their errors. */
 const afterListener = (chain: Chain, tag: string): ReadonlyArray<Link> => {
-  // A wait's deadline is part of its work.
-  const hasDeadline = chain.kind === "wait" && chain.inner[0]?.policy === "after"
-  const links = Array.dropWhile(linksOf(chain).slice(hasDeadline ? 1 : 0), (link) => !listens(link))
-  return Array.dropWhile(links, (link) => link.tag !== tag || !(listens(link) || catches(link))).slice(1)
+  const links = Array.dropWhile(linksOf(chain), (link) => !listens(link))
+  return Array.dropWhile(
+    links,
+    (link) => link.tag !== tag || !(listens(link) || catches(link) || link.policy === "whileEffect")
+  ).slice(1)
 }
 
 /** Whether this is the work's error, which a retry can stop at although its type predicate excludes it. */
@@ -21,7 +21,6 @@ const escapes = (policy: Link["policy"]) => (chain: Chain, tag: string) =>
   tag === "Work" && linksOf(chain).some(isOneOf(policy))
 
 export const exceptions: Record<string, (chain: Chain, tag: string) => boolean> = {
-  "a retry does not repeat `.on` or `.after`": (chain, tag) => afterListener(chain, tag).some(narrows),
   "a guard does not map the errors of `.on` or `.after`": (chain, tag) =>
     afterListener(chain, tag).some(isOneOf("mapError")),
   "Effect's retry ignores `while` beside a type predicate in `until`": escapes("whileAndUntil"),

@@ -32,7 +32,7 @@ const policies = {
   mapError: ({ tag }) => `guard((work) => Effect.mapError(work, () => tagged("${tag}")))`,
   hedge: () => "guard((work) => Effect.race(work, Effect.delay(work, 2)))",
   on: ({ index, tag }) => `on({ S${index}: ({ stay }) => Effect.as(mayFail("${tag}"), stay()) })`,
-  after: ({ tag }) => `after(5, ({ stay }) => Effect.as(mayFail("${tag}"), stay()))`,
+  after: ({ tag }) => `remind("${tag}", 5, ({ stay }) => Effect.as(mayFail("${tag}"), stay()))`,
   undo: ({ tag }) => `undo(() => mayFail("${tag}"), once)`
 } satisfies Record<string, (position: Position) => string>
 

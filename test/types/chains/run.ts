@@ -17,7 +17,6 @@ interface Run {
 export interface Observed {
   /** The runs by their faults. */
   readonly runs: Record<string, Run>
-  readonly hasAdvice: boolean
 }
 
 const maxFaults = 3
@@ -59,16 +58,12 @@ const explore = Effect.fnUntraced(function* (flow: AnyFlow) {
 })
 
 const observe = async (flow: AnyFlow): Promise<Observed> => {
-  const logs: Array<unknown> = []
   const runs = await explore(flow).pipe(
     Effect.provide(childLayer),
-    Effect.provide([
-      TestClock.layer({ warningDelay: "1 hour" }),
-      Logger.layer([Logger.make(({ message }) => logs.push(message))])
-    ]),
+    Effect.provide([TestClock.layer({ warningDelay: "1 hour" }), Logger.layer([])]),
     Effect.runPromise
   )
-  return { runs, hasAdvice: logs.join().includes("does not repeat the handlers") }
+  return { runs }
 }
 
 Error.stackTraceLimit = 0

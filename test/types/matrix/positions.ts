@@ -38,7 +38,7 @@ export interface Position {
   /** The mistakes that the function can make. Default: all. */
   readonly aspects?: ReadonlyArray<Aspect>
   /** Default: a transition. A guard returns the work that it gets as its first argument. */
-  readonly returns?: "value" | "work"
+  readonly returns?: "value" | "work" | "stay"
   /** The type of a value, if it is not a number. */
   readonly valueType?: "boolean" | "string" | "Date" | "T.SharedRateOptions"
   /** Set if the function must return its result directly, without an Effect. */
@@ -181,7 +181,14 @@ export const positions = {
     record: { ...signal.record, others: "Stop: () => done," },
     handler: "calm.on($)"
   },
-  after: { covers: ["Task.after"], context: "T.TimeContext<D, $N>", handler: "calm.after(1, $)" },
+  after: { covers: ["Task.after"], context: "T.DeadlineContext<D, $N>", handler: "calm.after(1, $)" },
+  remind: {
+    covers: ["Task.remind"],
+    context: "T.TimeContext<D, $N>",
+    aspects: ["context", "error", "service"],
+    returns: "stay",
+    handler: 'calm.remind("nudge", 1, $)'
+  },
   timeout: { ...plainValue, covers: ["Task.timeout"], handler: "calm.timeout($).orDie()" },
   guard: { ...guard, covers: ["Task.guard"], handler: "calm.guard($)" },
   "retry condition": {
@@ -241,7 +248,7 @@ export const positions = {
   "phase deadline": {
     ...phasePolicy("after(() => new Date(), $)"),
     covers: ["PhaseStep.after"],
-    context: `T.TimeContext<D, ${phaseOfState}>`
+    context: `T.DeadlineContext<D, ${phaseOfState}>`
   },
   "date of a phase": {
     ...plainValue,

@@ -17,10 +17,21 @@ export const sourceOf = (position: Position, behaviour: Behaviour) => {
     Date: `new Date(${number})`,
     "T.SharedRateOptions": `({ limits: { calls: { limit: ${number}, window: 1 } } })`
   }[gives]
-  const result = returns === undefined ? (transition ?? `c.to.Done(${value})`) : value
+  const result =
+    returns === undefined
+      ? (transition ?? `c.to.Done(${value})`)
+      : returns === "stay"
+        ? `(void ${value}, c.stay())`
+        : value
   const returnsWork = returns === "work" && gives === "number"
   const transitions = targets.map((target) => `T.Transition<D, "${target}">`).join(" | ")
-  const resultType = returnsWork ? "T.Guarded" : returns === undefined ? transitions : gives
+  const resultType = returnsWork
+    ? "T.Guarded"
+    : returns === undefined
+      ? transitions
+      : returns === "stay"
+        ? "T.Stay"
+        : gives
 
   const bodyWith = (effect: string) =>
     isPlain
@@ -45,7 +56,9 @@ export const sourceOf = (position: Position, behaviour: Behaviour) => {
     /** The parameter list, without annotations and with each kind of annotation. */
     parameters: position.needsAnnotation ? wholeContext : returns === "work" ? "(work, c)" : "(c)",
     wholeContext,
-    ownType: annotated(`{ ${usedData} ${returns === undefined ? `to: { ${usedTargets.join("; ")} }` : ""} }`),
+    ownType: annotated(
+      `{ ${usedData} ${returns === undefined ? `to: { ${usedTargets.join("; ")} }` : returns === "stay" ? "stay: () => T.Stay" : ""} }`
+    ),
     narrowedContext: annotated(`${context.replace("$N", '"Pay"')} & { ${usedData} }`)
   }
 }

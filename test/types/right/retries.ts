@@ -66,7 +66,9 @@ export type ErrorOf<T> = T extends Task<infer _D, infer _N, infer _Taken, infer 
 export const inferred: ErrorOf<typeof reassigned> = { _tag: "Down" }
 
 export const generic = <E, E2>(ping: Effect.Effect<void, E>, report: Effect.Effect<void, E2>) => {
-  const pinging = M.task("A", ({ to }) => Effect.as(ping, to.B())).after(5, ({ stay }) => Effect.as(ping, stay()))
+  const pinging = M.task("A", ({ to }) => Effect.as(ping, to.B())).remind("nudge", 5, ({ stay }) =>
+    Effect.as(ping, stay())
+  )
   const guarded: Task<typeof M, "A", "B", E, never> = pinging.guard((work) => work)
   const handled: Task<typeof M, "A", "B", never, never> = pinging.catch(({ to }) => to.B()).guard((work) => work)
   const reporting = pinging.catch(({ to }) => Effect.as(report, to.B())).guard((work) => work)

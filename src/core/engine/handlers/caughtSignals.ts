@@ -1,4 +1,4 @@
-/** If a catch takes over from a failed `.on` handler, the transition consumes a signal that nothing has handled. */
+/** If a catch or a deadline takes over from a failed `.on` handler, the run consumes a signal that nothing has handled. */
 import { Effect } from "effect"
 import { logLeftOver } from "../signals/leftOver.ts"
 import { type EffectfulWork, hasSucceeded, tapEffect } from "../userCode/handlerResult.ts"

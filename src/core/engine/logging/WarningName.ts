@@ -27,7 +27,6 @@ export type WarningName =
   | "promise-pending"
   | "request-id-used"
   | "retry-after-invalid"
-  | "retry-order"
   | "run-blocked"
   | "run-in-handler"
   | "run-taken"

@@ -52,7 +52,7 @@ const withDeadline = (act: Act, millis = 3_600_000) =>
   )
 
 const withTimer = (act: Act, millis = 3_600_000) =>
-  withDeadline(act, 7_200_000).after(millis, ({ to }) => Effect.as(act("timer"), to.Closed()))
+  withDeadline(act, 7_200_000).after(millis, ({ to }) => Effect.as(act("timer"), to.Closed()), { name: "timer" })
 
 const opens = {
   "no timer": waitWithOn,

@@ -263,10 +263,12 @@ describe("`.after` timers on a state", () => {
         Effect.sync(() => void reminders.push([who, key.replace(/^.*\/(\d+\/after)/, "$1")]))
       const job = Job.implement({
         Pack: Job.task("Pack", ({ to }) => Effect.delay(Effect.succeed(to.Approve()), "36 hours"))
-          .after("1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
+          .remind("nudge", "1 day", ({ run, stay }) => Effect.as(remind("packer", run.idempotencyKey), stay()))
           .after("3 days", ({ to }) => to.Escalated("Pack")),
         Approve: Job.wait("Approve", { Approval: ({ to }) => to.Done() })
-          .after("1 day", ({ run, stay }) => Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day")))
+          .remind("nudge", "1 day", ({ run, stay }) =>
+            Effect.as(remind("boss", run.idempotencyKey), stay.after("1 day"))
+          )
           .after("3.5 days", ({ to }) => to.Escalated("Approve"))
       })
       const run = yield* job.fork()
@@ -310,7 +312,7 @@ describe("timers on a waiting state", () => {
         Approve: Request.wait("Approve", {
           Approval: ({ signal, stay, to }) => Effect.delay(Effect.succeed(signal ? to.Done() : stay()), "2 hours")
         })
-          .after("1 day", ({ stay }) => stay())
+          .remind("nudge", "1 day", ({ stay }) => stay())
           .after("3 days", ({ to }) => to.Expired())
       })
       const approved = yield* request.fork()

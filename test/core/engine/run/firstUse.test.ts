@@ -145,7 +145,8 @@ it.effect("a computed deadline gets its whole context, whether it destructures o
       )
       .after(
         (context) => seen.push({ ...context }.payload),
-        ({ to }) => to.Done("later")
+        ({ to }) => to.Done("later"),
+        { name: "second" }
       )
     yield* Counter.implement({ Counting }).fork(7, { id: "c" })
     expect(seen).toEqual([[1, 7, 7, "c", "Counting"], 7])

@@ -4,7 +4,7 @@ import { Effect, Fiber, Layer, Logger, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import { observerLayer } from "../../../../src/core/engine/telemetry/observers.ts"
-import { untyped } from "../../../support/loose.ts"
+import { type LooseHandler, untyped } from "../../../support/loose.ts"
 
 class Job extends Workflow.define("Job")
   .signal("Go")
@@ -32,15 +32,16 @@ describe("a call of a signal or timer handler is reported, unless it is interrup
 
   it.effect.each<readonly [string, (handler: typeof done) => unknown, string, ReadonlyArray<string>]>([
     ["`.on`", (Go) => busy.on({ Go }), "Go", all],
-    ["`.after`", (handler) => busy.after(1000, handler), "1s", all],
+    ["`.remind`", (handler) => untyped<LooseHandler>(busy).remind("nudge", 1000, handler), "1s", all],
+    ["`.after`", (handler) => busy.after(1000, handler), "1s", ["stays false", "leaves false", "fails false"]],
     ["a wait's signal", (Go) => Job.wait("Work", { Go }), "Go in wait", all],
     // The transition already shows that the only timer has fired, and a failure is reported as a failed attempt.
-    ["a wait's only timer", (handler) => Job.wait("Work", {}).after(1000, handler), "1s", ["stays true"]],
+    ["a wait's only timer", (handler) => Job.wait("Work", {}).after(1000, handler), "1s", []],
     [
       "a wait's first timer",
-      (handler) => Job.wait("Work", {}).after(1000, handler).after("1 day", done),
+      (handler) => Job.wait("Work", {}).after(1000, handler).after("1 day", done, { name: "second" }),
       "1s",
-      ["stays true", "leaves false"]
+      ["leaves false"]
     ]
   ])("%s", ([, make, name, expected]) =>
     Effect.gen(function* () {
@@ -65,7 +66,7 @@ describe("a run is shown as waiting during a delay, and as running from its end"
 
   it.effect.each([
     ["`.on`", looping.on({ Go: done })],
-    ["a running timer", looping.after(100, ({ stay }) => stay(), { since: "first" })]
+    ["a running timer", looping.remind("nudge", 100, ({ stay }) => stay(), { since: "first" })]
   ] as const)("the state has %s", ([, Work]) =>
     Effect.gen(function* () {
       const { snapshot } = yield* jobOf(Work).fork(true)

@@ -84,7 +84,7 @@ holdRows("Signal handlers (`.on`) and timer handlers (`.after`)", [
     what: "A timer handler returns `stay.after(…)` to be called again, and then returns a transition",
     run: Effect.suspend(() => {
       let calls = 0
-      return trial(working.after(5, ({ stay, to }) => (calls++ === 0 ? stay.after(10) : to.Next("late"))))
+      return trial(working.remind("nudge", 5, ({ stay, to }) => (calls++ === 0 ? stay.after(10) : to.Next("late"))))
     }),
     told: [
       ...starts,
@@ -97,13 +97,12 @@ holdRows("Signal handlers (`.on`) and timer handlers (`.after`)", [
     what: "An `X.wait` has two timers. The first lets the wait continue, and the second returns a transition",
     run: trial(
       Trial.wait("Work", { Go: ({ signal, to }) => to.Next(signal) })
-        .after(5, ({ stay }) => stay())
+        .remind("nudge", 5, ({ stay }) => stay())
         .after(10, ({ to }) => to.Next("late"))
     ),
     told: [
       ...starts,
-      "0 Work Waiting signal Go until 5 in attempt 1",
-      "5 Work Waiting signal Go in attempt 1",
+      "0 Work Waiting signal Go in attempt 1",
       "10 Work AttemptInterrupted 1 after 10",
       '10 Work TransitionTaken to Next with "late" in attempt 1 after 10',
       ...ends(10, '"late"')

@@ -46,17 +46,19 @@ const limited = {
   "a task": (limit: number | Date) => Link.implement(linkOf(busy.after(limit, close))),
   "a task with `.on`": (limit: number | Date) => Link.implement(linkOf(listening.after(limit, close))),
   "a second timer": (limit: number | Date) =>
-    Link.implement(linkOf(listening.after(7 * minute, ({ stay }) => stay()).after(limit, close))),
+    Link.implement(linkOf(listening.remind("nudge", 7 * minute, ({ stay }) => stay()).after(limit, close))),
   "a timer behind an earlier date": (limit: number | Date) =>
-    Link.implement(linkOf(busy.after(new Date(7 * minute), ({ stay }) => stay()).after(limit, close))),
+    Link.implement(linkOf(busy.remind("nudge", new Date(7 * minute), ({ stay }) => stay()).after(limit, close))),
   "`stay.after`": (limit: number | Date) => {
     const isFirst = onceThen(true, false)
-    return Link.implement(linkOf(listening.after(0, ({ stay, to }) => (isFirst() ? stay.after(limit) : to.Closed()))))
+    return Link.implement(
+      linkOf(listening.remind("nudge", 0, ({ stay, to }) => (isFirst() ? stay.after(limit) : to.Closed())))
+    )
   },
   "`stay.after` in a wait that is retried": (limit: number | Date) => {
     const [isFirst, fails] = [onceThen(true, false), onceThen(true, false)]
     const Online = Link.wait("Online", { Poke: ({ stay }) => (fails() ? Effect.fail("down") : Effect.succeed(stay())) })
-      .after(0, ({ stay, to }) => (isFirst() ? stay.after(limit) : to.Closed()))
+      .remind("nudge", 0, ({ stay, to }) => (isFirst() ? stay.after(limit) : to.Closed()))
       .retry({ times: 1, delay: 1 })
     return Link.implement(linkOf(Online))
   },
@@ -71,7 +73,7 @@ const limited = {
     const Online = Link.task("Online", ({ to }) =>
       isFirst() ? Effect.succeed(to.Online.after(10 * minute)) : Effect.never
     )
-      .after(2 * minute, ({ stay }) => stay(), first)
+      .remind("nudge", 2 * minute, ({ stay }) => stay(), first)
       .after(typeof limit === "number" ? limit - 10 * minute : limit, close)
     return Link.implement(linkOf(Online))
   },
@@ -201,7 +203,7 @@ it.live("the `within` of a join that waits for signals ignores the clock", () =>
 it.live("a heartbeat keeps its pace", () =>
   Effect.gen(function* () {
     let pings = 0
-    const Online = listening.after("30 seconds", ({ stay, to }) =>
+    const Online = listening.remind("nudge", "30 seconds", ({ stay, to }) =>
       ++pings < 40 ? stay.after("30 seconds") : to.Closed()
     )
     expect(yield* minutesUntilEnd(Link.implement(linkOf(Online)).fork(), 60, [5, 6])).toBe(20)

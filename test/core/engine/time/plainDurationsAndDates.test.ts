@@ -140,7 +140,7 @@ const computed: Record<string, (date: Date) => Effect.Effect<unknown, unknown>> 
   "`to.Done.after`": (date) => Job.implement({ Work: ({ to }) => to.Done.after(date) }).run(),
   "`stay.after`": (date) =>
     Job.implement({
-      Work: endless.after(1, ({ stay, to }) =>
+      Work: endless.remind("nudge", 1, ({ stay, to }) =>
         Effect.map(Clock.currentTimeMillis, (now) => (now === 1 ? stay.after(date) : to.Done()))
       )
     }).run(),

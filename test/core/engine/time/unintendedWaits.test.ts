@@ -42,7 +42,8 @@ const places: Record<string, (Job: Job, limit: number) => Workflow.Workflow<Job,
   "a wait's deadline": (Job, limit) => Job.implement({ Work: Job.wait("Work", {}).after(() => limit, done) }),
   "a timer": (Job, limit) => Job.implement({ Work: hanging(Job).after(() => Duration.millis(limit), done) }),
   "a timeout": (Job, limit) => Job.implement({ Work: hanging(Job).timeout(() => limit) }),
-  "`stay.after`": (Job, limit) => Job.implement({ Work: hanging(Job).after(1, ({ stay }) => stay.after(limit)) }),
+  "`stay.after`": (Job, limit) =>
+    Job.implement({ Work: hanging(Job).remind("nudge", 1, ({ stay }) => stay.after(limit)) }),
   "a delayed transition": (Job, limit) => Job.implement({ Work: ({ to }) => to.Done.after(limit) }),
   "a delayed transition of an async handler": (Job, limit) =>
     Job.implement({ Work: async ({ to }) => to.Done.after(await Promise.resolve(limit)) }),

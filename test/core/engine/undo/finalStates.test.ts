@@ -140,7 +140,9 @@ it.effect("a delayed `final` state makes a step irreversible before an expired t
         isPaid ? Effect.delay(Effect.succeed(to.Done()), 5000) : Effect.succeed(to.Pay())
       )
         .after(500, ({ to }) => to.Cancelled(), { since: "first" })
-        .after(5000, ({ stay }) => Effect.sync(() => log.push("remind")).pipe(Effect.as(stay())), { since: "first" }),
+        .remind("nudge", 5000, ({ stay }) => Effect.sync(() => log.push("remind")).pipe(Effect.as(stay())), {
+          since: "first"
+        }),
       Pay: Order.task("Pay", ({ to }) => Effect.delay(Effect.succeed(to.Seal.after(10_000, true)), 1000)).undo(
         ({ result }) => result && Effect.sync(() => log.push("refund")),
         { grace: 0 }

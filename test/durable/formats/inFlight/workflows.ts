@@ -355,8 +355,8 @@ const once = (name: string): Ported<SqlClient.SqlClient> => {
 const reminder = (name: string): Ported => {
   const D = durable(name).state("Confirm", Schema.Void, ["Done"]).exit("Done").start("Confirm")
   const Confirm = D.wait("Confirm", { Go: ({ to }) => to.Done() })
-    .after("200 millis", (c) => Effect.as(request(c, "hint"), c.stay()))
-    .after("20 days", (c) => Effect.as(request(c, "remind"), c.stay.after("20 days")))
+    .remind("nudge", "200 millis", (c) => Effect.as(request(c, "hint"), c.stay()))
+    .remind("second", "20 days", (c) => Effect.as(request(c, "remind"), c.stay.after("20 days")))
     .after("90 days", (c) => Effect.as(request(c, "expire"), c.to.Done()))
   return { definition: D, workers: Durable.layer(D.implement({ Confirm })) }
 }

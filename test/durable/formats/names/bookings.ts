@@ -46,7 +46,8 @@ const booking = Booking.implement({
     .catchTag("SqlError", Effect.die),
   Timer: Booking.task("Timer", ({ to }) => Effect.as(refuse, to.Done(0)))
     .retry(later)
-    .after(
+    .remind(
+      "nudge",
       0,
       Durable.once((c) => Effect.as(request(c, "once"), c.stay()))
     )

@@ -33,15 +33,17 @@ const wait = Wait.implement({
     .retry(later),
   First: Wait.wait("First", { Note: ({ to }) => to.Away() })
     .after("22 days", ({ to }) => to.Done("deadline"), { since: "first" })
-    .after("21 days", (c) => Effect.as(request(c, "reminder"), c.stay()), { since: "first" }),
+    .remind("nudge", "21 days", (c) => Effect.as(request(c, "reminder"), c.stay()), { since: "first" }),
   Away: ({ to }) => to.First.after("20 days"),
   Timers: Wait.wait("Timers", { Note: ({ to }) => to.Done("note") })
-    .after(0, (c) => Effect.as(request(c, "deadline"), c.stay.after("20 days")))
-    .after(
+    .remind("nudge", 0, (c) => Effect.as(request(c, "deadline"), c.stay.after("20 days")))
+    .remind(
+      "second",
       () => 0,
       (c) => Effect.as(request(c, "computed"), c.stay.after("21 days"))
     )
-    .after(
+    .remind(
+      "third",
       () => 0,
       (c) => Effect.as(request(c, "computed, too"), c.stay.after("22 days"))
     )

@@ -185,18 +185,14 @@ describe("the `RunParked` event of a blocked run", () => {
       .state("Open", Schema.Void, ["Closed"])
       .exit("Closed")
       .start("Open") {}
-    const withTimers = (fee: number | undefined, deadline: number) => {
-      const waiting = Invoice.wait("Open", { Payment: ({ to }) => to.Closed() })
-      const charged =
-        fee === undefined
-          ? waiting
-          : waiting.after(fee * 1000, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
-      return Durable.layer(Invoice.implement({ Open: charged.after(deadline * 1000, ({ to }) => to.Closed()) }))
+    const withReminder = (name: string) => {
+      const Open = Invoice.wait("Open", { Payment: ({ to }) => to.Closed() }).remind(name, 10_000, () => Effect.never)
+      return Durable.layer(Invoice.implement({ Open }), { shutdownTimeout: 0 })
     }
     const events: Array<RunEvent> = []
     const started = Effect.andThen(Durable.start(Invoice, undefined), Effect.sleep("1 minute"))
-    yield* Effect.provide(started, inProcess(memory, withTimers(10, 300)))
-    yield* Effect.provide(Effect.sleep("10 minutes"), inProcess(memory, observed(events, withTimers(undefined, 200))))
+    yield* Effect.provide(started, inProcess(memory, withReminder("fee")))
+    yield* Effect.provide(Effect.sleep("10 minutes"), inProcess(memory, observed(events, withReminder("lateFee"))))
     expect(events).toMatchObject([
       { _tag: "RunResumed" },
       { _tag: "RunParked", blocked: expect.stringContaining("a deploy has moved or replaced it") }

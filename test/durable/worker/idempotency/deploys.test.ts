@@ -167,10 +167,10 @@ describe("deploys that add or remove `.undo`", () => {
   const billing = (office: Office, isDeadline: boolean) => {
     const wait = Bill.wait("Open", { Go: ({ to }) => to.Done() })
     const Open = isDeadline
-      ? wait.after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
+      ? wait.after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.to.Done()))
       : wait
           .undo(() => Effect.void, { grace: 0 })
-          .after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.stay()))
+          .after("5 seconds", (c) => Effect.as(office.pay("reminder", c), c.to.Done()))
     return Durable.layer(Bill.implement({ Open }), options)
   }
   const look = Effect.andThen(minute, Durable.get(Bill, "o"))
@@ -184,7 +184,7 @@ describe("deploys that add or remove `.undo`", () => {
         const office = new Office()
         if (isCutOff) office.hanging.add("reminder")
         yield* office.process(billing(office, isDeadline), Durable.start(Bill, undefined, { id: "o" }), "crash")
-        const go = Effect.andThen(Durable.signal(Bill, "o", { signal: "Go", payload: undefined }), look)
+        const go = Effect.andThen(Effect.ignore(Durable.signal(Bill, "o", { signal: "Go" })), look)
         let run = yield* office.process(billing(office, !isDeadline), go)
         if (isCutOff && isDeadline) {
           assertBlocked(run, /a deploy has moved or replaced it/)

@@ -215,10 +215,14 @@ local.describe("timer handlers after a crash", () => {
       const withLimit = (limit: number) =>
         Durable.layer(
           Bill.implement({
-            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).after(limit, ({ run, stay }) => {
-              keys.add(run.idempotencyKey)
-              return Effect.as(seconds(10), stay())
-            }),
+            Serve: Bill.task("Serve", ({ to }) => Effect.as(seconds(100), to.Sum())).remind(
+              "nudge",
+              limit,
+              ({ run, stay }) => {
+                keys.add(run.idempotencyKey)
+                return Effect.as(seconds(10), stay())
+              }
+            ),
             Sum
           }),
           options

@@ -100,7 +100,7 @@ it.live.each<[string, string, Form]>([
         .policy((item) => item.timeout(9000))
         .undo(bank.refund)
         .join(Join.all, done)
-        .after(3000, ({ stay }) => stay())
+        .remind("nudge", 3000, ({ stay }) => stay())
   ]
 ])("during a stall, %s", ([, expected, form]) =>
   Effect.map(playStalled(form, { at: result }), ({ outcome }) => expect(outcome).toBe(expected))

@@ -47,7 +47,7 @@ const forms = {
   "task with signals": [slowly.on({ Add: drink }), "meal drink drink"],
   wait: [Tab.wait("Serve", { Add: drink }).after(7000, ({ to }) => to.Close()), "drink drink"],
   timer: [
-    Tab.task("Serve", ({ to }) => Effect.as(Effect.sleep(7000), to.Close())).after(3000, drinkAgain),
+    Tab.task("Serve", ({ to }) => Effect.as(Effect.sleep(7000), to.Close())).remind("nudge", 3000, drinkAgain),
     "drink drink"
   ]
 } satisfies Record<string, readonly [Serve, string]>
@@ -209,7 +209,7 @@ it.live("the journal keeps the results of a timer's first 20 calls, and the tabl
       resultCount = Math.max(resultCount, Object.keys(results).length)
       return change
     }
-    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.never, to.Close())).after(3000, drinkAgain)
+    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.never, to.Close())).remind("nudge", 3000, drinkAgain)
     yield* Durable.start(Tab, undefined)
     yield* boot(Layer.provide(Durable.layer(tabOf(Serve), abruptly), [ledger.layer, rewriting(record)]))
     yield* Effect.sleep(23 * 3000 + 2000)
@@ -232,7 +232,11 @@ it.live.each([
 it.live("a row that a restarted run moves out of the way is deleted once that run has ended", () =>
   playTab(function* (world) {
     const ledger = new Ledger()
-    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.sleep(66_000), to.Close())).after(3000, drinkAgain)
+    const Serve = Tab.task("Serve", ({ to }) => Effect.as(Effect.sleep(66_000), to.Close())).remind(
+      "nudge",
+      3000,
+      drinkAgain
+    )
     const kill = yield* bootUntil("a kill", world, Layer.provide(Durable.layer(tabOf(Serve), abruptly), ledger.layer))
     // The 21st result is the first that only the table has.
     yield* Effect.andThen(Durable.start(Tab, undefined, { id: "t" }), Effect.sleep(21 * 3000 + 2000))

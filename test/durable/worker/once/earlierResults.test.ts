@@ -85,7 +85,7 @@ it.live(
         yield* book(`tick ${sum}`)
         return stay.after(0)
       })
-      const Pay = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Mail())).after(0, (context) =>
+      const Pay = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Mail())).remind("tick", 0, (context) =>
         Effect.gen(function* () {
           if ((yield* context.store.get("sum")) < 25 + visits) return yield* Effect.orDie(tick(context))
           return ++visits === 1 ? yield* Effect.die("lost") : context.to.Mail()

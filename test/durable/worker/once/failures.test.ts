@@ -90,7 +90,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
       const Book = Bill.task("Book", book(100, Effect.never))
         .timeout("1 minute")
         .retry({ times: 1 })
-        .after("1 second", ({ stay, store }) =>
+        .remind("nudge", "1 second", ({ stay, store }) =>
           Effect.as(
             store.update("total", (total) => total + 5),
             stay()

@@ -91,7 +91,7 @@ it.effect.each(["beside the work", "of a wait"])(
         const keys = new Set<string>()
         const state = where === "of a wait" ? Till.wait("Work", { Add: add }) : endless
         // The cast is sound because tasks and waits both have `after`.
-        const Work = (state as typeof endless).after(0, (context) => {
+        const Work = (state as typeof endless).remind("nudge", 0, (context) => {
           const { size } = keys.add(context.run.idempotencyKey)
           const tick = Durable.once(() => Effect.as(book(`tick ${size}`), context.stay.after(0)))
           return before.pipe(

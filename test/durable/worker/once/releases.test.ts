@@ -93,7 +93,7 @@ it.live(
 const remind = Durable.once(({ stay }: { readonly stay: { after(millis: number): never } }) =>
   Effect.map(book("reminder"), () => stay.after(11_000))
 )
-const reminding = (task: unknown) => untyped<typeof selling>(task).after(1000, untyped<never>(remind))
+const reminding = (task: unknown) => untyped<typeof selling>(task).remind("nudge", 1000, untyped<never>(remind))
 
 it.live.each([false, true])(
   "after a retry, the SQL of a timer without rows is not repeated (begun by an old release: %s)",
@@ -114,7 +114,7 @@ const declined = Durable.once((context: Pricing) => Effect.tap(sell(context), do
 it.live("a retried step whose transaction has failed commits, although its record from an old release has gaps", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    const waiting = (task: unknown) => untyped<typeof selling>(task).after(1000, ({ stay }) => stay())
+    const waiting = (task: unknown) => untyped<typeof selling>(task).remind("nudge", 1000, ({ stay }) => stay())
     yield* serve([world, ledger], start, waiting(endingWith(Effect.never)), { isOld: true })
     yield* serve([world, ledger], Effect.void, waiting(V1.task("Price", declined)))
     const [status] = yield* serve([world, ledger], retry, waiting(selling))

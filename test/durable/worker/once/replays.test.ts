@@ -153,7 +153,8 @@ it.live("a retry does not convert a row with no version, because the run failed 
 
 /** A timer's handler commits and stays, and then the state's own handler ends with `outcome`. */
 const onTimer = (outcome: Effect.Effect<void, string>) =>
-  V1.task("Price", ({ to }) => Effect.as(Effect.delay(outcome, 3000), to.Pay(0))).after(
+  V1.task("Price", ({ to }) => Effect.as(Effect.delay(outcome, 3000), to.Pay(0))).remind(
+    "nudge",
     1000,
     Durable.once(({ stay }) => Effect.as(book("sale"), stay()))
   )

@@ -22,21 +22,28 @@ class Order extends Workflow.durable("Order", { timeout: Infinity })
  */
 type Timer = `${"remind" | "fee" | "mail" | "drop"} ${number}${"" | " computed"}`
 
-/** Removes the list of timers from each checkpoint, because earlier releases did not write it. */
-const asEarlier = Layer.effect(
-  Durable.Journal,
-  Effect.map(
-    Effect.service(Durable.Journal),
-    (journal): Durable.Journal => ({
-      ...journal,
-      commit: ({ standing, ...change }) => {
-        if (standing?.notes === undefined) return journal.commit({ ...change, standing })
-        const notes = JSON.stringify({ ...JSON.parse(standing.notes), timers: undefined })
-        return journal.commit({ ...change, standing: { ...standing, notes } })
-      }
-    })
+/** What older releases stored of a checkpoint's timers: no identities up to 0.12.0, and at first no list at all. */
+const olderForms = {
+  "0.12.0": (timers?: ReadonlyArray<object>) => timers?.map((timer) => ({ ...timer, id: undefined })),
+  "the first release": () => undefined
+}
+
+const asOlder = (release: keyof typeof olderForms) =>
+  Layer.effect(
+    Durable.Journal,
+    Effect.map(
+      Effect.service(Durable.Journal),
+      (journal): Durable.Journal => ({
+        ...journal,
+        commit: ({ standing, ...change }) => {
+          if (standing?.notes === undefined) return journal.commit({ ...change, standing })
+          const checkpoint = JSON.parse(standing.notes)
+          const notes = JSON.stringify({ ...checkpoint, timers: olderForms[release](checkpoint.timers) })
+          return journal.commit({ ...change, standing: { ...standing, notes } })
+        }
+      })
+    )
   )
-)
 
 class Shop {
   readonly office = new Office()
@@ -46,15 +53,20 @@ class Shop {
   layer(timers: ReadonlyArray<Timer>) {
     let Open = Order.wait("Open", { Go: ({ to }) => to.Done() })
     for (const timer of timers) {
-      const [what, seconds, computed] = timer.split(" ")
-      const limit = `${Number(seconds)} seconds` as const
-      Open = Open.after(computed ? () => limit : limit, ({ run, stay, to }) =>
+      const [what = "", seconds, computed] = timer.split(" ")
+      const duration = `${Number(seconds)} seconds` as const
+      const limit = computed ? () => duration : duration
+      const record = ({ run }: Pick<Workflow.Context<typeof Order, "Open">, "run">) =>
         Effect.map(Clock.currentTimeMillis, (now) => {
           this.calls.push(`${what} ${now / 1000}`)
           this.keys.add(run.idempotencyKey)
-          return what === "drop" ? to.Done() : what === "remind" ? stay.after("100 seconds") : stay()
         })
-      )
+      Open =
+        what === "drop"
+          ? Open.after(limit, (context) => Effect.as(record(context), context.to.Done()))
+          : Open.remind(what, limit, ({ run, stay }) =>
+              Effect.as(record({ run }), what === "remind" ? stay.after("100 seconds") : stay())
+            )
     }
     return Durable.layer(Order.implement({ Open }), options)
   }
@@ -71,24 +83,32 @@ class Shop {
 
 const start = Durable.start(Order, undefined, { id: "o" })
 
-/** Each case has the timers before the deploy, the timers after the deploy (one minute in), and the expected calls. */
-const continued: ReadonlyArray<readonly [Array<Timer>, Array<Timer>, string]> = [
+/** The timers before a deploy, the timers after it (one minute in), and the expected calls. */
+type Deploy = readonly [Array<Timer>, Array<Timer>, string]
+
+/** Deploys whose timers can be matched without any stored list. */
+const continued: ReadonlyArray<Deploy> = [
   [["remind 10", "drop 300"], ["remind 10", "drop 300"], "remind 10, remind 110, remind 210, drop 300"],
   [["remind 10", "drop 300"], ["drop 300"], "remind 10, drop 300"],
   [["fee 10", "drop 300"], ["drop 300"], "fee 10, drop 300"],
   [["fee 100", "drop 300"], ["drop 300"], "drop 300"],
   [["drop 300"], ["fee 100", "drop 300"], "fee 100, drop 300"],
   [["drop 300", "fee 100"], ["fee 100", "drop 300"], "fee 100, drop 300"],
-  [["remind 10", "drop 300"], ["remind 20", "drop 200"], "remind 10, remind 110, drop 200"],
-  [["fee 10", "fee 20", "drop 300"], ["fee 20", "drop 300"], "fee 10, fee 20, drop 300"],
+  [["remind 10", "drop 300"], ["remind 20", "drop 200"], "remind 10, remind 110, remind 210, drop 300"],
+  [["mail 10", "fee 20", "drop 300"], ["fee 20", "drop 300"], "mail 10, fee 20, drop 300"],
   [["fee 10 computed", "drop 300 computed"], ["fee 10 computed", "drop 300 computed"], "fee 10, drop 300"],
   [["fee 100 computed", "drop 300 computed"], ["drop 300 computed"], "drop 300"],
   [["fee 10 computed", "drop 300 computed"], ["drop 300 computed"], "fee 10, drop 300"],
-  [["fee 400", "drop 300", "fee 10"], ["fee 400", "drop 200", "fee 20"], "fee 10, drop 200"]
+  [["mail 400", "drop 300", "fee 10"], ["mail 400", "drop 200", "fee 20"], "fee 10, drop 300"],
+  // A reminder becomes the deadline.
+  [["fee 10"], ["drop 10"], "fee 10, drop 60"],
+  [["fee 10"], ["drop 100"], "fee 10, drop 100"],
+  [["remind 10"], ["drop 10"], "remind 10, drop 60"],
+  [["fee 10 computed"], ["drop 100 computed"], "fee 10, drop 100"]
 ]
 
-/** Deploys that reorder timers. They work only if the checkpoint records the first timer's delay. */
-const reordered: typeof continued = [
+/** Deploys that need at least the stored durations. */
+const reordered: ReadonlyArray<Deploy> = [
   [["drop 300", "remind 10"], ["drop 300"], "remind 10, drop 300"],
   [["remind 10", "drop 300"], ["drop 300", "remind 10"], "remind 10, remind 110, remind 210, drop 300"],
   [["fee 10", "drop 300"], ["drop 300", "fee 10"], "fee 10, drop 300"],
@@ -97,147 +117,105 @@ const reordered: typeof continued = [
     ["remind 10", "drop 300"],
     ["fee 150", "remind 10", "drop 300"],
     "remind 10, remind 110, fee 150, remind 210, drop 300"
-  ]
-]
-
-/** A deploy in which the fee gets the delay that the deadline had before. */
-const longer: readonly [Array<Timer>, Array<Timer>] = [
-  ["fee 10", "drop 300"],
-  ["fee 300", "drop 400"]
-]
-
-/** Deploys that change delays. They too work only if the checkpoint records the first timer's delay. */
-const replaced: typeof continued = [
-  [...longer, "fee 10, drop 400"],
-  [["fee 30", "drop 300"], ["fee 10", "drop 30"], "fee 30, drop 60"],
+  ],
+  [["fee 10", "drop 300"], ["fee 300", "drop 400"], "fee 10, drop 300"],
+  [["fee 30", "drop 300"], ["fee 10", "drop 30"], "fee 30, drop 300"],
   [["drop 300", "fee 30"], ["drop 30", "fee 10"], "fee 30, drop 300"],
-  [["fee 10", "fee 100", "drop 200"], ["fee 100", "fee 200", "drop 300"], "fee 10, fee 200, drop 300"],
   [["fee 20", "remind 100", "drop 300"], ["mail 10", "fee 20", "drop 300"], "fee 20, mail 60, drop 300"]
 ]
 
-describe.each([...ends, "a stop of an earlier release"] as const)(
-  "deploys with changed timers (end of the process before the deploy: %s)",
-  (end) => {
-    const isEarlier = end !== "stop" && end !== "crash"
-    const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
-      isEarlier
-        ? shop.office.process(Layer.provide(shop.layer(timers), asEarlier), start)
-        : shop.office.process(shop.layer(timers), start, end)
+/** Deploys that need the timers' identities. */
+const movedAndChanged: Deploy = [["fee 10", "drop 300"], ["drop 300", "fee 20"], "fee 10, drop 300"]
+const identified: ReadonlyArray<Deploy> = [
+  movedAndChanged,
+  [["fee 10", "drop 300"], ["drop 200"], "fee 10, drop 300"],
+  [["fee 10", "drop 300"], ["drop 10"], "fee 10, drop 300"],
+  [["fee 10", "drop 300"], ["mail 10", "drop 300"], "fee 10, mail 60, drop 300"],
+  [["fee 10", "mail 100", "drop 300"], ["mail 10", "fee 100", "drop 300"], "fee 10, mail 100, drop 300"],
+  [["fee 10 computed", "drop 300 computed"], ["drop 200 computed", "fee 20 computed"], "fee 10, drop 300"]
+]
 
-    // Kept and added timers fire when due, and removed ones do not. No two firings share an idempotency key.
-    it.effect.each(isEarlier ? continued : [...continued, ...reordered, ...replaced])(
-      "a waiting run uses the timers that the newly deployed code defines (original timers: %j)",
-      ([before, after, calls]) =>
-        Effect.gen(function* () {
-          const shop = new Shop()
-          yield* begin(shop, before)
-          const { status } = yield* shop.continue(after)
-          assert.deepStrictEqual([status, shop.calls.join(", ")], ["done", calls])
-          assert.strictEqual(shop.keys.size, shop.calls.length)
-        })
+describe.each([
+  ...ends.map((end) => [end, [...continued, ...reordered, ...identified]] as const),
+  ["0.12.0", [...continued, ...reordered]],
+  ["the first release", continued]
+] as const)("a deploy that changes the timers of a run that was left by: %s", (end, deploys) => {
+  const begin = (shop: Shop, timers: ReadonlyArray<Timer>) =>
+    end === "stop" || end === "crash"
+      ? shop.office.process(shop.layer(timers), start, end)
+      : shop.office.process(Layer.provide(shop.layer(timers), asOlder(end)), start)
+
+  // Started timers keep their times, added ones fire when due, and removed ones do not. No two calls share a key.
+  it.effect.each(deploys)("from %j to %j", ([before, after, calls]) =>
+    Effect.gen(function* () {
+      const shop = new Shop()
+      yield* begin(shop, before)
+      const { status } = yield* shop.continue(after)
+      assert.deepStrictEqual([status, shop.calls.join(", ")], ["done", calls])
+      assert.strictEqual(shop.keys.size, shop.calls.length)
+    })
+  )
+
+  if (end === "0.12.0")
+    it.effect("blocks the run if it may repeat a reminder, until the old timers are restored", () =>
+      Effect.gen(function* () {
+        const [before, after] = movedAndChanged
+        const shop = new Shop()
+        yield* begin(shop, before)
+        assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
+        const { status } = yield* shop.continue(before, true)
+        assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
+      })
     )
+})
 
-    // Restoring the old code unblocks the run.
-    it.effect.each<readonly [Array<Timer>, Array<Timer>]>([
-      [
-        ["fee 10", "drop 300"],
-        ["drop 300", "fee 20"]
-      ],
-      [["fee 10", "drop 300"], ["drop 200"]],
-      ...(isEarlier ? [longer] : []),
-      [["fee 10 computed", "drop 300 computed"], ["drop 200 computed"]]
-    ])(
-      "a run is marked as blocked if new code moves or replaces a fired timer and cannot identify it (original timers: %j)",
-      ([before, after]) =>
-        Effect.gen(function* () {
-          const shop = new Shop()
-          yield* begin(shop, before)
-          assertBlocked(yield* shop.continue(after), /a deploy has moved or replaced it/)
-          const { status } = yield* shop.continue(before, true)
-          assert.deepStrictEqual([status, shop.calls.map((call) => call.split(" ")[0])], ["done", ["fee", "drop"]])
-        })
-    )
-  }
-)
-
-// The delays change from 20 and 100 seconds to 10 and 20, so the second timer gets the first one's old delay. The
-// timers are matched by position, so only the second fires.
-it.effect("a timer does not fire again after a deploy shortens the delays of both timers in its state", () =>
+it.effect("a run is blocked if a deploy renames a reminder whose handler has begun, but has no result", () =>
   Effect.gen(function* () {
-    const shop = new Shop()
-    yield* shop.office.process(shop.layer(["fee 20", "drop 100"]), start)
-    const { status } = yield* shop.continue(["mail 10", "fee 20"])
-    assert.deepStrictEqual([status, ...shop.calls], ["waiting", "fee 20", "fee 60"])
+    const office = new Office()
+    const layer = (name: string) => {
+      const Open = Order.wait("Open", { Go: ({ to }) => to.Done() }).remind(name, "10 seconds", () => Effect.never)
+      return Durable.layer(Order.implement({ Open }), options)
+    }
+    yield* office.process(layer("mail"), start, "crash")
+    const run = yield* office.process(layer("nudge"), Effect.andThen(minute, Durable.get(Order, "o")))
+    assertBlocked(run, /a deploy has moved or replaced it/)
   })
 )
 
-// A deploy replaces the timer with two new ones.
-describe.each(["first", "second"])(
-  "replacing fired timers in a deploy (position among the state's timers: %s)",
-  (place) => {
+it.effect("a wait's own deadline keeps its idempotency key if a deploy chains a reminder before it", () =>
+  Effect.gen(function* () {
+    const [office, keys] = [new Office(), [] as Array<string>]
     const waiting = Order.wait("Open", { Go: ({ to }) => to.Done() })
-    const base = place === "first" ? waiting : waiting.after("1 day", ({ to }) => to.Done())
-    const layer = (Open: typeof base) => Durable.layer(Order.implement({ Open }), options)
-    const limit = "10 seconds"
-
-    const cases: ReadonlyArray<readonly [string, string, typeof base]> = [
-      ["blocked", "only called `stay`", base.after(limit, ({ stay }) => stay())],
-      [
-        "blocked",
-        "only read the run id and the store",
-        base.after(limit, ({ run, stay, store }) =>
-          Effect.as(Effect.andThen(Effect.log(run.id), store.get("count")), stay())
-        )
-      ],
-      [
-        "blocked",
-        "read its idempotency key",
-        base.after(limit, ({ run, stay }) => Effect.as(Effect.log(run.idempotencyKey), stay()))
-      ],
-      [
-        "blocked",
-        "changed the store",
-        base.after(limit, ({ stay, store }) => Effect.as(store.set("count", 1), stay()))
-      ],
-      ["blocked", "fired more than once", base.after(limit, ({ stay }) => stay.after("40 seconds"))],
-      [
-        "blocked",
-        "was interrupted in its second call",
-        base.after(limit, ({ stay }) =>
-          Effect.flatMap(Clock.currentTimeMillis, (now) =>
-            now < 20_000 ? Effect.succeed(stay.after(limit)) : Effect.never
-          )
-        )
-      ]
-    ]
-
-    // Any handler that has begun may have acted, whether or not it has read its idempotency key.
-    for (const [status, what, before] of cases)
-      it.effect(`a run is blocked if the replaced timer has fired (old timer's handler: ${what})`, () =>
-        Effect.gen(function* () {
-          const office = new Office()
-          const after = base.after("3 days", ({ stay }) => stay()).after("7 days", ({ stay }) => stay())
-          // An extra timer wakes the run after the call, so that its checkpoint is read and written again.
-          const woken = (Open: typeof base) => layer(Open.after("30 seconds", ({ stay }) => stay()))
-          yield* office.process(woken(before), start)
-          const signalled = Effect.andThen(Order.signal("o", "Go"), minute)
-          const run = yield* office.process(woken(after), Effect.andThen(signalled, Durable.get(Order, "o")))
-          assert.strictEqual(run.status, status)
-        })
+    const layer = (step: typeof waiting) => {
+      const Open = step.after("10 seconds", ({ run, to }) =>
+        keys.push(run.idempotencyKey) === 1 ? Effect.never : Effect.succeed(to.Done())
       )
-  }
+      return Durable.layer(Order.implement({ Open }), options)
+    }
+    yield* office.process(layer(waiting), start, "crash")
+    const reminding = waiting.remind("nudge", "1 day", ({ stay }) => stay())
+    const run = yield* office.process(layer(reminding), Effect.andThen(minute, Durable.get(Order, "o")))
+    assert.deepStrictEqual([run.status, keys], ["done", [keys[0], keys[0]]])
+  })
 )
 
 describe("failing handlers in a waiting state", () => {
   const go = Order.signal("o", "Go")
   const result = Effect.andThen(minute, Durable.get(Order, "o"))
-  const expiring = Order.wait("Open", { Go: ({ to }) => to.Done() }).after("50 seconds", () => Effect.fail("no answer"))
 
-  it.effect("`.retry` restarts the timer from zero after the timer handler fails", () =>
+  it.effect("`.retry` repeats the handler of the deadline, without waiting for the deadline again", () =>
     Effect.gen(function* () {
-      const layer = Durable.layer(Order.implement({ Open: expiring.retry({ times: 2 }) }), options)
-      const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, minute, go]), result))
-      assert.strictEqual(run.status, "done")
+      const calls: Array<number> = []
+      const Open = Order.wait("Open", { Go: ({ to }) => to.Done() })
+        .after("50 seconds", (context) =>
+          calls.push(Workflow.now(context).getTime()) < 3 ? Effect.fail("down") : Effect.succeed(context.to.Done())
+        )
+        .retry({ times: 2, delay: "20 seconds" })
+      const run = yield* new Office().process(
+        Durable.layer(Order.implement({ Open }), options),
+        Effect.all([start, minute, result])
+      )
+      assert.deepStrictEqual([run[2].status, calls], ["done", [50_000, 70_000, 110_000]])
     })
   )
 
@@ -287,7 +265,7 @@ describe('a deploy that adds or removes `since: "first"` while the run is in ano
           calls.push(Workflow.now(context).getTime() / 1000)
           return context.to.Done()
         },
-        since && { since }
+        { name: "short", since }
       )
     const Away = Rounds.wait("Away", { Go: ({ to }) => to.Open() })
     return Durable.layer(Rounds.implement({ Open, Away }), options)
@@ -307,5 +285,44 @@ describe('a deploy that adds or removes `since: "first"` while the run is in ano
         yield* office.process(layer(calls, after), Effect.all([go, minute, minute]))
         assert.deepStrictEqual(calls, [expected])
       })
+  )
+})
+
+describe('a deploy that changes a timer with `since: "first"` while the run is in another state', () => {
+  class Rounds extends Workflow.durable("Rounds", { timeout: Infinity })
+    .signal("Go")
+    .state("Open", Schema.Void, ["Away", "Done"])
+    .state("Away", Schema.Void, ["Open"])
+    .exit("Done")
+    .start("Open") {}
+
+  const layer = (calls: Array<string>, timer: Timer) => {
+    const [what, seconds] = timer.split(" ")
+    const record = (context: Workflow.Context<typeof Rounds, "Open">) =>
+      Effect.sync(() => calls.push(`${what} ${Workflow.now(context).getTime() / 1000}`))
+    const [limit, first] = [Number(seconds) * 1000, { since: "first" }] as const
+    const waiting = Rounds.wait("Open", { Go: ({ to }) => to.Away() }).after("1 day", ({ to }) => to.Done())
+    const Open =
+      what === "drop"
+        ? waiting.after(limit, (context) => Effect.as(record(context), context.to.Done()), first)
+        : waiting.remind(what!, limit, (context) => Effect.as(record(context), context.stay()), first)
+    return Durable.layer(Rounds.implement({ Open, Away: Rounds.wait("Away", { Go: ({ to }) => to.Open() }) }), options)
+  }
+
+  it.effect.each<readonly [Timer, Timer, string]>([
+    ["drop 200", "drop 10", "drop 200"],
+    ["fee 10", "fee 20", "fee 10"],
+    ["fee 10", "drop 10", "fee 10, drop 130"]
+  ])("from %s to %s", ([before, after, expected]) =>
+    Effect.gen(function* () {
+      const [office, calls] = [new Office(), [] as Array<string>]
+      const go = Rounds.signal("r", "Go")
+      yield* office.process(
+        layer(calls, before),
+        Effect.all([Durable.start(Rounds, undefined, { id: "r" }), minute, go])
+      )
+      yield* office.process(layer(calls, after), Effect.all([go, minute, minute]))
+      assert.strictEqual(calls.join(", "), expected)
+    })
   )
 })

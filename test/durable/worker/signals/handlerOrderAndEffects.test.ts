@@ -85,7 +85,9 @@ describe("timers while a run is paused", () => {
       Effect.gen(function* () {
         const wait = Offer.wait("Open", { Accept: close })
         const Open =
-          where === "wait" ? wait.after(limits[limit], close) : wait.after("30 days", close).after(limits[limit], close)
+          where === "wait"
+            ? wait.after(limits[limit], close)
+            : wait.after("30 days", close).after(limits[limit], close, { name: "second" })
         const closed = yield* beside(Durable.client(Offer), Durable.layer(Offer.implement({ Open })), (up) =>
           Effect.gen(function* () {
             yield* up
@@ -416,7 +418,7 @@ describe("signals and timers in interrupted runs", () => {
           Register,
           Open: Till.wait("Open", { Stop: ({ to }) => to.Done() })
             .after("1 day", ({ to }) => to.Done())
-            .after(limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
+            .remind("nudge", limit, ({ run, stay }) => Effect.as(bank.charge(run.idempotencyKey, 5), stay()))
             .on(anywhere)
         })
       const done = yield* beside(Durable.client(Till), Durable.layer(withFeeAfter("1 hour")), (up, memory) =>

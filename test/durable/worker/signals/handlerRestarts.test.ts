@@ -133,7 +133,7 @@ describe("a parent whose child ended after five minutes, and whose join function
     const work = (log: Log) =>
       calling(log)
         .on({ Poke: log.end("poke") })
-        .after(6 * minute, log.stay("remind"))
+        .remind("nudge", 6 * minute, log.stay("remind"))
     const actions = { 1: "down", 20: "Poke", 30: "up" } as const
     return Effect.map(playJob("in a journal", { work, children, actions }), ({ lines, run }) => {
       expect(lines).toEqual(["join 30", "remind 36"])

@@ -56,7 +56,7 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
       ["a duration", "2 seconds"]
     ] as const)("a timer with %s does not overtake a signal that the wait will take", async (_, limit) => {
       const Hold = payment
-        .after("1 hour", ({ stay }) => stay())
+        .remind("nudge", "1 hour", ({ stay }) => stay())
         .after(limit, ({ to }) => to.Expired())
         .on({ Note: ({ stay }) => Effect.as(Effect.sleep("5 seconds"), stay()) })
       const seat = seatOf(afterAMinute, Hold)
@@ -114,7 +114,9 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
     })
 
     it("its deadline beats a signal that is sent while the handler of an overdue timer holds the wait back", async () => {
-      const Hold = cancellable(second(50)).after(second(5), ({ stay }) => Effect.as(Effect.sleep("1 minute"), stay()))
+      const Hold = cancellable(second(50)).remind("nudge", second(5), ({ stay }) =>
+        Effect.as(Effect.sleep("1 minute"), stay())
+      )
       const seat = seatOf(onNext, Hold)
       expect(await stateAfter(place, seat, { 10: "Next", 60: "Cancel" })).toBe("Expired")
     })
@@ -147,7 +149,7 @@ describe.each(["memory", "a journal", "a slow journal"] as const)("in %s", (plac
   ] as const)("`.on` signals are handled after a wait's reminder with %s has fired", async (_, limit, options) => {
     let reminders = 0
     const Hold = payment
-      .after(limit, ({ stay }) => Effect.sync(() => reminders++).pipe(Effect.as(stay())), options)
+      .remind("nudge", limit, ({ stay }) => Effect.sync(() => reminders++).pipe(Effect.as(stay())), options)
       .on({ Note: ({ stay }) => stay(), Cancel: ({ to }) => to.Cancelled() })
     const seat = seatOf(immediately, Hold)
     expect(await stateAfter(place, seat, { 20: "Note", 30: "Cancel" })).toBe("Cancelled")

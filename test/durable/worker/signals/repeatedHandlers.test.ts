@@ -14,9 +14,9 @@ const failingOnce = () => {
 describe.each(places)("%s", (place) => {
   it.live.each([
     ["a signal", { 1: "Poke", 3: "Go" }, ["poke state 1", "timer own 2", "go own 3", "go own 3"]],
-    ["the timer", { 3: "Go" }, ["timer state 2", "go own 3", "go own 3"]]
+    ["a reminder", { 3: "Go" }, ["timer own 2", "go state 3", "go state 3"]]
   ] as const)(
-    "only a wait's first handler gets the state's key, even after an undo (first: %s)",
+    "only only a wait's first signal gets the state's key, even after an undo (first: %s)",
     ([, actions, lines]) => {
       const work = (log: Log) => {
         const failure = failingOnce()
@@ -26,7 +26,7 @@ describe.each(places)("%s", (place) => {
           Poke: ({ run, stay }) => Effect.as(add("poke", run.idempotencyKey), stay()),
           Go: ({ run, to }) => Effect.as(Effect.andThen(add("go", run.idempotencyKey), failure), to.Done())
         })
-          .after(2 * minute, ({ run, stay }) => Effect.as(add("timer", run.idempotencyKey), stay()))
+          .remind("nudge", 2 * minute, ({ run, stay }) => Effect.as(add("timer", run.idempotencyKey), stay()))
           .undo(() => Effect.void, { grace: 0 })
           .retry({ times: 1, delay: 0 })
       }
@@ -93,7 +93,7 @@ it.live.each([
   ["a task", busy.on({ Poke: ({ stay }) => stay() })]
 ] as const)("a timer's interrupted handler is repeated once, and then keeps its next time (in: %s)", ([, state]) => {
   const work = (log: Log) =>
-    untyped<typeof busy>(state).after(10 * minute, (context) => {
+    untyped<typeof busy>(state).remind("nudge", 10 * minute, (context) => {
       const calls = log.lines.length
       const timer = Effect.andThen(log.add("timer"), calls === 0 ? Effect.never : Effect.void)
       return Effect.as(timer, calls === 1 ? context.stay.after(30 * minute) : done(context))

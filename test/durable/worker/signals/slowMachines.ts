@@ -129,7 +129,10 @@ const build = ({ early, states }: Machine, log: Array<string>) => {
       split: () => joined({ quick: () => Effect.void, slow: () => record("branch", workMillis) }),
       "signal branches": () => joined(Object.fromEntries(Object.keys(own).map((name) => [name, signalBranch(name)])))
     }[kind]()
-    const timed = timers.reduce((step, timer) => step.after(limitOf(timer), react("timer", timer)), work)
+    const timed = timers.reduce(
+      (step, timer, index) => step.after(limitOf(timer), react("timer", timer), { name: `t${index}` }),
+      work
+    )
     return Object.keys(on).length === 0 ? timed : timed.on(handlersOf(on))
   }
   const handlers = states.map((state, index) => [`S${index}`, handlerOf(state, index)])

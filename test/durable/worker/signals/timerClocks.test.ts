@@ -38,7 +38,7 @@ describe.each(Object.entries(states))("a pause of ten minutes in %s", (_, state)
   ] as const)("moves a timer according to its latest `stay.after` (timer: %s)", ([, first, second, at]) => {
     let calls = 0
     const work = (log: Log) =>
-      timed.after(first, (c) => (calls++ === 0 ? Effect.succeed(c.stay.after(second)) : log.end("over")(c)))
+      timed.remind("nudge", first, (c) => (calls++ === 0 ? Effect.succeed(c.stay.after(second)) : log.end("over")(c)))
     return Effect.map(linesOf("in a journal", { work, actions: { 10: "pause", 20: "resume" } }), (lines) =>
       expect(lines).toEqual([`over ${at}`])
     )
@@ -81,7 +81,7 @@ describe("a parent that is loaded after its timers were due", () => {
     Job.split("Work", { child: Workflow.call(Child, () => minutes) })
       .join(Join.all, (context) => Effect.delay(log.end("joined")(context), joinMinutes * minute))
       .on({ Poke: log.stay("poke") })
-      .after(10 * minute, log.stay("remind"))
+      .remind("nudge", 10 * minute, log.stay("remind"))
       .after(30 * minute, log.end("late"))
 
   it.live.each<readonly [childMinutes: number, Trial["actions"], ReadonlyArray<string>]>([
@@ -120,7 +120,7 @@ describe("a parent that is loaded after its timers were due", () => {
       Job.split("Work", { child: Workflow.call(Child, () => 5) })
         .join(Join.all, () => Effect.never)
         .on({ Poke: log.end("poke") })
-        .after(10 * minute, log.stay("remind"))
+        .remind("nudge", 10 * minute, log.stay("remind"))
     return Effect.map(
       linesOf("in a journal", { work, children, actions: { 1: "down", 60: "up", 80: "Poke" } }),
       (lines) => expect(lines).toEqual(["remind 70", "poke 80"])

@@ -125,9 +125,10 @@ const build = ({ early, states }: Timetable, calls: Array<string>) => {
         : kind === "task"
           ? Definition.task(name, () => Effect.andThen(cleanUpSlowly, Effect.never))
           : Definition.split(name, Object.fromEntries(branches)).join(Join[kind], react("join", false))
-    const timed = timers.reduce((step, { atSeconds, isComputed, stays }) => {
+    const timed = timers.reduce((step, { atSeconds, isComputed, stays }, index) => {
       const date = new Date(atSeconds * 1000)
-      return step.after(isComputed ? () => date : date, react("timer", stays))
+      const [name, limit, then] = [`t${index}`, isComputed ? () => date : date, react("timer", stays)]
+      return stays ? step.remind(name, limit, then) : step.after(limit, then, { name })
     }, work)
     return Object.keys(on).length === 0 ? timed : timed.on(handlersOf(on))
   }

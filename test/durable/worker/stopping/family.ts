@@ -33,7 +33,8 @@ export const saleWorkflowOf = (bank: Bank) =>
       Effect.as(bank.pay(name, run), waitSeconds === 0 ? to[via](name) : to[via].after(waitSeconds * 1000, name))
     ).undo(bank.refund),
     Commit: ({ payload, to }) => to.Ship.after(20_000, payload),
-    Listen: Sale.wait("Listen", { Ping: ({ payload, to }) => to.Ship(payload).reply("pong") }).after(
+    Listen: Sale.wait("Listen", { Ping: ({ payload, to }) => to.Ship(payload).reply("pong") }).remind(
+      "nudge",
       20_000,
       ({ stay }) => stay()
     ),

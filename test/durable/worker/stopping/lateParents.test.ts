@@ -127,7 +127,7 @@ describe("overdue reminders, restarts, retries and pauses", () => {
     playFamily(function* ({ bank }) {
       const Buy = eachSale()
         .join(Join.allSettled({ within: 40_000, until: ({ successes }) => successes.length > 1 }), done)
-        .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
+        .remind("nudge", 20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
         .after(35_000, giveUp)
       const result = yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b", 30), line("c", 99))
       expect(result).toEqual(["Done", "a", "b", "parcel a", "parcel b", "reminder"])
@@ -138,7 +138,7 @@ describe("overdue reminders, restarts, retries and pauses", () => {
     playFamily(function* ({ bank }) {
       const Buy = eachSale(1)
         .join(Join.all, done)
-        .after(20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
+        .remind("nudge", 20_000, ({ run, stay }) => Effect.as(bank.pay("reminder", run), stay()))
       yield* loadLate(bank, Cart.implement({ Buy }), line("a", 10), line("b"))
       expect(bank.statement).toEqual(["+a", "+parcel a", "+reminder", "+b", "+parcel b"])
     })

@@ -205,7 +205,9 @@ describe("a late parent that gives up", () => {
     "a harmless reminder before the end of that period does not keep the parcel back (%s)",
     (outage) =>
       playFamily(function* (world) {
-        const cart = Cart.implement({ Buy: oneSale.on({ Cancel: giveUp }).after(15_000, ({ stay }) => stay()) })
+        const cart = Cart.implement({
+          Buy: oneSale.on({ Cancel: giveUp }).remind("nudge", 15_000, ({ stay }) => stay())
+        })
         yield* Effect.all([start(line("a", 20, "ShipFinal")), serveExcept(world, cart, outage, [8, 60]), cancelAt(40)])
         const isCharged = (yield* resultOf(world.bank)).includes("a")
         expect(world.bank.timesOf("parcel a").length).toBe(isCharged ? 1 : 0)

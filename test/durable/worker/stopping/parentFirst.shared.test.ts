@@ -109,7 +109,7 @@ local.describe("children that must not overtake their parents", () => {
       playFamily(function* ({ bank }) {
         const Buy = oneSale
           .on({ Cancel: ({ to }) => Effect.as(Effect.sleep(busySeconds * 1000), to.GaveUp()) })
-          .after(100_000, ({ stay, to }) => (givesUp ? to.GaveUp() : stay()))
+          .remind("nudge", 100_000, ({ stay, to }) => (givesUp ? to.GaveUp() : stay()))
         yield* Effect.andThen(boot(salesOf(bank)), boot(Durable.layer(Cart.implement({ Buy }), { concurrency: 1 })))
         yield* Durable.start(Cart, [line("a", 105)], { id: "c" })
         yield* Durable.start(Cart, [line("b", 999)], { id: "other" })
@@ -134,7 +134,7 @@ local.describe("children that must not overtake their parents", () => {
 })
 
 local.describe("children that must go on", () => {
-  const reminding = Cart.implement({ Buy: oneSale.after(5000, ({ stay }) => stay.after(5000)) })
+  const reminding = Cart.implement({ Buy: oneSale.remind("nudge", 5000, ({ stay }) => stay.after(5000)) })
   const slowToStay = Cart.implement({
     Buy: allSales.on({ Cancel: ({ stay }) => Effect.as(Effect.sleep(100_000), stay()) })
   })
@@ -180,7 +180,7 @@ local.describe("children that must go on", () => {
     "a child whose charge became final before the Cancel ships, despite an earlier reminder ($via)",
     (sale) =>
       playFamily(function* (world) {
-        const Buy = oneSale.after(10_000, ({ stay }) => stay()).on({ Cancel: giveUp })
+        const Buy = oneSale.remind("nudge", 10_000, ({ stay }) => stay()).on({ Cancel: giveUp })
         yield* Durable.start(Cart, [sale], { id: "c" })
         yield* serveExcept(world, Cart.implement({ Buy }), "a shutdown", [8, 60])
         yield* Effect.andThen(untilSecond(30), sendCancel)
@@ -191,7 +191,7 @@ local.describe("children that must go on", () => {
   it.live("a slow reminder leaves the child time to meet the parent's timeout", () =>
     playFamily(function* (world) {
       const Buy = oneSale
-        .after(10_000, ({ stay }) => Effect.as(Effect.sleep(25_000), stay()))
+        .remind("nudge", 10_000, ({ stay }) => Effect.as(Effect.sleep(25_000), stay()))
         .timeout(80_000)
         .catch(giveUp)
       yield* Durable.start(Cart, [line("a", 20)], { id: "c" })
@@ -215,7 +215,7 @@ local.describe("children that must go on", () => {
 
   it.live("a step that needs most of a call of `work` ends, although a slow reminder is due in each", () =>
     playFamily(function* ({ bank }) {
-      const Buy = oneSale.after(5000, ({ stay }) => Effect.as(Effect.sleep(3000), stay.after(5000)))
+      const Buy = oneSale.remind("nudge", 5000, ({ stay }) => Effect.as(Effect.sleep(3000), stay.after(5000)))
       const working = Durable.work(bothOf(bank, Cart.implement({ Buy })), { timeout: 10_000 })
       bank.slow.set("parcel a", 7000)
       yield* Durable.start(Cart, [line("a", 20)], { id: "c" })

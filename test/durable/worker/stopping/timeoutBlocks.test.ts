@@ -188,7 +188,7 @@ describe("in a long wait", () => {
       Twice: Return.wait("Twice", {}).after(short, ({ to }) => to.Short()),
       Delayed: ({ to }) => to.Short.after(short()),
       Short: Return.wait("Short", {}).after(short, ({ to }) => to.Closed()),
-      Daily: Return.wait("Daily", { Dispute: ({ to }) => to.Closed() }).after(short, ({ stay }) => stay()),
+      Daily: Return.wait("Daily", { Dispute: ({ to }) => to.Closed() }).remind("nudge", short, ({ stay }) => stay()),
       Never: Return.wait("Never", {}).after(Infinity, ({ to }) => to.Closed())
     })
 
@@ -240,8 +240,8 @@ describe("a constant timer that can never fire", () => {
     ])
       expect(() => Window.implement({ Open: handler })).toThrow(`state 'Open': ${problem}`)
     expect(() =>
-      Window.implement({ Open: open }, { policy: (step) => step.after("30 days", ({ stay }) => stay()) })
-    ).toThrow(`the shared \`policy\`: ${problem}`)
+      Window.implement({ Open: open }, { policy: (step) => step.remind("nudge", "30 days", ({ stay }) => stay()) })
+    ).toThrow(`the shared \`policy\`: ${problem.replace(".after", ".remind")}`)
   })
 
   it.each(["29 days", Infinity, new Date("2100-01-01")] as const)("does not include %s", (limit) => {

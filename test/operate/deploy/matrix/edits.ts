@@ -26,6 +26,6 @@ export const migrate = (cases: string): Edits => [
 ]
 
 export const remind = (when: string, what = "remind"): string =>
-  `.after(${when}, (c) => Effect.as(work("${what}", c), c.stay()))`
+  `.remind("${what}", ${when}, (c) => Effect.as(work("${what}", c), c.stay()))`
 
 export const waitIn = (state: string, handlers: string): string => `Order.wait("${state}", { ${handlers} })`

@@ -98,7 +98,7 @@ export const graphChanges: ReadonlyArray<readonly [string, Shop, Shop]> = [
   ["reorder and change timers", {}, timers(expire("5 days"), remind("1 day"))],
   ["add a reminder and lengthen the deadline", {}, timers(remind("1 day"), remind("5 days", "remindAgain"), expire("10 days"))],
   ["add a reminder before a lone deadline", timers(expire("7 days")), {}],
-  ["rename a waiting state and change its timers", {}, { migration: renamed("Approve", "Review"), states: { Charge: ['"Review"', `${task("Charge", "charge", "Review")}.undo(undo)`], Approve: undefined, Review: ['"Ship", "Expired"', approve(expire("1 day"), undefined, "Review")] } }],
+  ["rename a waiting state and change its timers", {}, { migration: renamed("Approve", "Review"), states: { Charge: ['"Review"', `${task("Charge", "charge", "Review")}.undo(undo)`], Approve: undefined, Review: ['"Ship", "Expired"', approve(remind("1 day", "nudge") + expire("7 days"), undefined, "Review")] } }],
   ["child: no change", parcel(), parcel()],
   ["child: call another workflow, and keep the old one", parcel(), { child: child("Parcel") + child("Courier"), states: ship(call("Courier")) }],
   ["child: call another workflow with other steps, and keep the old one", parcel(), { child: child("Parcel") + courier, states: ship(call("Courier")) }],

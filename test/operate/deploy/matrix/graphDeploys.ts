@@ -50,7 +50,7 @@ export const approve = (
   next = "Ship"
 ) => `Order.wait("${state}", { ${signal}: (c) => c.to.${next}(c.payload) })${timers}`
 export function remind(time: string, what = "remind") {
-  return `.after("${time}", (c) => Effect.as(work("${what}", c), c.stay()))`
+  return `.remind("${what}", "${time}", (c) => Effect.as(work("${what}", c), c.stay()))`
 }
 export function expire(time: string) {
   return `.after("${time}", (c) => c.to.Expired())`

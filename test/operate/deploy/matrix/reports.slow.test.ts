@@ -46,7 +46,10 @@ describe("handlers", () => {
   it.each([
     ["task to activity in a renamed state", "warning: at Deliver: its work changes from a handler without branches"],
     ["task to child in a renamed state", "warning: at Deliver: its work moves into a child workflow"],
-    ["rename a waiting state and change its timers", "warning: at Review: its timers change from [1d, 7d] to [1d]"],
+    [
+      "rename a waiting state and change its timers",
+      "warning: at Review: its reminders change from 'remind' to 'nudge'"
+    ],
     ["a migration sends waiting runs back to the charge", "at Approve: the migration moves its runs to 'Charge'"]
   ])("the check passes, but reports: %s", async (name, words) => {
     const { code, stdout } = await checkOf(name)

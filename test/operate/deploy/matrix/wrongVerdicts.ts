@@ -14,23 +14,11 @@ export const misses: Causes = {
   "The names of items come from a function": ["graph | name items by another field"],
   "The published file does not record that a state waits": [
     "subscription | the wait for the next period becomes a delayed transition"
-  ],
-  "The published file does not record to which phase a deadline belongs": [
-    "phase | a member moves to a phase with a later deadline"
-  ],
-  "Without a phase, a run matches its computed timers by position": [
-    "phase | a phase with a dated reminder, back to copies with the deadline first"
   ]
 }
 
 /** Deploys that harm none of the parked runs, although the check fails. */
 export const falseAlarms: Causes = {
-  "The timers are ambiguous, although these runs happen to tell them apart": [
-    "graph | reorder and change timers",
-    "graph | add a reminder and lengthen the deadline",
-    "phase | a member with a dated reminder leaves, and has no deadline",
-    "phase | the members lose their dated reminder"
-  ],
   "States that trade places may repeat work, although none of these runs does": [
     "phase | two providers in a phase that can start again trade places"
   ],

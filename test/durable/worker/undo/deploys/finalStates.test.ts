@@ -47,7 +47,7 @@ const layerOf = (office: Office, { active, charge, final, refunds, trial }: Code
       task: renew,
       "task with .on": renew.on({ Withdraw: ({ to }) => to.Withdrawn() }),
       "wait with a reminder": S.wait("Active", { Withdraw: ({ to }) => to.Withdrawn() })
-        .after("1 second", ({ run, stay }) => Effect.as(Effect.logDebug(run.idempotencyKey), stay()))
+        .remind("nudge", "1 second", ({ run, stay }) => Effect.as(Effect.logDebug(run.idempotencyKey), stay()))
         .after("3 seconds", ({ payload, to }) => to.Charge(payload + 1))
     }[active]
   })

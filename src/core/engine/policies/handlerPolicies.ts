@@ -1,0 +1,111 @@
+/**
+ * Applies the policies that are chained after an `.on`, `.after` or `.remind` handler to each of its calls.
+ *
+ * A call has its own timeout and its own attempts, which all send the call's idempotency key. Guards never cover a
+ * handler, or a cancellation would wait for the permit that the state's own work holds.
+ */
+import { Cause, Clock, Duration, Effect, Pull, Record, Schedule } from "effect"
+import { isExit } from "../../base/effectInternals.ts"
+import type { LimitInput } from "../../base/numericValidation.ts"
+import type { AnyEffect, PerRun, RetryOptions } from "../../graph/HandlerSpec.ts"
+import { scheduleWithConditions } from "../../graph/retryConditions.ts"
+import { withEndlessRetryWarning } from "../mistakes/endlessRetries.ts"
+import { enclosingUnfinishedWork, type Frame } from "../model/frame.ts"
+import { IsCatchingUp } from "../model/waiting.ts"
+import { checkLimit, toDuration } from "../time/time.ts"
+import { GaveWay } from "../userCode/contexts.ts"
+import { type EffectfulWork, hasSucceeded, resolvePerRun } from "../userCode/handlerResult.ts"
+import { failByTimeout } from "../userCode/PromiseAwaiter.ts"
+import type { Visit } from "../visit/Visit.ts"
+import { timeoutOrElse } from "./inMemoryTiming.ts"
+import { type BoundPolicy, recoverable, undoBeforeHandling, withPolicies } from "./policies.ts"
+
+export const coversHandlers = ({ policy }: BoundPolicy): boolean => policy._tag !== "guard"
+
+/** A call that succeeds without waiting starts no timer, and builds no schedule. */
+export const withCallPolicies = (handler: EffectfulWork, policies: ReadonlyArray<BoundPolicy>): EffectfulWork =>
+  policies.reduce((inner, boundPolicy): EffectfulWork => {
+    const { policy } = boundPolicy
+    if (policy._tag === "timeout") return (visit) => limitCall(inner, visit, policy.duration, boundPolicy)
+    if (policy._tag === "retry") return (visit) => retryCall(inner, visit, policy.options, boundPolicy.layer)
+    return withPolicies(inner, [boundPolicy])
+  }, handler)
+
+const limitCall = (
+  inner: EffectfulWork,
+  visit: Visit,
+  declaredLimit: PerRun<LimitInput>,
+  { contextOf, isRetriedBeforeUndo, makeTimeoutError }: BoundPolicy
+): AnyEffect => {
+  const { runtime: run } = visit
+  const retriedTimeout = isRetriedBeforeUndo ? { hasExpired: false } : undefined
+  const frame: Frame = { outer: visit.frame, call: visit.frame?.call, retriedTimeout }
+  const call = inner(visit.within(frame))
+  if (isExit(call)) return call
+  return Effect.clockWith((clock) => {
+    const limit = Duration.isDuration(declaredLimit)
+      ? declaredLimit
+      : checkLimit("`timeout`", resolvePerRun(contextOf(visit), declaredLimit), run)
+    const duration = toDuration(limit, clock)
+    const onExpiry = retriedTimeout && (() => void Object.assign(retriedTimeout, { hasExpired: true }))
+    return timeoutOrElse(call, { duration, isDate: false, ...(onExpiry && { onExpiry }) }, () => {
+      const cause = Cause.fail(makeTimeoutError(duration))
+      return Effect.andThen(run.discardFailed(frame, cause, undefined) ?? Effect.void, failByTimeout(cause))
+    })
+  })
+}
+
+const retryCall = (inner: EffectfulWork, visit: Visit, options: RetryOptions, layer: number): AnyEffect => {
+  const first = recoverable(inner, visit)
+  return hasSucceeded(first)
+    ? first
+    : Effect.catch(first, (error) => retryAfter(error, () => recoverable(inner, visit), visit, options, layer))
+}
+
+/**
+ * A reminder gives way between its attempts, so its timer holds the count, and a durable run can be unloaded meanwhile.
+ * Any other handler keeps its turn, unless a deadline of the state comes before its next attempt.
+ */
+const retryAfter = Effect.fnUntraced(function* (
+  firstError: unknown,
+  attempt: () => AnyEffect,
+  visit: Visit,
+  options: RetryOptions,
+  layer: number
+) {
+  const { node, runtime: run } = visit
+  const call = visit.frame!.call!
+  const warned = withEndlessRetryWarning(run, `A signal or timer handler in state '${node.name}'`, options)
+  const step = yield* Schedule.toStep(scheduleWithConditions(warned))
+  const { count: earlierCount = 0, since = yield* Clock.currentTimeMillis } = call.tries?.[layer] ?? {}
+  const catchUp = Effect.replicateEffect(
+    Effect.suspend(() => step(since, firstError)),
+    earlierCount,
+    { discard: true }
+  )
+  const giveUp = (error: unknown) => () => {
+    call.tries = call.tries && Record.remove(call.tries, String(layer))
+    return Effect.fail(error)
+  }
+  yield* Pull.catchDone(Effect.provideService(catchUp, IsCatchingUp, true), giveUp(firstError))
+  for (let count = earlierCount + 1, error = firstError; ; count++) {
+    const [, delay] = yield* Pull.catchDone(step(yield* Clock.currentTimeMillis, error), giveUp(error))
+    call.tries = { ...call.tries, [layer]: { count, since } }
+    yield* undoBeforeHandling(visit, layer, error) ?? Effect.void
+    const now = yield* Clock.currentTimeMillis
+    const [retryAt, givesWayAt] = [now + Duration.toMillis(delay), call.givesWayAt]
+    const pauseMillis = Math.min(retryAt, givesWayAt) - now
+    if (pauseMillis > 0) yield* Effect.sleep(pauseMillis)
+    if (givesWayAt <= retryAt) {
+      // The state is about to end, so the call will never finish.
+      const unfinished = call.isReminder ? undefined : enclosingUnfinishedWork(visit.frame)?.frame
+      yield* (unfinished && run.discard(unfinished, Cause.fail(error))) ?? Effect.void
+      return new GaveWay(retryAt, call.isReminder)
+    }
+    // Without a delay, the attempts must not keep other fibers from running.
+    if (pauseMillis <= 0) yield* Effect.yieldNow
+    const result = yield* Effect.result(Effect.suspend(attempt))
+    if (result._tag === "Success") return result.success
+    error = result.failure
+  }
+})
