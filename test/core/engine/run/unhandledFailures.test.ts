@@ -192,7 +192,7 @@ describe("logging the failure of a forked run", () => {
   it.effect("a failure is not logged if another fiber is waiting for the run through its handle", () =>
     Effect.gen(function* () {
       const fail = booking(Effect.fail(boom))
-      const waits: ReadonlyArray<(handle: Handle) => Effect.Effect<unknown>> = [
+      const waits: ReadonlyArray<(handle: Workflow.RunHandle<typeof Booking, unknown>) => Effect.Effect<unknown>> = [
         (handle) => handle.await,
         ({ fiber }) => Effect.exit(Fiber.join(fiber)),
         ({ fiber }) => Effect.exit(Fiber.joinAll([fiber]))
