@@ -23,7 +23,7 @@ const stock = Stock.implement({
   })
 })
 
-const play = playWith(Durable.client(Stock))
+const playSenders = playWith(Durable.client(Stock))
 const start = Durable.start(Stock, undefined, { id: "s" })
 const buy = (amount: number) => Durable.signal(Stock, "s", { signal: "Buy", payload: amount })
 const buyAll = (count: number) => Effect.forEach(Array.range(1, count), buy, { concurrency: "unbounded" })
@@ -31,7 +31,7 @@ const buyAll = (count: number) => Effect.forEach(Array.range(1, count), buy, { c
 it.live.each(["the same", "another"])(
   "each of 200 senders reads as often as each of 20 (worker: in %s process)",
   (where) =>
-    play(function* ({ memory }) {
+    playSenders(function* ({ memory }) {
       let reads = 0
       const plain = connectTo(memory)
       const counted = <A, E>(read: Effect.Effect<A, E>) => Effect.tap(read, () => Effect.sync(() => reads++))
@@ -55,7 +55,7 @@ it.live.each(["the same", "another"])(
 )
 
 it.live("every sender learns that the run has ended", () =>
-  play(function* () {
+  playSenders(function* () {
     yield* Effect.all([start, boot(Durable.layer(stock))])
     const sending = Effect.forEach(Array.range(1, 20), (amount) => Effect.flip(buy(amount)), {
       concurrency: "unbounded"
@@ -68,7 +68,7 @@ it.live("every sender learns that the run has ended", () =>
 )
 
 it.live("the others get their replies if the first senders are interrupted", () =>
-  play(function* () {
+  playSenders(function* () {
     yield* Effect.all([start, boot(Durable.layer(stock))])
     yield* Effect.forkChild(Effect.timeout(buyAll(5), 500))
     expect(yield* Effect.delay(buyAll(5), 100)).toEqual([1, 2, 3, 4, 5])
@@ -76,7 +76,7 @@ it.live("the others get their replies if the first senders are interrupted", () 
 )
 
 it.live("a request that the run rejects out of turn fails without waiting for the earlier ones", () =>
-  play(function* () {
+  playSenders(function* () {
     yield* Effect.all([start, boot(Durable.layer(stock))])
     yield* Effect.forkChild(buyAll(30))
     const Loose = defineStock(Schema.Finite)

@@ -1,7 +1,7 @@
 /** A deadline leaves its state, a reminder may stay, and each has an identity. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
-import { Workflow } from "sluice"
+import type { Workflow } from "sluice"
 import * as Testing from "sluice/testing"
 import { declare } from "../../../support/bothWays.ts"
 import { type LooseHandler, phase, refused, untyped } from "../../../support/loose.ts"

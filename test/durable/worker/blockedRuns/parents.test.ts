@@ -57,7 +57,7 @@ const groupOf = (bank: Bank) => {
   return Durable.group().add(payment).add(order).add(batch).add(starter)
 }
 
-const play = playWith(
+const playParents = playWith(
   Layer.mergeAll(Durable.client(Payment), Durable.client(Order), Durable.client(Batch), Durable.client(Starter))
 )
 
@@ -74,7 +74,7 @@ const blockedIds = Effect.map(
 const naming = (id?: string) => `its child workflow '${id}' of 'Payment' is blocked: retry or cancel that run`
 
 it.live("`get` and `list` name a blocked child until it is retried", () =>
-  play(function* ({ bank }) {
+  playParents(function* ({ bank }) {
     yield* bootWithClosedAccount(bank)
     for (const id of ["closed", "ada"]) yield* Durable.start(Order, id, { id })
     const [child] = yield* blockedIds
@@ -93,7 +93,7 @@ it.live("`get` and `list` name a blocked child until it is retried", () =>
 )
 
 it.live("a blocked grandchild is found among many healthy ones", () =>
-  play(function* ({ bank }) {
+  playParents(function* ({ bank }) {
     yield* bootWithClosedAccount(bank)
     yield* Durable.start(Batch, ["closed", ...Array.makeBy(110, String)], { id: "b" })
     const error = yield* Effect.flip(Durable.wait(Batch, "b", { unlessBlocked: true }))
@@ -105,7 +105,7 @@ it.live("a blocked grandchild is found among many healthy ones", () =>
 )
 
 it.live("in an outage, each listed parent names its own child", () =>
-  play(function* ({ bank }) {
+  playParents(function* ({ bank }) {
     yield* bootWithClosedAccount(bank)
     yield* Effect.forEach(Array.range(1, 210), () => Durable.start(Order, "closed"))
     expect(yield* blockedIds).toHaveLength(210)
@@ -115,7 +115,7 @@ it.live("in an outage, each listed parent names its own child", () =>
 )
 
 it.live("a run that a handler has only started is no child, although its id has the same prefix", () =>
-  play(function* ({ bank }) {
+  playParents(function* ({ bank }) {
     yield* bootWithClosedAccount(bank)
     yield* Durable.start(Starter, undefined, { id: "s" })
     expect(yield* blockedIds).toHaveLength(1)
@@ -124,7 +124,7 @@ it.live("a run that a handler has only started is no child, although its id has 
 )
 
 it.live("a cancelled parent needs no operator for its blocked child", () =>
-  play(function* ({ bank }) {
+  playParents(function* ({ bank }) {
     const stop = yield* bootWithClosedAccount(bank)
     yield* Durable.start(Order, "closed", { id: "o" })
     yield* Effect.andThen(blockedIds, stop)

@@ -13,7 +13,7 @@ class Parcel extends Workflow.durable("Parcel", { timeout: Infinity })
   .exit("Done")
   .start("Charge") {}
 
-const play = playWith(Durable.client(Parcel))
+const playStored = playWith(Durable.client(Parcel))
 const later = Effect.delay(Durable.get(Parcel, "p"), "1 minute")
 
 /** Continues a run that had failed to ship with the receipt "first" in step 7, and whose charge now gives `receipt`. */
@@ -37,7 +37,7 @@ const continueRetriedRun = Effect.fnUntraced(function* (receipt: string) {
 })
 
 it.live("a step with the same state and payload gets its earlier key, but not in a fork", () =>
-  play(function* () {
+  playStored(function* () {
     const shipments = yield* continueRetriedRun("first")
     expect((yield* later).status).toBe("done")
     yield* Durable.fork(Parcel, "p", { from: 0, id: "copy", repeat: true })
@@ -50,7 +50,7 @@ it.live.each([
   ["first", "first p/abcd1234/7"],
   ["second", "second p/abcd1234/2"]
 ] as const)("another payload blocks the run until an operator chooses one (%s)", ([chosen, shipment]) =>
-  play(function* () {
+  playStored(function* () {
     const shipments = yield* continueRetriedRun("second")
     expect(yield* later).toMatchObject({ status: "blocked", reason: expect.stringContaining("had another payload") })
     expect(shipments).toEqual([])

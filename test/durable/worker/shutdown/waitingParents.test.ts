@@ -21,7 +21,7 @@ class Payroll extends Workflow.durable("Payroll", { timeout: "1 day" })
   .exit("Done")
   .start("Prepare") {}
 
-const play = playWith(Layer.merge(Durable.client(Payroll), Durable.client(Payout)))
+const playParents = playWith(Layer.merge(Durable.client(Payroll), Durable.client(Payout)))
 
 const Hold = Payout.wait("Hold", { Release: ({ payload, to }) => to.Send(payload) })
 const payoutOf = (bank: Bank) =>
@@ -90,7 +90,7 @@ describe.each(Object.entries(layouts))("with %s", (_, layerOf) => {
   it.live.each(Object.keys(formsOf(undefined!)) as Array<Form>)(
     "a parent with %s stops immediately, and the next process repeats nothing",
     (form) =>
-      play(function* ({ bank, warnings }) {
+      playParents(function* ({ bank, warnings }) {
         const stop = yield* boot(layerOf(bank, form))
         yield* Durable.start(Payroll, 0, { id: "p" })
         yield* Effect.sleep("1 minute")
@@ -107,7 +107,7 @@ describe.each(Object.entries(layouts))("with %s", (_, layerOf) => {
 it.live.each(["a race", "a guarded join"] as const)(
   "a parent with %s leaves once its children have stopped working",
   (form) =>
-    play(function* ({ bank }) {
+    playParents(function* ({ bank }) {
       const slow = Payout.implement({
         Hold: Payout.task("Hold", ({ payload, to }) => Effect.as(Effect.sleep("10 seconds"), to.Send(payload))),
         Send: Payout.wait("Send", { Release: ({ to }) => to.Paid() })
@@ -130,14 +130,14 @@ describe("while another run delays the shutdown", () => {
   })
 
   it.live("a parent that needs all its children is released", () =>
-    play(function* ({ bank }) {
+    playParents(function* ({ bank }) {
       yield* beginShutdown(bank, "a forEach")
       expect([yield* statusOf("p"), yield* statusOf("busy")]).toEqual(["waiting", "running"])
     })
   )
 
   it.live("the parent of a race stays, and stops the loser", () =>
-    play(function* ({ bank }) {
+    playParents(function* ({ bank }) {
       yield* beginShutdown(bank, "a race")
       yield* Effect.forEach(["ada", "bob"], release)
       expect([yield* statusOf("p"), bank.statement]).toEqual(["done", ["+ada"]])

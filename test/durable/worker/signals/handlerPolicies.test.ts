@@ -58,7 +58,10 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
   const waitOf = (log: Log) => untyped<LooseHandler>(Desk.wait("Open", { Close: untyped<never>(log.end("close")) }))
   const busy = untyped<LooseHandler>(Desk.task("Open", () => Effect.never))
 
-  const play = (Open: LooseHandler, signals: ReadonlyArray<readonly [Duration.Input, "Note" | "Ask" | "Close"]>) => {
+  const playHandlers = (
+    Open: LooseHandler,
+    signals: ReadonlyArray<readonly [Duration.Input, "Note" | "Ask" | "Close"]>
+  ) => {
     const desk = Desk.implement({ Open: untyped<never>(Open) })
     const layer = isDurable ? Durable.layer(untyped<never>(desk)) : inMemoryLayer(desk)
     return playWith(untyped<Layer.Layer<Effect.Services<ReturnType<Desk["fork"]>>>>(layer))(function* ({ warnings }) {
@@ -82,7 +85,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .on({ Note: log.flaky("note", 2) })
       .retry(every40Seconds)
     return Effect.map(
-      play(Open, [
+      playHandlers(Open, [
         [1000, "Note"],
         [2000, "Close"]
       ]),
@@ -100,7 +103,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .retry({ ...every40Seconds, times: 1 })
       .catch(log.end("caught"))
     return Effect.map(
-      play(Open, [
+      playHandlers(Open, [
         [1000, "Note"],
         [2000, "Ask"]
       ]),
@@ -114,7 +117,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .retry(every40Seconds)
       .on({ Note: log.flaky("note") })
       .catch(log.end("caught"))
-    return Effect.map(play(Open, [[1000, "Note"]]), () => expect(log.lines).toEqual(["note 1", "caught 1"]))
+    return Effect.map(playHandlers(Open, [[1000, "Note"]]), () => expect(log.lines).toEqual(["note 1", "caught 1"]))
   })
 
   it.live("a timeout ends a handler that hangs, although the work has finished", () => {
@@ -123,7 +126,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .on({ Note: () => Effect.never })
       .timeout("10 seconds")
       .catchTag("StateTimeout", log.end("late"))
-    return Effect.map(play(Open, [[1000, "Note"]]), () => expect(log.lines).toEqual(["late 11"]))
+    return Effect.map(playHandlers(Open, [[1000, "Note"]]), () => expect(log.lines).toEqual(["late 11"]))
   })
 
   it.live("a retry aborts an async handler that has timed out, and ignores what it stores afterwards", () => {
@@ -136,7 +139,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
     }
     const Open = waitOf(log).on({ Note }).timeout("100 seconds").retry({ delay: 1000 })
     return Effect.map(
-      play(Open, [
+      playHandlers(Open, [
         [1000, "Note"],
         [200_000, "Close"]
       ]),
@@ -150,7 +153,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .on({ Close: log.end("close") })
       .guard(Semaphore.makeUnsafe(1).withPermit)
       .timeout("1 minute")
-    return Effect.map(play(Open, [[1000, "Close"]]), () => expect(log.lines).toEqual(["close 1"]))
+    return Effect.map(playHandlers(Open, [[1000, "Close"]]), () => expect(log.lines).toEqual(["close 1"]))
   })
 
   describe.each(["a wait", "a task"])("the deadline of %s", (kind) => {
@@ -161,7 +164,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       const Open = expiring(log)
         .on({ Note: log.flaky("note") })
         .retry(every40Seconds)
-      return Effect.map(play(Open, [[1000, "Note"]]), ({ store, warnings }) => {
+      return Effect.map(playHandlers(Open, [[1000, "Note"]]), ({ store, warnings }) => {
         expect(log.lines).toEqual(["note 1", "note 41", "note 81", "expire 100"])
         expect(store).toEqual({ count: 0 })
         expect(warnings).toEqual([expect.stringContaining("1 signal left over")])
@@ -180,7 +183,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
               : Effect.void,
           { grace: 0 }
         )
-      return Effect.map(play(Open, [[1000, "Ask"]]), ({ errors }) => {
+      return Effect.map(playHandlers(Open, [[1000, "Ask"]]), ({ errors }) => {
         expect(errors).toEqual(["NotWaiting"])
         expect(log.lines.slice(3).sort()).toEqual(["expire 100", "undo 100"])
       })
@@ -189,7 +192,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
     it.live("fires between the attempts of a reminder", () => {
       const log = new Log()
       const Open = expiring(log).remind("nudge", "30 seconds", log.flaky("nudge")).retry(every40Seconds)
-      return Effect.map(play(Open, []), ({ store }) => {
+      return Effect.map(playHandlers(Open, []), ({ store }) => {
         expect(log.lines).toEqual(["nudge 30", "nudge 70", "expire 100"])
         expect([store, log.keys.get("nudge")?.size]).toEqual([{ count: 0 }, 1])
       })
@@ -199,7 +202,9 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
   it.live("a signal takes its turn between the attempts of a reminder", () => {
     const log = new Log()
     const Open = waitOf(log).remind("nudge", "30 seconds", log.flaky("nudge")).retry(every40Seconds)
-    return Effect.map(play(Open, [[50_000, "Close"]]), () => expect(log.lines).toEqual(["nudge 30", "close 50"]))
+    return Effect.map(playHandlers(Open, [[50_000, "Close"]]), () =>
+      expect(log.lines).toEqual(["nudge 30", "close 50"])
+    )
   })
 
   it.live("a reminder's delays double, and an outer retry starts the inner one again", () => {
@@ -209,7 +214,7 @@ describe.each([false, true])("(durable: %s)", (isDurable) => {
       .retry({ times: 2, delay: "1 second" })
       .retry({ times: 1, delay: "10 seconds" })
       .catch(log.end("caught"))
-    return Effect.map(play(Open, []), () =>
+    return Effect.map(playHandlers(Open, []), () =>
       expect(log.lines).toEqual([...[10, 11, 13, 23, 24, 26].map((second) => `nudge ${second}`), "caught 26"])
     )
   })
@@ -223,14 +228,14 @@ describe("a durable run", () => {
       .state("Open", Schema.Void, ["Done"])
       .exit("Done")
       .start("Open")
-  const play = playWith(Durable.client(Desk), "2 days")
+  const playHandlers = playWith(Durable.client(Desk), "2 days")
   const wait = untyped<LooseHandler>(Desk.wait("Open", {}))
   const workerOf = (Open: LooseHandler) => boot(Durable.layer(Desk.implement({ Open: untyped<never>(Open) }), abruptly))
   const start = Durable.start(Desk, undefined, { id: "d" })
   const runAfter = (delay: Duration.Input) => Effect.delay(Durable.get(Desk, "d"), delay)
 
   it.live("keeps a reminder's attempts through a restart, and an operator's retry renews them", () =>
-    play(function* () {
+    playHandlers(function* () {
       const log = new Log()
       const Open = wait
         .after("1 day", log.end("expire"))
@@ -249,7 +254,7 @@ describe("a durable run", () => {
   )
 
   it.live("lists the signal that its deadline has overtaken", () =>
-    play(function* () {
+    playHandlers(function* () {
       const log = new Log()
       yield* workerOf(
         wait

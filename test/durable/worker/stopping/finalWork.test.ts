@@ -76,7 +76,7 @@ const batch = Batch.implement({
     .on({ Skip: ({ to }) => to.Done() })
 })
 
-const play = playWith(Layer.merge(Durable.client(Payout), Durable.client(Batch)), "3 days")
+const playFinal = playWith(Layer.merge(Durable.client(Payout), Durable.client(Batch)), "3 days")
 const payoutAfter = (delay: Duration.Input) => Effect.delay(Durable.get(Payout, "p"), delay)
 const cancelAfter = (delay: Duration.Input, options?: { readonly compensate: boolean }) =>
   Effect.delay(Durable.cancel(Payout, "p", options), delay)
@@ -120,7 +120,7 @@ describe("a cancellation in final work", () => {
     ["Closed", "cancelled", []]
   ])("waits until the run goes to '%s', and leaves it %s, wherever the process crashes", ([ending, status, more]) =>
     withEveryCrash((crashes) =>
-      play(function* (world) {
+      playFinal(function* (world) {
         yield* Effect.andThen(failOnce(world.bank), crashes(world))
         yield* Durable.start(Payout, ending, { id: "p" })
         yield* cancelAfter("45 seconds")
@@ -131,7 +131,7 @@ describe("a cancellation in final work", () => {
   )
 
   it.live("neither interrupts a request nor shortens a retry's delay", () =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       bank.slow.set("buyer", 5000)
       yield* Effect.andThen(failOnce(bank), boot(Durable.layer(payoutOf(bank))))
       yield* Durable.start(Payout, "Notify", { id: "p" })
@@ -150,7 +150,7 @@ describe("a cancellation in final work", () => {
     ["seller", "Paid", "done", []],
     ["page", "Page", "cancelled", ["+page"]]
   ] as const)("that only the write after '%s' discovers repeats no request", ([account, ending, status, more]) =>
-    play(function* ({ bank, memory }) {
+    playFinal(function* ({ bank, memory }) {
       bank.slow.set(account, 5000)
       const deaf = Layer.succeed(Durable.Journal, { ...connectTo(memory), messagesSince: () => Effect.succeed([]) })
       yield* boot(Layer.provide(Durable.layer(payoutOf(bank)), deaf))
@@ -165,7 +165,7 @@ describe("a cancellation in final work", () => {
     ["its failure", 10, "10 minutes"],
     ["its timeout", 2 * 86_400_000, "25 hours"]
   ] as const)("keeps waiting while %s blocks the run, and takes effect after a retry", ([, millis, delay]) =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       bank.down.add("seller")
       bank.slow.set("seller", millis)
       const stop = yield* boot(Durable.layer(payoutOf(bank), abruptly))
@@ -186,7 +186,7 @@ describe("a cancellation in final work", () => {
   )
 
   it.live("keeps waiting while the run is paused", () =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       yield* Effect.andThen(failOnce(bank), boot(Durable.layer(payoutOf(bank))))
       yield* Durable.start(Payout, "Notify", { id: "p" })
       yield* cancelAfter("10 seconds")
@@ -199,7 +199,7 @@ describe("a cancellation in final work", () => {
   )
 
   it.live("takes effect after the last request, even if the run was about to pause", () =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       bank.slow.set("seller", 4000)
       yield* boot(Durable.layer(payoutOf(bank)))
       yield* Durable.start(Payout, "Notify", { id: "p" })
@@ -213,7 +213,7 @@ describe("a cancellation in final work", () => {
 
 describe("a run with final work can still be stopped", () => {
   it.live.each(["blocked", "paused", "compensate: false"] as const)("while a cancellation waits: %s", (how) =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       bank.down.add("seller")
       yield* boot(Durable.layer(payoutOf(bank)))
       yield* Durable.start(Payout, "Paid", { id: "p" })
@@ -226,7 +226,7 @@ describe("a run with final work can still be stopped", () => {
   )
 
   it.live("before that work, which refunds the earlier steps", () =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       bank.slow.set("hold", 5000)
       yield* boot(Durable.layer(payoutOf(bank)))
       yield* Durable.start(Payout, "Paid", { id: "p" })
@@ -290,7 +290,7 @@ describe("children in final work", () => {
     ["done", "Active", []]
   ])("finish it before their parent is %s, and stop at '%s', wherever the process crashes", ([status, ending, more]) =>
     withEveryCrash((crashes) =>
-      play(function* (world) {
+      playFinal(function* (world) {
         yield* Effect.andThen(failOnce(world.bank), crashes(world))
         yield* Durable.start(Batch, ending, { id: "b" })
         yield* Effect.sleep("45 seconds")
@@ -306,7 +306,7 @@ describe("children in final work", () => {
     ["Notify", []],
     ["Page", ["+page"]]
   ] as const)("finish it while their cancelled parent has no worker, and stop at '%s'", ([ending, more]) =>
-    play(function* ({ bank }) {
+    playFinal(function* ({ bank }) {
       yield* Effect.andThen(failOnce(bank), boot(Durable.layer(payoutOf(bank))))
       const stop = yield* boot(Durable.layer(batch, abruptly))
       yield* Durable.start(Batch, ending, { id: "b" })
@@ -322,7 +322,7 @@ describe("children in final work", () => {
   it.live.each(["10 seconds", "1 hour"] as const)(
     "stay blocked, and their parent waits, if it is cancelled after %s",
     (delay) =>
-      play(function* ({ bank }) {
+      playFinal(function* ({ bank }) {
         bank.down.add("seller")
         yield* boot(Layer.provide(Durable.layer(batch), Durable.layer(payoutOf(bank))))
         yield* Durable.start(Batch, "Notify", { id: "b" })
@@ -343,7 +343,7 @@ describe("children in final work", () => {
 })
 
 it.live.each(["times out", "is cancelled"])("a parent that has left a blocked child still names it once it %s", (how) =>
-  play(function* ({ bank }) {
+  playFinal(function* ({ bank }) {
     bank.down.add("seller")
     yield* boot(Layer.provide(Durable.layer(batch), Durable.layer(payoutOf(bank))))
     yield* Durable.start(Batch, "Notify", { id: "b", timeout: how === "times out" ? "1 hour" : "1 day" })
@@ -360,7 +360,7 @@ it.live.each(["times out", "is cancelled"])("a parent that has left a blocked ch
 )
 
 it.live("a parent that waits for a blocked child leaves its slot to other runs", () =>
-  play(function* ({ bank }) {
+  playFinal(function* ({ bank }) {
     bank.down.add("seller")
     yield* boot(Layer.provide(Durable.layer(batch, { concurrency: 1 }), Durable.layer(payoutOf(bank))))
     yield* Durable.start(Batch, "Paid", { id: "b" })

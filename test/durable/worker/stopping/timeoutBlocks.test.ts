@@ -192,11 +192,11 @@ describe("in a long wait", () => {
       Never: Return.wait("Never", {}).after(Infinity, ({ to }) => to.Closed())
     })
 
-  const play = playWith(Durable.client(Return), "2 days")
+  const playReturn = playWith(Durable.client(Return), "2 days")
   const returnAfter = (delay: Duration.Input) => Effect.delay(Durable.get(Return, "r"), delay)
 
   it.live.each(waits.slice(0, 5))("the timer of '%s' blocks the run, which closes after a retry", (wait) =>
-    play(function* ({ bank }) {
+    playReturn(function* ({ bank }) {
       yield* boot(Durable.layer(returnOf(bank)))
       yield* Durable.start(Return, wait, { id: "r" })
       expect(yield* returnAfter("61 minutes")).toMatchObject({
@@ -213,7 +213,7 @@ describe("in a long wait", () => {
     ...waits.slice(5).map((wait) => [wait, undefined] as const),
     ...waits.slice(0, 5).map((wait) => [wait, "1 hour"] as const)
   ])("a run in '%s', started with the timeout %s, is still refunded", ([wait, timeout]) =>
-    play(function* ({ bank }) {
+    playReturn(function* ({ bank }) {
       yield* boot(Durable.layer(returnOf(bank)))
       yield* Durable.start(Return, wait, { id: "r", ...(timeout && { timeout }) })
       expect(yield* returnAfter("61 minutes")).toMatchObject({ status: "failed" })
