@@ -117,7 +117,11 @@ const order: Law = function* (play) {
     const concurrent = beside.find((other) => !outlivesFailover(play, other, began))
     if (concurrent !== undefined) yield `two functions run at once: '${id}' and '${concurrent}'`
     const sent = world.sent.find((sent) => sent.id === id)
-    const passed = owed.find((other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began))
+    // The deadline fires between the attempts of a signal's handler, so that endless retries cannot postpone it.
+    const isBetweenAttempts = (other: string) => sent === undefined && calledAt(other) < began
+    const passed = owed.find(
+      (other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began) && !isBetweenAttempts(other.id)
+    )
     if (passed !== undefined)
       yield `${sent ? "a signal" : "the deadline"} overtakes an earlier signal: '${id}' before '${passed.id}'`
     // A join counts as the state's work, so `.on` still handles signals while the join runs.

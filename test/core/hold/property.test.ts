@@ -154,7 +154,7 @@ const check = ({ calls, exit, isForked, moment, plans, route }: Scenario): numbe
       timeout: (handler: Handler) => handler.timeout(4),
       hedge: (handler: Handler) => handler.guard((work) => Effect.race(work, Effect.delay(work, 1))),
       catch: (handler: Handler) => handler.catch(work),
-      timer: (handler: Handler) => handler.after(2, work),
+      timer: (handler: Handler) => handler.after(2, work, { name: "timer" }),
       undo: (handler: Handler) => (canUndo ? handler.undo(undo, { grace: 1 }) : handler)
     }
     return names.reduce((handler, policy) => untyped<Handler>(policies[policy](handler)), untyped<Handler>(kinds[kind]))

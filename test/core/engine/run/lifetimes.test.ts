@@ -65,8 +65,11 @@ describe("a resource and a `forkChild` fiber", () => {
 
 describe("a signal handler that hangs", () => {
   const working = Line.task("A", next)
-  it.live("is not ended by `.timeout`", () =>
-    expectLog(working.on({ Ask: () => Effect.never }).timeout(5), "RunTimeout")
+  it.live("is ended by a `.timeout` that follows it", () =>
+    expectLog(working.on({ Ask: () => Effect.never }).timeout(5), "StateTimeout")
+  )
+  it.live("is not ended by a `.timeout` that precedes it", () =>
+    expectLog(working.timeout(5).on({ Ask: () => Effect.never }), "RunTimeout")
   )
   it.live("is ended by its own `Effect.timeout`", () =>
     expectLog(working.on({ Ask: () => Effect.timeout(Effect.never, 5) }), "TimeoutError")

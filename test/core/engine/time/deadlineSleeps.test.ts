@@ -48,6 +48,8 @@ const withDeadline = (deadline: Duration.Input) =>
     .after(deadline, expire("deadline"))
     .on({ On: ({ stay }) => stay(), OnStop: ({ to }) => to.Stopped(), OnFail: () => Effect.fail("failed") })
 
+const second = { name: "second" }
+
 /** In each state, something is due after `soon`. Only an `.after` directly on the wait is its deadline. */
 const statesDueAfter = (soon: Duration.Input) => ({
   "a wait": wait.after(soon, expire("deadline")),
@@ -56,9 +58,9 @@ const statesDueAfter = (soon: Duration.Input) => ({
     .after(soon, expire("timer")),
   "a wait with `.on` and only a timer": waitWithOn.after(soon, expire("timer")),
   "a wait with `.on`": withDeadline(soon),
-  "a wait with `.on` and a later timer": withDeadline(soon).after("90 days", expire("timer")),
-  "a wait with `.on` and an earlier timer": withDeadline("90 days").after(soon, expire("timer")),
-  "a wait with `.on` and a timer at its deadline": withDeadline(soon).after(soon, expire("timer"))
+  "a wait with `.on` and a later timer": withDeadline(soon).after("90 days", expire("timer"), second),
+  "a wait with `.on` and an earlier timer": withDeadline("90 days").after(soon, expire("timer"), second),
+  "a wait with `.on` and a timer at its deadline": withDeadline(soon).after(soon, expire("timer"), second)
 })
 
 type StateName = keyof ReturnType<typeof statesDueAfter>
