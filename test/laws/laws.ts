@@ -117,10 +117,11 @@ const order: Law = function* (play) {
     const concurrent = beside.find((other) => !outlivesFailover(play, other, began))
     if (concurrent !== undefined) yield `two functions run at once: '${id}' and '${concurrent}'`
     const sent = world.sent.find((sent) => sent.id === id)
-    // The deadline fires between the attempts of a signal's handler, so that endless retries cannot postpone it.
-    const isBetweenAttempts = (other: string) => sent === undefined && calledAt(other) < began
+    // Once the deadline is due, a signal's handler gets no further attempt, and that signal is left over.
+    const isLeftOver = (other: string) =>
+      play.disturbance.policy !== undefined && earliest <= began && calledAt(other) < began
     const passed = owed.find(
-      (other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began) && !isBetweenAttempts(other.id)
+      (other) => other.at < (sent?.at ?? earliest) && !returnedBy(other.id, began) && !isLeftOver(other.id)
     )
     if (passed !== undefined)
       yield `${sent ? "a signal" : "the deadline"} overtakes an earlier signal: '${id}' before '${passed.id}'`

@@ -192,14 +192,15 @@ describe("a deadline", () => {
 
   it("that an earlier visit started stops moving once a date or `stay()` has replaced its duration", () => {
     const computer = new Computer()
-    const name = metadataNames.firstVisitDeadline("Wait")
+    const entry = metadataNames.firstVisitDeadline("Wait")
+    const timer = { name: "deadline", isReminder: false, entry, olderEntry: entry }
     const visits = new FirstVisitDeadlines(new Map())
     const readAfterSetBack = (deadline: Deadline) => {
-      visits.record(name, deadline)
+      visits.record(timer, deadline)
       computer.system -= 1000
-      return visits.read(name)?.at
+      return visits.read(timer)?.at
     }
-    expect(visits.read(name)).toBeUndefined()
+    expect(visits.read(timer)).toBeUndefined()
     expect(readAfterSetBack(computer.deadline(limits.duration))).toBe(start + 149_000)
     expect(readAfterSetBack(computer.deadline(limits.date))).toBe(start + 150_000)
     expect(readAfterSetBack(computer.deadline(Duration.infinity))).toBe(Infinity)
