@@ -189,7 +189,7 @@ export const build = (
     const { after, name, work } = state
     if (work === undefined) {
       const wait = Chart.wait(name, casesOf(state))
-      return withCatch(after ? wait.remind("nudge", after.millis, react(name, "after", after.target)) : wait, state)
+      return withCatch(after ? wait.after(after.millis, react(name, "after", after.target)) : wait, state)
     }
     const task = Chart.task(name, function* (context: Context) {
       log(`${name} work`, context)
@@ -201,7 +201,7 @@ export const build = (
   const withPolicy = (step: LooseHandler, each: Phase): LooseHandler => {
     const { after, name, on } = each
     const date = ({ payload }: Context) => new Date(payload[name]!)
-    const timed = after ? step.remind("nudge", date, react(name, "after", after.target)) : step
+    const timed = after ? step.after(date, react(name, "after", after.target), { name }) : step
     return withCatch(Object.keys(on).length === 0 ? timed : timed.on(casesOf(each)), each)
   }
   const handlersOf = (nodes: Chart): Record<string, LooseHandler> =>

@@ -120,17 +120,21 @@ it.live("a journal's codec encodes the rows of failures, and a restart reads the
   })
 )
 
-describe.each(["children", "undo and throw"] as const)("a row's failure is not replayed (%s)", (form) => {
+describe("after an operator's `retry`", () => {
   const [count, payloadLimit] = [24, 2000]
 
-  it.live("after an operator's `retry`", () =>
+  it.live.each([
+    ["an item whose failure was caught starts afresh", "undo and throw", 0, 2],
+    ["a child whose failure was caught is not called again", "children", count, 1]
+  ] as const)("%s", ([, form, rowCount, charges]) =>
     play(function* ({ bank, memory }) {
       const { bill, retry, workers } = billingOf(bank, { form, payloadLimit, joinFails: true })
       yield* boot(workers)
       expect((yield* bill(count)).status).toBe("blocked")
-      expect([...memory.runs.values()].flatMap(({ parts }) => parts.inVisit(0)).filter(isFailureRow)).toEqual([])
+      const rows = [...memory.runs.values()].flatMap(({ parts }) => parts.inVisit(0)).filter(isFailureRow)
+      expect(rows).toHaveLength(rowCount)
       yield* Effect.andThen(retry, Effect.sleep("1 minute"))
-      expect(chargeCounts(bank, count)).toEqual(Array.replicate(2, count))
+      expect(chargeCounts(bank, count)).toEqual(Array.replicate(charges, count))
     })
   )
 })
