@@ -3,7 +3,7 @@
  * under the same keys, unless a key could go to other work.
  */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Effect, Latch, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { quietly } from "./continued.ts"
@@ -36,10 +36,11 @@ const setUp = ({ afterNotify, afterPay, catches, final, hangsIn, input, parent =
   const Parent = parentNamed(parent)
   const runId = parent === "MemoryParent" ? id : `${parent}-running`
   const requests: Array<string> = []
+  const answer = Latch.makeUnsafe()
   const send = (what: string, { idempotencyKey: key }: { readonly idempotencyKey: string }) =>
     Effect.suspend(() => {
       if (key.startsWith(`${runId}/`)) requests.push(`${what} ${key.split("/").slice(2).join("/")}`)
-      return what === hangsIn ? Effect.never : Effect.void
+      return what === hangsIn ? answer.await : Effect.void
     })
   // The casts give all variants one type. The handlers only take the transitions that every variant has.
   const Child = Workflow.durable(`${parent}Child` as "Child", { timeout: "100 days" })
@@ -65,6 +66,7 @@ const setUp = ({ afterNotify, afterPay, catches, final, hangsIn, input, parent =
   const get = Durable.get(Parent, runId)
   return {
     requests,
+    answer,
     get,
     untilStatus: (status: string) => until(Effect.map(get, (run) => run.status === status)),
     untilSent: (request: string) => until(Effect.sync(() => requests.includes(request))),
@@ -124,10 +126,11 @@ describe("a call that 0.12.0 began in memory", () => {
   })
 
   it.live("keeps the old payment if the run is cancelled after the new child has passed a final state", () => {
-    const { cancel, requests, untilSent, untilStatus, upgraded } = setUp({ hangsIn: "ship", final: "Ship" })
+    const { answer, cancel, requests, untilSent, untilStatus, upgraded } = setUp({ hangsIn: "ship", final: "Ship" })
     return Effect.gen(function* () {
       yield* untilSent("ship 0/1/2")
-      yield* Effect.andThen(cancel, untilStatus("cancelled"))
+      yield* Effect.andThen(cancel, untilStatus("undoing"))
+      yield* Effect.andThen(answer.open, untilStatus("cancelled"))
       expect(requests).toEqual(["notify 0/1/0", "pay 0/1/1", "ship 0/1/2"])
     }).pipe(upgraded)
   })
