@@ -29,8 +29,11 @@ export const storedSignalId = (signal: string, id: string): string =>
 /**
  * Returns the three ids under which an earlier signal of this name may be stored. Up to format 7 it was `a`, or `Pay/a` if
  * another signal already had the id `a`. An id that looks like a pair must not be mistaken for one.
+ *
+ * `id` may be a number, which an older release passed on unchanged (see `numericIds.ts`). So it is looked up as it is.
  */
 export const possibleSignalIds = (signal: string, id: string): readonly [string, string, string] => {
-  const stored = storedSignalId(signal, id)
-  return [stored, id.startsWith(pairedIdPrefix) ? stored : id, `${signal}/${id}`]
+  const text = String(id)
+  const stored = storedSignalId(signal, text)
+  return [stored, text.startsWith(pairedIdPrefix) ? stored : id, `${signal}/${id}`]
 }

@@ -1,7 +1,10 @@
+import { DatabaseSync } from "node:sqlite"
 import { expect, it } from "@effect/vitest"
-import { Effect, Layer, Schema } from "effect"
+import { Context, Effect, Layer, Schema } from "effect"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as SqliteJournal from "sluice/durable/sqlite"
+import { newFile } from "../files.ts"
 import { newRun } from "../journal/journal.ts"
 import { memoryJournal, sqliteJournal } from "../kinds.ts"
 import { postgresJournal, serverOfTests } from "../postgres.ts"
@@ -46,12 +49,16 @@ it.live.each([...kinds, { name: "PostgreSQL", kind: postgresJournal(() => server
   ({ kind }) => Effect.flatMap(Effect.flatten(kind), (journal) => countsOnce(journal, [id, "42"]))
 )
 
-// The test writes the number straight to the journal, without first converting it to a string.
+// The test writes the number straight to the database, without first converting it to a string.
 it.live("starting or signalling with a numeric id creates no duplicate of what an older Sluice release saved", () =>
   Effect.gen(function* () {
-    const journal = yield* Effect.flatten(sqliteJournal)
+    const filename = yield* newFile
+    const journal = Context.get(yield* Layer.build(SqliteJournal.layer({ filename })), Durable.Journal)
     yield* journal.create({ ...newRun(id), input: "0", place: "Count", payload: "0", deadline: undefined, wakeAt: 0 })
-    yield* journal.send({ workflow: "Order", id }, { kind: "signal", name: "Add", payload: "null", at: 0, id })
+    yield* journal.send({ workflow: "Order", id }, { kind: "signal", name: "Add", payload: "null", at: 0, id: "42" })
+    const database = new DatabaseSync(filename)
+    expect(database.prepare("update sluice_message set id = ?").run(id).changes).toBe(1)
+    database.close()
     yield* countsOnce(journal, [id])
   })
 )
