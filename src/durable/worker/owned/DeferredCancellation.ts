@@ -41,7 +41,8 @@ export class DeferredCancellation {
   constructor(owned: Owner) {
     this.owned = owned
     const [sentAt, hasTakenEffect = false] = runEntries.cancellation.read(owned.loaded)
-    this.sentAt = owned.stop.cancelledAtMillis = sentAt
+    this.sentAt = sentAt
+    if (sentAt !== undefined) owned.stop.recordCancellation(sentAt)
     this.hasTakenEffect = hasTakenEffect
   }
 
