@@ -6,6 +6,26 @@ import { withStorages } from "../world/storages.ts"
 import { itHoldsWithoutLimits, itHoldsWithPayments } from "./holds.ts"
 
 itHoldsWithPayments({
+  "a parent that is paused during a shutdown keeps the children that ended in time": {
+    grace: 0,
+    steps: [
+      {
+        id: "S0",
+        kind: "split",
+        child: { steps: [{ id: "S0a", undo: true }, { id: "S0z" }] },
+        mixed: true,
+        timeout: "all",
+        join: "allSettled",
+        catch: "next"
+      }
+    ],
+    faults: [{ step: "S0", part: 2 }],
+    events: [
+      { step: "S0z", act: "stop" },
+      { step: "S0z", act: "pause" },
+      { act: "slowWrite", step: "S0z", nth: 2 }
+    ]
+  },
   "a run may stay blocked if every child polls for longer than its branch's timeout": {
     steps: [
       {
