@@ -27,6 +27,18 @@ export interface ItemHost {
   readonly writer: RunWriter
   readonly parts: VisitParts
   readonly ambiguity: AmbiguousWorkDetector
+  /** Returns `undefined` unless the step has started items that its list lacks. */
+  findOlderItems(attempt: ListAttempt): UnlistedItems | undefined
+}
+
+/** The items of a step that began without storing its list. `older/OlderItems.ts` describes each member. */
+export interface UnlistedItems {
+  readonly pausedList: unknown
+  rename(item: NamedItem): NamedItem
+  takeRestorable(): ReadonlyArray<NamedItem>
+  completeList(items: ReadonlyArray<NamedItem>): ReadonlyArray<NamedItem>
+  checkNew(item: NamedItem): void
+  checkEnd(): void
 }
 
 export class ListAttempt {

@@ -16,7 +16,6 @@ import {
 } from "../../../core/engine/split/branchSources.ts"
 import type { AnyEffect } from "../../../core/graph/HandlerSpec.ts"
 import { type ItemHost, ListAttempt } from "./ListAttempt.ts"
-import { OlderItems } from "./OlderItems.ts"
 import { storeItemByItem } from "./streamedItems.ts"
 
 export const withStoredItems = (
@@ -34,7 +33,7 @@ export const withStoredItems = (
 const openBranches = (host: ItemHost, attempt: ListAttempt): BranchSource | StreamSource => {
   const { stored } = attempt
   if (!stored.isComplete || stored.usesStore || attempt.outdated.size > 0) {
-    const older = stored.isComplete ? undefined : OlderItems.find(host, attempt)
+    const older = stored.isComplete ? undefined : host.findOlderItems(attempt)
     const source = attempt.openSource(older?.pausedList)
     if (source.size === undefined || !(stored.isEmpty || stored.isComplete))
       return storeItemByItem(attempt, source, older)

@@ -5,12 +5,12 @@
  * item waits for its namesake from the source if its value is outdated, or if the source uses the store. Such a source
  * has to redo its changes in their original order, and may return objects that the items look for with `===`.
  */
+
 import { Cause, Duration, Effect, Fiber, Function, Option, Predicate, Stream } from "effect"
 import type { NamedItem } from "../../../core/engine/model/work.ts"
 import { type Branch, type BranchSource, StreamSource } from "../../../core/engine/split/branchSources.ts"
 import { isAlike } from "../../encoding/objectTraversal.ts"
-import type { ListAttempt } from "./ListAttempt.ts"
-import type { OlderItems } from "./OlderItems.ts"
+import type { ListAttempt, UnlistedItems } from "./ListAttempt.ts"
 
 /** A queue never repeats an item, so stored items stop waiting for their namesakes if the source is this quiet. */
 const maxSilence = Duration.seconds(10)
@@ -20,7 +20,7 @@ type Items<A> = Stream.Stream<A, unknown, unknown>
 export const storeItemByItem = (
   attempt: ListAttempt,
   source: BranchSource | StreamSource,
-  older: OlderItems | undefined
+  older: UnlistedItems | undefined
 ): StreamSource => {
   const { list, outdated, stored } = attempt
   const restored = older?.takeRestorable() ?? []

@@ -2,7 +2,6 @@
 import { type StoredTimer, type TimerIdentity, workLayer } from "../../../core/engine/model/waiting.ts"
 import { waitDeadlineName } from "../../../core/engine/names/storedNames.ts"
 import type { CheckpointData } from "../../journal/checkpointData.ts"
-import { pendingTimerOf } from "../../records/legacyCheckpoints.ts"
 
 export interface TimerMatches {
   /** The stored timer for each of the state's current timers, if it has one. */
@@ -31,3 +30,10 @@ export const wasCalled = (checkpoint: CheckpointData, timer: TimerIdentity): boo
     (hasFirstCall && firstCall.signal === undefined)
   )
 }
+
+/** Returns the name of the timer whose handler was called but has no result in the journal. */
+export const pendingTimerOf = ({ calling, isExpiring }: CheckpointData): string | undefined =>
+  isExpiring ? waitDeadlineName : calling
+
+export const timersStartOf = ({ began, heard }: CheckpointData, enteredAt: number): number =>
+  heard?.since ?? began ?? enteredAt

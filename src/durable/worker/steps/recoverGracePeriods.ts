@@ -3,7 +3,6 @@ import { findUndo, graceOf } from "../../../core/engine/undo/compensations.ts"
 import { graceEndAfter } from "../../../core/engine/visit/GracePeriods.ts"
 import { metadataEntryName } from "../../journal/storedNames.ts"
 import { readCrash } from "../../records/crashes.ts"
-import { readLateWork } from "../../records/metadata.ts"
 import { readGeneration } from "../../versions/completedParts.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { UndoProgress } from "../writing/UndoProgress.ts"
@@ -13,11 +12,7 @@ export const recoverGracePeriods = (owned: OwnedRun, undoProgress: UndoProgress)
   const { crashNoticedAt, host, loaded, run } = owned
   const now = host.now()
   // The metadata may list thousands of items, so it is parsed only if it mentions a period.
-  if (loaded.cells[metadataEntryName]?.includes("grace")) {
-    owned.gracePeriods.forgetEnded(now)
-    for (const { graceEnd, workKey } of readLateWork(owned.cells.metadata))
-      if (graceEnd !== undefined) owned.gracePeriods.record(workKey, "crashed", graceEnd, now)
-  }
+  if (loaded.cells[metadataEntryName]?.includes("grace")) owned.gracePeriods.forgetEnded(now)
   if (crashNoticedAt === undefined) return
   const undoing = new Set(undoProgress.value?.parts)
   for (const part of loaded.parts) {

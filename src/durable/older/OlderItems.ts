@@ -6,21 +6,26 @@
  * missing, it may be among the other items in a changed form, and would get a second idempotency key. So the run blocks.
  * It also blocks if a deploy has changed the `name` function, or has turned strings or numbers into objects.
  */
-import { Predicate } from "effect"
-import { tryOr } from "../../../core/base/tryOr.ts"
-import { inferStoredNaming, isNamedAfter } from "../../../core/engine/idempotency/itemNames.ts"
-import { parseItemUsage, usagesForVisit } from "../../../core/engine/idempotency/keyUsage.ts"
-import type { Label, NamedItem } from "../../../core/engine/model/work.ts"
-import { firstGeneration, type Named, parseCallingGeneration } from "../../../core/engine/names/idempotencyKeys.ts"
-import { readData, writeData } from "../../encoding/schemalessCodec.ts"
-import { hasItem, nameOfBranch, readItem } from "../../encoding/storedBranches.ts"
-import type { Part } from "../../journal/Journal.ts"
-import { readDuplicateItemNames, readNameSample } from "../../records/metadata.ts"
-import { type Data, readUnsettled } from "../../records/parts.ts"
-import { quotingItems } from "../owned/BlockReason.ts"
-import { type ItemHost, type ListAttempt, toLabel } from "./ListAttempt.ts"
 
-export class OlderItems {
+import { Predicate } from "effect"
+import { tryOr } from "../../core/base/tryOr.ts"
+import { inferStoredNaming, isNamedAfter } from "../../core/engine/idempotency/itemNames.ts"
+import { parseItemUsage, usagesForVisit } from "../../core/engine/idempotency/keyUsage.ts"
+import type { Label, NamedItem } from "../../core/engine/model/work.ts"
+import { firstGeneration, type Named, parseCallingGeneration } from "../../core/engine/names/idempotencyKeys.ts"
+import { readData, writeData } from "../encoding/schemalessCodec.ts"
+import { hasItem, nameOfBranch, readItem } from "../encoding/storedBranches.ts"
+import type { Part } from "../journal/Journal.ts"
+import { readDuplicateItemNames, readNameSample } from "../records/metadata.ts"
+import { type Data, readUnsettled } from "../records/parts.ts"
+import type { UnlistedItems } from "../worker/items/ListAttempt.ts"
+import { type ItemHost, type ListAttempt, toLabel } from "../worker/items/ListAttempt.ts"
+import { quotingItems } from "../worker/owned/BlockReason.ts"
+import type { InheritedKeyCheck } from "./InheritedKeyCheck.ts"
+import { OlderKeys } from "./OlderKeys.ts"
+import type { EarlierVisits } from "./stored/earlierVisits.ts"
+
+export class OlderItems implements UnlistedItems {
   private readonly host: ItemHost
   private readonly attempt: ListAttempt
   /** The started items that the journal can restore, and that the source has not returned yet. */
@@ -37,18 +42,24 @@ export class OlderItems {
 
   /** Returns `undefined` if the step has no records from such a release. */
   static find(host: ItemHost, attempt: ListAttempt): OlderItems | undefined {
-    const { earlier, loaded, run } = host.owned
+    const { loaded, run } = host.owned
+    const { check, earlier } = run.keys instanceof OlderKeys ? run.keys : {}
     if (!run.keys.format.storesItems || (loaded.visit.seq !== run.seq && earlier === undefined)) return undefined
-    const older = new OlderItems(host, attempt)
+    const older = new OlderItems(host, attempt, earlier, check)
     return older.known.size > 0 || older.pausedList !== undefined ? older : undefined
   }
 
-  private constructor(host: ItemHost, attempt: ListAttempt) {
+  private constructor(
+    host: ItemHost,
+    attempt: ListAttempt,
+    earlier: EarlierVisits | undefined,
+    check: InheritedKeyCheck | undefined
+  ) {
     this.host = host
     this.attempt = attempt
     const rows = [...startedRows(host)].filter(([name]) => attempt.stored.find(name) === undefined)
     for (const [name, part] of rows) this.addRow(name, part)
-    const { earlier, run } = host.owned
+    const { run } = host.owned
     const usages = usagesForVisit(run.metadata, run.seq)
     // With an `.undo`, the rows show every item that has started and was not undone. But today's `.undo` may have
     // replaced a `.compensate`, which stored only finished items. So only a row can prove that the old code had one.
@@ -57,7 +68,7 @@ export class OlderItems {
     for (const name of contentNames(usages)) this.addUnnamed(name, mayLackRows, mayLackRows)
     for (const name of contentNames(earlier?.usagesAt(run.seq) ?? [])) {
       const work = { ...firstGeneration, branch: { name } }
-      this.addUnnamed(name, host.ambiguity.mayBeInEffect(earlier!.workOf(run.seq)!, work), false)
+      this.addUnnamed(name, check!.mayBeInEffect(earlier!.workOf(run.seq)!, work), false)
     }
     for (const [usage, index] of usages) {
       // They also recorded one sample of any other kind of name, which shows if a deploy has added or removed `name`.

@@ -6,15 +6,15 @@
  * `AmbiguousWorkDetector` blocks the run.
  */
 import { Result } from "effect"
-import { type EarlierVisits, readEarlierVisits } from "../../encoding/earlierVisits.ts"
-import { storedIdentityOf } from "../../encoding/storedIdentity.ts"
-import type { EarlierVisit } from "../../journal/entryValues.ts"
-import type { Change, LoadedRun } from "../../journal/Journal.ts"
-import type { Entries } from "../../journal/runEntries.ts"
-import { pendingDecisionOf } from "../../journal/runStatus.ts"
-import { newWorkMarker } from "../../journal/storedNames.ts"
-import { editMetadata } from "../../records/metadata.ts"
-import type { CompiledWorkflow } from "../host/CompiledWorkflow.ts"
+import { storedIdentityOf } from "../encoding/storedIdentity.ts"
+import type { EarlierVisit } from "../journal/entryValues.ts"
+import type { Change, LoadedRun } from "../journal/Journal.ts"
+import type { Entries } from "../journal/runEntries.ts"
+import { pendingDecisionOf } from "../journal/runStatus.ts"
+import { newWorkMarker } from "../journal/storedNames.ts"
+import { editMetadata } from "../records/metadata.ts"
+import type { CompiledWorkflow } from "../worker/host/CompiledWorkflow.ts"
+import { type EarlierVisits, readEarlierVisits } from "./stored/earlierVisits.ts"
 
 type Next = NonNullable<Change["next"]>
 

@@ -20,7 +20,7 @@ import type { LoadedRun, Part } from "../journal/Journal.ts"
 import { finalStepPrefix, metadataEntryName } from "../journal/storedNames.ts"
 import { readFinalCalls } from "../records/finalCalls.ts"
 import { readMetadataMap } from "../records/metadata.ts"
-import { readGeneration } from "./completedParts.ts"
+import { readGeneration } from "../versions/completedParts.ts"
 
 /** A step of the old child, or of one of its descendants, that used its idempotency key. */
 interface UsedStep {

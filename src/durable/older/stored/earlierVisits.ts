@@ -6,8 +6,8 @@
  * from there on. A new visit to the same state with the same payload "repeats" a saved one, and its work gets the same
  * keys unless that work was undone. The run's metadata records which new visit repeats which earlier one.
  */
-import { usageName, workUnitName } from "../../core/engine/idempotency/keyUsage.ts"
-import { detectFormat } from "../../core/engine/idempotency/RunFormat.ts"
+import { usageName, workUnitName } from "../../../core/engine/idempotency/keyUsage.ts"
+import { detectFormat } from "../../../core/engine/idempotency/RunFormat.ts"
 import {
   firstGeneration,
   formatChildId,
@@ -15,13 +15,13 @@ import {
   isFirstGeneration,
   type Named,
   type WorkId
-} from "../../core/engine/names/idempotencyKeys.ts"
-import { metadataNames, type RunMetadata } from "../../core/engine/names/runMetadata.ts"
-import { isSignalCall, usageEntry } from "../../core/engine/names/storedNames.ts"
-import type { EarlierVisit, EarlierWork } from "../journal/entryValues.ts"
-import type { RunRecord } from "../journal/Journal.ts"
-import { runEntries } from "../journal/runEntries.ts"
-import { newWorkMarker, workGroups } from "../journal/storedNames.ts"
+} from "../../../core/engine/names/idempotencyKeys.ts"
+import { metadataNames, type RunMetadata } from "../../../core/engine/names/runMetadata.ts"
+import { isSignalCall, usageEntry } from "../../../core/engine/names/storedNames.ts"
+import type { EarlierVisit, EarlierWork } from "../../journal/entryValues.ts"
+import type { RunRecord } from "../../journal/Journal.ts"
+import { runEntries } from "../../journal/runEntries.ts"
+import { newWorkMarker, workGroups } from "../../journal/storedNames.ts"
 
 /**
  * Reads the saved visits (executions of a state) that a retried run may repeat. Returns `undefined` if there are none.

@@ -6,7 +6,7 @@
  * so we call their functions, and compare the answers with the stored dates.
  */
 import { Array } from "effect"
-import type { StoredTimer, TimerIdentity } from "../../../core/engine/model/waiting.ts"
+import type { StoredTimer, TimerIdentity } from "../../core/engine/model/waiting.ts"
 
 export interface FormerTimer {
   readonly timer: TimerIdentity

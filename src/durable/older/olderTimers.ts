@@ -11,29 +11,60 @@
  *
  * Timers whose limit is a function are recognized by their dates (see `computedTimers.ts`).
  */
+
 import { Array } from "effect"
-import type { TimerIdentity } from "../../../core/engine/model/waiting.ts"
-import { baseTimerName, computedTimerName, waitDeadlineName } from "../../../core/engine/names/storedNames.ts"
-import { askDate } from "../../../core/engine/userCode/timerDates.ts"
-import type { Node } from "../../../core/engine/visit/Visit.ts"
-import { isReminderId } from "../../../core/graph/timerIds.ts"
-import type { CheckpointData } from "../../journal/checkpointData.ts"
+import type { TimerIdentity } from "../../core/engine/model/waiting.ts"
+import { baseTimerName, computedTimerName, waitDeadlineName } from "../../core/engine/names/storedNames.ts"
+import { askDate } from "../../core/engine/userCode/timerDates.ts"
+import type { Node } from "../../core/engine/visit/Visit.ts"
+import { isReminderId } from "../../core/graph/timerIds.ts"
+import type { CheckpointData } from "../journal/checkpointData.ts"
+import type { LoadedRun } from "../journal/Journal.ts"
+import type { WorkerHost } from "../worker/host/WorkerHost.ts"
+import { keyOf, progressOf, type TimerMatches, timersStartOf, wasCalled } from "../worker/owned/storedTimers.ts"
+import { applyMatches } from "../worker/owned/timerMatching.ts"
+import { inputReader } from "../worker/values/DecodedValues.ts"
 import { type Recognized, recognizeComputed } from "./computedTimers.ts"
-import { keyOf, progressOf, type TimerMatches, wasCalled } from "./storedTimers.ts"
 
 /** The moment at which a run is loaded. */
-export interface TimerLoad {
+interface TimerLoad {
   readonly now: number
   /** Makes the context for a timer's function. */
   readonly timerContext: () => object
 }
 
-export const matchOlderTimers = (
+/** Gives the checkpoint the state's current timers, unless it is unknown which of them has been called. */
+export const convertTimers = (
+  checkpoint: CheckpointData,
+  { id, input, visit }: LoadedRun,
+  host: WorkerHost
+): { readonly checkpoint: CheckpointData; readonly areUnknown: boolean } => {
+  const { codecs, graph, machine } = host.code
+  const state = machine.nodes.get(visit.place)!
+  const stored = checkpoint.timers?.length ? checkpoint.timers : inferOlderTimers(checkpoint, state)
+  if (stored.length === 0 || stored[0]!.id !== undefined) return { checkpoint, areUnknown: false }
+  // The engine's run does not exist yet, so a timer whose function needs the store or a key is not recognized.
+  const timerContext = () => ({
+    run: { id },
+    state: visit.place,
+    payload: codecs.payload(visit.place).decode(visit.payload),
+    input: inputReader(codecs, graph.start, input)(),
+    attempt: 1,
+    store: {}
+  })
+  const since = timersStartOf(checkpoint, visit.at)
+  const matches = matchOlderTimers(checkpoint, stored, state, since, { now: host.now(), timerContext })
+  const { isAmbiguous, notes } = applyMatches(checkpoint, stored, matches, state, visit.at)
+  // Without a list, the next write would fill in the current timers, and hide that a deploy has changed them.
+  return { checkpoint: isAmbiguous ? { ...notes, timers: notes.timers ?? [] } : notes, areUnknown: isAmbiguous }
+}
+
+const matchOlderTimers = (
   checkpoint: CheckpointData,
   stored: ReadonlyArray<TimerIdentity>,
   state: Node,
   since: number,
-  load: TimerLoad | undefined
+  load: TimerLoad
 ): TimerMatches => {
   const current = state.timers
   // A timer whose handler has stayed is a reminder. As a deadline, it would count as fired, and never end the state.
@@ -42,7 +73,7 @@ export const matchOlderTimers = (
   const matchesByPosition = stored.some((timer) => wasCalled(checkpoint, timer)) && areRescaled(stored, current)
   const guesses = matchesByPosition
     ? stored
-    : pairTimers(stored, current, load && recognize(checkpoint, stored, state, since, load), mayBeSame)
+    : pairTimers(stored, current, recognize(checkpoint, stored, state, since, load), mayBeSame)
   const matches = current.map((timer, index) => {
     const former = guesses[index]
     return former && mayBeSame(former, timer) ? former : undefined
@@ -113,10 +144,7 @@ const pairTimers = (
  * Reconstructs the timers for a checkpoint from an earlier release, which stored neither their order nor how long the
  * state waits for a signal.
  */
-export const inferOlderTimers = (
-  checkpoint: CheckpointData,
-  { timers, isWait }: Node
-): ReadonlyArray<TimerIdentity> => {
+const inferOlderTimers = (checkpoint: CheckpointData, { timers, isWait }: Node): ReadonlyArray<TimerIdentity> => {
   const stored = Object.keys(checkpoint.heard?.times ?? {})
   const current = timers.flatMap(({ name }) => (name === waitDeadlineName ? [] : name))
   const isSameNumber = stored.length === current.length

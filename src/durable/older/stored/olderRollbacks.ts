@@ -3,12 +3,13 @@
  * 0.12.0 began to undo a step, its refund may have gone out under the numbered key. The `.undo` that has replaced the
  * `.compensate` must then keep that key, or the customer would be refunded twice.
  */
-import type { LoadedRun, Over, Step } from "../journal/Journal.ts"
-import type { FormerCompensation, StoredHandler } from "../records/journalNotes.ts"
-import { currentUndoRecord } from "../records/parts.ts"
+import type { LoadedRun, Over, Step } from "../../journal/Journal.ts"
+import type { FormerCompensation, StoredHandler } from "../../records/journalNotes.ts"
+import { currentUndoRecord } from "../../records/parts.ts"
 
-/** Returns the `older` field for the record that replaces `previous`, in a step that 0.12.0 began. */
-export const olderRollbackOf = (run: LoadedRun, previous: Over | undefined): NonNullable<Over["older"]> | null => {
+/** Returns the `older` field for the undo records of a step that 0.12.0 began. */
+export const olderRollbackOf = (run: LoadedRun): NonNullable<Over["older"]> | null => {
+  const previous = currentUndoRecord(run)
   if (previous !== undefined)
     return previous.older === undefined ? { from: previous.from, parts: previous.parts } : previous.older
   // In format 1, which has no origins, only a run's status shows that its rollback has begun.
@@ -23,7 +24,7 @@ type KeyTest = (step: Step, branch: string | undefined, former: ReadonlyArray<Fo
  * is the name of the step's branch or item, if it has one.
  */
 export const findOlderRollback = (run: LoadedRun): KeyTest | undefined => {
-  const older = run.isInOldStep ? olderRollbackOf(run, currentUndoRecord(run)) : null
+  const older = run.isInOldStep ? olderRollbackOf(run) : null
   if (older === null) return undefined
   return ({ n, seq, state }, branch, former) =>
     (seq === run.visit.seq ? older.parts.includes(n) : older.from <= seq && seq < run.visit.seq) &&

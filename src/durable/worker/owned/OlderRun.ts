@@ -1,0 +1,28 @@
+/**
+ * What the worker must ask about a run that an earlier release stored. `older/convertRun.ts` turns most old data into
+ * today's shapes. This interface has the rest, which those releases never stored, or which depends on steps yet to come.
+ */
+import type { Effect } from "effect"
+import type { EarlierWork } from "../../journal/entryValues.ts"
+import type { Change, Over, PartKey, Step } from "../../journal/Journal.ts"
+
+export interface OlderRun {
+  /** Whether it is unknown which of the state's timers has been called. The checkpoint then keeps its timers as they are. */
+  readonly hasUnknownTimers: boolean
+  /** How many row numbers the loaded step has used. They appear in idempotency keys, so they must not be used again. */
+  readonly usedRowCount: number
+  /** The rows that mean nothing any more, and that the next write deletes. */
+  readonly outdatedRows: ReadonlyArray<PartKey>
+  /** The numbers of the loaded step's rows whose undo had begun, although no undo record lists them. */
+  readonly interruptedUndos: ReadonlySet<number>
+  /** Returns the step whose idempotency keys step `seq` has inherited, if there is one. */
+  repeatedWork(seq: number): EarlierWork | undefined
+  /** Whether a later step may still inherit keys. */
+  readonly mayRepeatSteps: boolean
+  /** Updates the run's metadata for a write in step `seq`. `next` is the write's transition, if it has one. */
+  beforeWrite(seq: number, next: Change["next"]): void
+  /** Returns what an undo record of step `seq` must remember about the undos that the earlier release had begun. */
+  undoRecordFields(seq: number): Pick<Over, "older">
+  /** Reads which of the run's completed steps keep a numbered key for their undo. */
+  readonly readNumberedKeys: Effect.Effect<((step: Step, branch: string | undefined) => boolean) | undefined>
+}
