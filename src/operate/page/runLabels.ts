@@ -70,7 +70,7 @@ export const describeDelay = ({ attempt, queuedFor, retrying, stalled }: Labeled
 
 /** Whether the run's wake time is its timeout, as opposed to a time at which its work continues. */
 export const endsOnWaking = ({ deadline, status, wakeAt }: LoadedRun): boolean =>
-  wakeAt !== undefined && (status === "blocked" || (status !== "undoing" && wakeAt === deadline))
+  wakeAt !== undefined && status !== "undoing" && wakeAt === deadline
 
 /**
  * Quotes values with leading or trailing spaces, because a browser would otherwise show `"acme "` and `"acme"`

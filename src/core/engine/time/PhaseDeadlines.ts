@@ -71,6 +71,11 @@ export class PhaseDeadlines {
     return deadline && this.isDuringDelay(deadline) ? deadline.at : undefined
   }
 
+  /** The timer's date, if it is a phase's deadline, even if that lies outside the delay. */
+  answerOf(name: string): number | undefined {
+    return this.names.has(name) ? this.read(name)?.at : undefined
+  }
+
   /** A timer that has started keeps its date, as it does after the delay. */
   recordStarted(timer: PhaseDeadline): void {
     if (this.names.has(timer.name)) this.started.set(timer.name, timer)

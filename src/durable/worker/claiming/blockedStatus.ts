@@ -8,7 +8,7 @@ import { type CheckpointData, parseCheckpoint, type Undecided } from "../../jour
 import type { LoadedRun, StatusRecord } from "../../journal/Journal.ts"
 import { pendingDecisionOf } from "../../journal/runStatus.ts"
 import { limitsOf } from "../../journal/tagLimits.ts"
-import { wakeTimeWhileBlocked } from "./deadlines.ts"
+import { earlierOf, wakeTimeWhileBlocked } from "./deadlines.ts"
 
 /**
  * A reason not to start a claimed run: the code cannot read it, it keeps killing its process, or an operator must decide
@@ -84,6 +84,6 @@ const consequencesOf = (
     case "timeout":
       return { undecided: pendingDecisionOf(run) ?? { isOwed: true }, wakeAt: block.failsCall && run.deadline }
     case "failure":
-      return { undecided: block.undecided, wakeAt: run.deadline }
+      return { undecided: block.undecided, wakeAt: earlierOf(run.deadline, block.undecided.stateDeadline) }
   }
 }

@@ -55,3 +55,6 @@ export const wakeTimeWhileBlocked = ({ durable }: Graph, run: LoadedRun): number
 /** Whether a blocked run was woken by `wakeTimeWhileBlocked`, and its timeout must now be handled. */
 export const hasTimedOutWhileBlocked = (graph: Graph, run: LoadedRun, now: number): boolean =>
   run.status === "blocked" && (wakeTimeWhileBlocked(graph, run) ?? Number.POSITIVE_INFINITY) <= now
+
+export const earlierOf = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined || b === undefined ? (a ?? b) : Math.min(a, b)
