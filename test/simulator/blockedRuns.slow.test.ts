@@ -61,6 +61,18 @@ it("a blocked run sends each reminder once, although two deploys change its time
   expect(ledger.at(-1)).toBe("o-1 is done")
 })
 
+it.each(["wait", "split"] as const)("a `%s` that a reminder has blocked gives up without an operator", async (kind) => {
+  const { trace, violation } = await played({
+    steps: [{ id: "S0", kind, remind: true, giveUp: "refuse", retry: "long" }],
+    faults: [
+      { step: "S0", by: "reminder", times: 99 },
+      { step: "S0", times: 99 }
+    ]
+  })
+  expect(violation).toBeUndefined()
+  expect(trace.join("\n")).toMatch(/is blocked.* 8\.\d+ o-1\/S0: gives up/s)
+})
+
 const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }
 
 it("the simulator detects an engine that repeats completed work without `repeat`", async () => {

@@ -24,7 +24,7 @@ class Request extends Workflow.durable("Request", { timeout: "90 minutes" })
   .exit("GivenUp")
   .start("Call") {}
 
-type Context = Workflow.Context<Approval, "Ask"> & {
+type Context = Workflow.Context<typeof Approval, "Ask"> & {
   readonly stay: (() => unknown) & { after(limit: unknown): unknown }
 }
 
@@ -373,7 +373,7 @@ describe("with a child", () => {
   }
   const remindingParent = (desk: Desk) =>
     untyped<LooseHandler>(call)
-      .after("100 seconds", ({ to }: Workflow.Context<Request, "Call">) =>
+      .after("100 seconds", ({ to }: Workflow.Context<typeof Request, "Call">) =>
         Effect.as(desk.record("give up"), to.GivenUp())
       )
       .remind("nudge", "30 seconds", () => down)
