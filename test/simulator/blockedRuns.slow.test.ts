@@ -1,5 +1,5 @@
 /** Runs fixed scenarios in which failures block a run, and checks that the simulator detects deliberately planted bugs. */
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { OtherBuild } from "./planted/OtherBuild.ts"
 import { replacing } from "./planted/replacing.ts"
 import { generate } from "./life/generate.ts"
@@ -61,16 +61,22 @@ it("a blocked run sends each reminder once, although two deploys change its time
   expect(ledger.at(-1)).toBe("o-1 is done")
 })
 
-it.each(["wait", "split"] as const)("a `%s` that a reminder has blocked gives up without an operator", async (kind) => {
-  const { trace, violation } = await played({
-    steps: [{ id: "S0", kind, remind: true, giveUp: "refuse", retry: "long" }],
-    faults: [
-      { step: "S0", by: "reminder", times: 99 },
-      { step: "S0", times: 99 }
-    ]
-  })
-  expect(violation).toBeUndefined()
-  expect(trace.join("\n")).toMatch(/is blocked.* 8\.\d+ o-1\/S0: gives up/s)
+describe.each([undefined, "SQLite", "PostgreSQL"] as const)("with the database %s", (database) => {
+  it.each(["wait", "split"] as const)(
+    "a `%s` that a reminder has blocked gives up without an operator",
+    async (kind) => {
+      const { trace, violation } = await played({
+        ...(database && { database }),
+        steps: [{ id: "S0", kind, remind: true, giveUp: "refuse", retry: "long" }],
+        faults: [
+          { step: "S0", by: "reminder", times: 99 },
+          { step: "S0", times: 99 }
+        ]
+      })
+      expect(violation).toBeUndefined()
+      expect(trace.join("\n")).toMatch(/is blocked.* 8\.\d+ o-1\/S0: gives up/s)
+    }
+  )
 })
 
 const lostAnswer: Life = { steps: [{ id: "S0", undo: true }, { id: "S1" }], faults: [{ step: "S1", how: "after" }] }

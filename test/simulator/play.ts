@@ -5,7 +5,7 @@ import { Caller } from "./Caller.ts"
 import { Cluster } from "./Cluster.ts"
 import { type Act, allSteps, type Life, type Moment } from "./life/Life.ts"
 import { Operator } from "./Operator.ts"
-import { judgeCancelled, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
+import { judgeCancelled, judgeFailedReminder, judgeFailure, judgeRetried } from "./oracle/blocks.ts"
 import { Customers } from "./oracle/Customers.ts"
 import { judgeCalls } from "./oracle/calls.ts"
 import { judgeChildren, judgeTimedOutChild } from "./oracle/children.ts"
@@ -199,6 +199,8 @@ export const simulate = async (life: Life, storages: Storages, { suffix }: PlayO
         if (!awaitsBlockedFinalWork(life, runs, run.id)) judgeDeadline(world, run, timeoutMillis)
         judgeTimedOutChild(business, run)
       }
+    if (!life.noJournal && life.faults?.some(({ by }) => by === "reminder"))
+      for (const run of yield* auditor.storedRuns(`Order${world.suffix}`)) judgeFailedReminder(world, run)
     if (life.stream) for (const { run } of all) judgeStream(business, run, yield* auditor.stream(run))
     idleReports.push(all)
   })

@@ -6,6 +6,7 @@ import { withBursts } from "./bursts.ts"
 import { Dice } from "./Dice.ts"
 import { withDelayedLoop } from "./delayedLoops.ts"
 import { withEarlyRetries } from "./earlyRetries.ts"
+import { withFailedReminder } from "./failedReminders.ts"
 import { withFinalWork, withoutFinalCycles } from "./finalWork.ts"
 import { withFirstDeadline } from "./firstDeadlines.ts"
 import { withJoinConditions } from "./joinConditions.ts"
@@ -116,7 +117,8 @@ const stages: ReadonlyArray<(life: Life, dice: Dice) => Life> = [
   withMixedFleet,
   withRepeats,
   withFinalWork,
-  withoutFinalCycles
+  withoutFinalCycles,
+  withFailedReminder
 ]
 
 const withAllowedRetries = (life: Life): Life => ({ ...life, steps: mapSteps(life.steps, withoutRetriedCall) })

@@ -84,6 +84,6 @@ const consequencesOf = (
     case "timeout":
       return { undecided: pendingDecisionOf(run) ?? { isOwed: true }, wakeAt: block.failsCall && run.deadline }
     case "failure":
-      return { undecided: block.undecided, wakeAt: earlierOf(run.deadline, block.undecided.stateDeadline) }
+      return { undecided: block.undecided, wakeAt: earlierOf(run.deadline, block.undecided.stateDeadline ?? undefined) }
   }
 }

@@ -317,9 +317,19 @@ describe("after a deploy during the block", () => {
     ],
     ["stays blocked if the deadline is gone", (desk) => desk.reminding(desk.task), blocked],
     [
-      "stays blocked if the reminder would be repeated under another key",
+      "expires without calling the reminder under a new name",
       (desk) => desk.task.after(100_000, desk.expire).remind("renamed", 30_000, desk.nudge),
-      blocked
+      expired
+    ],
+    [
+      "expires at an earlier deadline that has replaced its own",
+      (desk) => desk.reminding(desk.task.after(70_000, desk.expire, { name: "new" })),
+      { ...expired, log: ["work 0", "nudge 30", "expire 70"] }
+    ],
+    [
+      "expires at a later deadline that has replaced its own",
+      (desk) => desk.reminding(desk.task.after(200_000, desk.expire, { name: "new" })),
+      { ...expired, log: ["work 0", "nudge 30", "expire 200"] }
     ]
   ] satisfies Array<[string, (desk: Desk) => LooseHandler, object]>)("a run %s", ([, deployed, expected]) =>
     play(function* () {
@@ -327,6 +337,39 @@ describe("after a deploy during the block", () => {
       const stop = yield* workerOf(desk.reminding(desk.task.after(100_000, desk.expire)))
       yield* Effect.all([start, until(50), stop, workerOf(deployed(desk))])
       expect({ status: (yield* runAt(300)).status, log: desk.log }).toEqual(expected)
+    })
+  )
+})
+
+const inSeconds = (seconds: number) => (context: never) => new Date(Workflow.now(context).getTime() + seconds * 1000)
+
+describe.each([
+  ["wait", "a duration", 100_000],
+  ["wait", "a date from now", inSeconds(100)],
+  ["task", "a duration", 100_000],
+  ["task", "a date from now", inSeconds(100)]
+] as const)("a blocked %s whose deadline, %s, has not started", (kind, _, limit) => {
+  const work = kind === "task" ? ["work 0"] : []
+
+  it.live.each([50, 150])("expires if a deploy adds it at second %s", (at) =>
+    play(function* () {
+      const desk = new Desk()
+      const stop = yield* workerOf(desk.reminding(desk[kind]))
+      yield* Effect.all([start, until(at), stop, workerOf(desk.reminding(desk[kind].after(limit, desk.expire)))])
+      expect(yield* runAt(300)).toMatchObject({ status: "done" })
+      expect(desk.log).toEqual([...work, "nudge 30", `expire ${Math.max(100, at)}`])
+    })
+  )
+
+  it.live("expires after the delay in which the reminder has failed, and does no more work", () =>
+    play(function* () {
+      const desk = new Desk()
+      const looping = desk[kind].after(limit, desk.expire).on({ Note: ({ to }: Context) => to.Ask.after(60_000) })
+      yield* Effect.andThen(workerOf(looping.remind("nudge", 30_000, desk.nudge, { since: "first" })), start)
+      yield* sendAt(10, "Note")
+      expect(yield* runAt(169)).toMatchObject({ status: "blocked" })
+      expect(yield* runAt(300)).toMatchObject({ status: "done" })
+      expect(desk.log).toEqual([...work, "nudge 30", "expire 170"])
     })
   )
 })
