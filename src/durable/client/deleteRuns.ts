@@ -14,6 +14,7 @@ import type { JournalEffect } from "../records/declareRecord.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
+import { hasStoredStepsToUndo } from "./pendingCompensations.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -65,12 +66,12 @@ const parentExists = "its parent still exists"
 
 export const hasStepsToUndo = "it has steps to undo"
 
-const hasFailed = ({ status }: RunHeader): boolean => status === "failed"
-
-const withStepsToUndo = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<ReadonlyArray<RunHeader>> =>
-  Effect.filter(runs, ({ key }) => Effect.map(journal.toUndo(key, undefined, 1), ({ length }) => length > 0), {
-    concurrency: batchSize
-  })
+/** The steps of a run that is done are meant to stay in effect. Those of a cancelled run were left by `terminate`. */
+const hasLeftSteps = (journal: Journal, run: RunHeader): JournalEffect<boolean> => {
+  if (run.status === "cancelled") return hasStoredStepsToUndo(journal, run)
+  if (run.status !== "failed") return Effect.succeed(false)
+  return Effect.map(journal.toUndo(run.key, undefined, 1), ({ length }) => length > 0)
+}
 
 /** Tracks, by run key, what one operation has deleted and what it has left. */
 class Deletion {
@@ -89,9 +90,10 @@ class Deletion {
     if (!this.deleted.has(key) && !this.remaining.has(key)) this.remaining.set(key, { workflow, id, why })
   }
 
-  /** Keeps the failed runs that are the only record of steps to undo. */
+  /** Keeps the runs that are the only record of steps to undo. */
   keepUnfinishedRollbacks(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
-    return Effect.map(withStepsToUndo(this.journal, runs.filter(hasFailed)), (needed) => {
+    const finding = Effect.filter(runs, (run) => hasLeftSteps(this.journal, run), { concurrency: batchSize })
+    return Effect.map(finding, (needed) => {
       for (const run of needed) this.keep(run, hasStepsToUndo)
     })
   }
