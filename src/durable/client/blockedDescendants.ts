@@ -5,7 +5,7 @@ import { isEnded } from "../../core/base/status.ts"
 import { findByKey } from "../journal/findByKey.ts"
 import { forEachPage } from "../journal/forEachPage.ts"
 import type { Journal, LoadedRun } from "../journal/Journal.ts"
-import { endsRun } from "../journal/runStatus.ts"
+import { endsRun, pendingDecisionOf } from "../journal/runStatus.ts"
 import { sentByParent } from "../journal/storedNames.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { failsCall } from "../records/timedOutChildren.ts"
@@ -13,7 +13,11 @@ import { parentKeyOf } from "../worker/stopping/stopRule.ts"
 import { findWorker } from "../worker/Worker.ts"
 
 export interface BlockedDescendant extends Pick<LoadedRun, "caller" | "id" | "workflow"> {
+  readonly state: string
   readonly hasFailedCall: boolean
+  readonly hasChildren: boolean
+  /** Whether an operator must decide if a call of `once` has committed. */
+  readonly mayHaveCommitted: boolean
 }
 
 /**
@@ -36,10 +40,13 @@ export const listBlockedDescendants = (journal: Journal, run: LoadedRun): Journa
     })
     const collect = Effect.fnUntraced(function* (page: ReadonlyArray<LoadedRun>) {
       for (const child of page) {
-        const { caller, id, key, workflow } = child
+        const { caller, id, key, parts, visit, workflow } = child
         const hasFailedCall = failsCall(child)
         const isGivenUp = hasFailedCall && (yield* journal.inbox([key])).some(endsRun)
-        if (!isGivenUp && (yield* isBelow(child))) found.push({ caller, id, workflow, hasFailedCall })
+        if (isGivenUp || !(yield* isBelow(child))) continue
+        const hasChildren = parts.some(({ kind }) => kind === "run")
+        const mayHaveCommitted = pendingDecisionOf(child)?.key !== undefined
+        found.push({ caller, id, workflow, state: visit.place, hasFailedCall, hasChildren, mayHaveCommitted })
       }
     })
     yield* forEachPage(journal, { statuses: ["blocked"], idPrefix: `${run.origin ?? run.id}/` }, collect)

@@ -7,10 +7,11 @@ import { count } from "../../core/base/displayText.ts"
 import { isEnded } from "../../core/base/status.ts"
 import { findByKey } from "../journal/findByKey.ts"
 import { rejectOpenTransaction } from "../journal/foreignTransactions.ts"
-import type { Journal } from "../journal/Journal.ts"
+import { elsewhere, type Journal } from "../journal/Journal.ts"
 import { limitsNoteName } from "../journal/storedNames.ts"
 import { readLimits } from "../journal/tagLimits.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
+import { forgetFormResults } from "../records/formReceipts.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
@@ -40,9 +41,7 @@ export const deleteRuns = (
 ): JournalEffect<DeletionResult> =>
   Effect.gen(function* () {
     const deletion = new Deletion(journal, isDry)
-    yield* deletion.keepUnfinishedRollbacks(selected)
-    if (!ignoresRate) yield* deletion.keepRateLimited(selected)
-    const roots = selected.filter(({ key }) => !deletion.remaining.has(key))
+    const roots = yield* deletion.findDeletable(selected, ignoresRate)
     // Search before deleting. If the slow search were interrupted afterwards, nothing would lead to the children.
     const candidates = yield* findAllDescendants(journal, roots)
     yield* deletion.remove(roots)
@@ -54,12 +53,24 @@ export const deleteRuns = (
     else for (const run of descendants) deletion.keep(run, `it is a child of a deleted run, and is ${run.status}`)
     const deleted = [...deletion.deleted.values()]
     yield* Effect.forEach(deleted, (run) => deletion.forgetRelatives(run), { concurrency: batchSize, discard: true })
+    if (deleted.length > 0 && !isDry) yield* forgetFormResults(journal)
     const selectedKeys = new Set(selected.map(({ key }) => key))
     return {
       deleted,
       kept: selected.flatMap(({ key }) => deletion.remaining.get(key) ?? []),
       leftBehind: [...deletion.remaining].flatMap(([key, run]) => (selectedKeys.has(key) ? [] : run))
     }
+  })
+
+/** Predicts which of the runs `deleteRuns` would keep. Unlike a dry run, it does not search for their relatives. */
+export const findKeptRuns = (
+  journal: Journal,
+  selected: ReadonlyArray<RunHeader>
+): JournalEffect<ReadonlyArray<SkippedRun>> =>
+  Effect.gen(function* () {
+    const deletion = new Deletion(journal, true)
+    yield* deletion.remove(yield* deletion.findDeletable(selected, false))
+    return [...deletion.remaining.values()]
   })
 
 const parentExists = "its parent still exists"
@@ -77,6 +88,8 @@ const hasLeftSteps = (journal: Journal, run: RunHeader): JournalEffect<boolean> 
 class Deletion {
   readonly deleted = new Map<number, RunHeader>()
   readonly remaining = new Map<number, SkippedRun>()
+  /** The parents that a dry run has found, so that it reads each only once. One in another journal always counts. */
+  private readonly existingParents = new Set([elsewhere])
   private readonly journal: Journal
   private readonly isDry: boolean
 
@@ -88,6 +101,14 @@ class Deletion {
   /** Records why a run remains. The first reason wins. */
   keep({ id, key, workflow }: RunHeader, why: string): void {
     if (!this.deleted.has(key) && !this.remaining.has(key)) this.remaining.set(key, { workflow, id, why })
+  }
+
+  findDeletable(runs: ReadonlyArray<RunHeader>, ignoresRate: boolean): JournalEffect<ReadonlyArray<RunHeader>> {
+    return Effect.gen({ self: this }, function* () {
+      yield* this.keepUnfinishedRollbacks(runs)
+      if (!ignoresRate) yield* this.keepRateLimited(runs)
+      return runs.filter(({ key }) => !this.remaining.has(key))
+    })
   }
 
   /** Keeps the runs that are the only record of steps to undo. */
@@ -157,8 +178,13 @@ class Deletion {
   private findSurvivor(run: RunHeader): JournalEffect<RunHeader | undefined> {
     if (!this.isDry) return findByKey(this.journal, run.key)
     if (!isEnded(run.status)) return Effect.succeed(run)
-    if (run.caller === undefined || this.deleted.has(run.caller)) return Effect.undefined
-    return Effect.map(findByKey(this.journal, run.caller), (parent) => parent && run)
+    const { caller } = run
+    if (caller === undefined || this.deleted.has(caller)) return Effect.undefined
+    if (this.existingParents.has(caller)) return Effect.succeed(run)
+    return Effect.map(findByKey(this.journal, caller), (parent) => {
+      if (parent !== undefined) this.existingParents.add(caller)
+      return parent && run
+    })
   }
 }
 

@@ -13,7 +13,7 @@ import type { RunFilter } from "../../durable/journal/Journal.ts"
 import { type Fingerprint, readFingerprint } from "../../durable/versions/fingerprint.ts"
 import { countByVersion, readNewestVersion } from "../../durable/versions/unservedVersions.ts"
 import { findUndeclaredTag, selectWorkflows, stateChoices } from "./filter.ts"
-import { InvalidAction } from "./runActions.ts"
+import { InvalidAction } from "./InvalidAction.ts"
 import type { JournalEffect, Site } from "./Site.ts"
 
 const parameters = ["workflow", "status", "state", "search", "reason", "since", "until"]

@@ -85,7 +85,8 @@ export const drawTags = ({ tags }: LabeledRun): Html | undefined => {
   const entries = Object.entries(tags)
   if (entries.length === 0) return undefined
   return html`<span class="tags">${entries.map(
-    ([name, value]) => html`<span class="tag"><b>${name}</b> ${formatTagValue(value)}</span>`
+    ([name, value]) =>
+      html`<span class="tag" title="${name}: ${formatTagValue(value)}"><b>${name}</b> ${formatTagValue(value)}</span>`
   )}</span>`
 }
 

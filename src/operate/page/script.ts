@@ -9,10 +9,14 @@ export const script = `const statusLine = document.getElementById("state")
 const sections = new Map()
 for (const section of document.querySelectorAll("[data-live]")) sections.set(section.id, section.cloneNode(true))
 
-/** Replacing a section would discard what the user is typing in it, or close its open dialog. */
+/** Replacing a section would move the caret of the field that the user is typing in, or close the open dialog. */
 const isBusy = (section) =>
   (section.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) ||
-  section.querySelector(":popover-open") !== null
+  section.querySelector("dialog[open]") !== null
+
+const editedFields = new WeakSet()
+// A checkbox is left out, because its agreement must not carry over to a question that may have changed.
+document.addEventListener("input", ({ target }) => target.type !== "checkbox" && editedFields.add(target))
 
 /** Uses XMLHttpRequest because it returns a parsed document, so this script never turns a string into HTML. */
 const loadPage = () =>
@@ -25,15 +29,60 @@ const loadPage = () =>
     request.send()
   })
 
-const replaceSection = (section, next) => {
-  const open = new Set([...section.querySelectorAll("details[open]")].map(({ id }) => id))
-  const focused = section.contains(document.activeElement) ? document.activeElement.id : ""
+const findIn = (section, id) => [...section.querySelectorAll("[id]")].find((element) => element.id === id)
+
+/** Moves what the user has typed to the new fields. If a form is gone, its old copy stays, so that the text does too. */
+const keepEdits = (section, replacement) => {
+  for (const field of section.querySelectorAll("input, select, textarea")) {
+    if (!editedFields.has(field) || field.value === "") continue
+    const fold = field.closest("details")
+    if (findIn(replacement, field.id) === undefined && fold !== null) replacement.append(fold)
+    const successor = findIn(replacement, field.id)
+    if (successor === undefined) continue
+    successor.value = field.value
+    editedFields.add(successor)
+    if (!fold?.open) continue
+    for (let outer = successor.closest("details"); outer; outer = outer.parentElement.closest("details")) outer.open = true
+  }
+}
+
+/** Opens or closes what the user has opened or closed since the server's last copy. */
+const keepFolds = (section, last, replacement) => {
+  for (const { id, open } of section.querySelectorAll("details[id]")) {
+    const successor = findIn(replacement, id)
+    if (successor !== undefined && open !== findIn(last, id)?.open) successor.open = open
+  }
+}
+
+/** Most links and buttons have no id, so they are recognized by what they lead to, and by the row or fold they are in. */
+const describeControl = (element) =>
+  JSON.stringify([
+    element.tagName,
+    ...["id", "href", "commandfor", "value"].map((name) => element.getAttribute(name)),
+    element.closest("details")?.id,
+    element.closest(".runs tr")?.querySelector(".id")?.getAttribute("href")
+  ])
+
+const findControls = (section, description) =>
+  [section, ...section.querySelectorAll("a, button, summary, [tabindex]")].filter(
+    (element) => describeControl(element) === description
+  )
+
+const replaceSection = (section, last, next) => {
+  const focused = section.contains(document.activeElement) ? describeControl(document.activeElement) : undefined
+  const position = findControls(section, focused).indexOf(document.activeElement)
   const { scrollLeft, scrollTop } = section
   const replacement = document.importNode(next, true)
-  for (const details of replacement.querySelectorAll("details")) if (open.has(details.id)) details.open = true
+  keepFolds(section, last, replacement)
+  keepEdits(section, replacement)
   section.replaceWith(replacement)
   replacement.scrollTo(scrollLeft, scrollTop)
-  if (focused !== "") document.getElementById(focused)?.focus({ preventScroll: true })
+  if (focused === undefined) return
+  findControls(replacement, focused)[position]?.focus({ preventScroll: true })
+  if (replacement.contains(document.activeElement)) return
+  // The control is gone. The next Tab should continue from here, instead of from the top of the page.
+  replacement.tabIndex = -1
+  replacement.focus({ preventScroll: true })
 }
 
 let { version } = document.body.dataset
@@ -58,7 +107,7 @@ const applyChanges = () => {
     if (latest === document || section === null || next === null || isBusy(section)) continue
     if (withoutFormIds(next).isEqualNode(withoutFormIds(last))) continue
     sections.set(id, next)
-    replaceSection(section, next)
+    replaceSection(section, last, next)
   }
 }
 
@@ -97,6 +146,14 @@ const disconnect = () => {
   clearTimeout(reconnectTimer)
   events?.close()
 }
+
+// Safari before 26.2 ignores a button's commandfor. Elsewhere, the browser finds its work already done.
+document.addEventListener("click", ({ target }) => {
+  const button = target.closest("[commandfor]")
+  const dialog = document.getElementById(button?.getAttribute("commandfor"))
+  if (button?.getAttribute("command") === "close") dialog.close()
+  else dialog?.showModal()
+})
 
 // A bulk action can take a while. Until its response replaces this page, count the runs that it has yet to reach.
 const progress = document.getElementById("progress")

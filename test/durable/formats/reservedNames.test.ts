@@ -30,6 +30,7 @@ const unreleased = [
   "replaced ",
   "!input ",
   "codec of *",
+  "receipts of forms",
   "retention of *",
   "grace/*/*",
   "run/timeout/own",

@@ -68,7 +68,7 @@ const meaningfulRequests = [
   ["/api/c-1/signals/Limit", "5"],
   ["/api/c-1/retry", '{"state":"Paid","payload":null}'],
   ["/runs/Charge/c-1", "do=cancel"],
-  ["/runs?status=blocked", "do=cancel&until=9e15"]
+  ["/runs?status=blocked", "do=cancel&runs=[]"]
 ] as const
 
 describe.each([false, true])("chunked: %s", (isChunked) => {

@@ -102,7 +102,7 @@ it("'Cancel all' acts on exactly the runs that the operator selected", async () 
   for (const id of ["a", "b"]) await documents.signal(id, { signal: "Approval" })
   await until(odd, "waiting")
   await start("new", "big")
-  expect(await confirm({ runs: "[1" })).toContain("0 runs changed.")
+  expect(await confirm({ runs: "[1" })).toContain("lacks the list of runs")
   expect(await confirm()).toContain("2 runs changed, 1 skipped. Document b: it is already done")
   for (const id of [odd, "d"]) await until(id, "cancelled")
   await until("new", "waiting")
@@ -140,16 +140,17 @@ it("submitting the 'Retry all' confirmation form twice does not retry a run twic
   const confirm = await ask("status=blocked", "retry")
   expect(await confirm()).toContain("1 run changed.")
   await blocked()
-  expect(await confirm()).toContain("0 runs changed, 1 skipped. Page a: it has changed")
+  const { since } = await pages.get("a")
+  expect(await confirm()).toContain("1 run changed.")
+  expect(await confirm({ once: "another form" })).toContain("0 runs changed, 1 skipped. Page a: it has changed")
+  expect(await pages.get("a")).toMatchObject({ status: "blocked", since })
 })
 
 // Covers the dashboard's 'Delete all' button and the `sluice runs retry` command.
 it("a bulk action lists the runs that it could not change, each with a reason", async () => {
-  const { ask, command, documents, start } = await service()
+  const { command, documents, show, start } = await service()
   await documents.wait(await start("a", "big", ["cover"]), { until: "Approve" })
-  expect(await (await ask("status=done", "delete"))()).toMatch(
-    /0 runs deleted.* Page a\S+cover: its parent still exists/
-  )
+  expect(await show("?status=done&do=delete")).toMatch(/Delete 0 runs.* Page a\S+cover: its parent still exists/)
   expect(await command("retry", "--status", "done")).toEqual({
     code: 0,
     stdout: "0 runs changed, 1 skipped\n",
