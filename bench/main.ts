@@ -15,6 +15,7 @@ const benchmarks: Readonly<Record<string, string>> = {
   schedules: "large numbers of schedules",
   streams: "the latency of event streams",
   http: "the HTTP API",
+  dashboard: "the dashboard with many runs and children",
   objects: "rows and calls in a Durable Object",
   start: "cold starts",
   size: "the size of a bundle",
