@@ -43,6 +43,7 @@ class ForkedRun implements RunWatcher {
   readonly snapshots: SnapshotTracker
   /** Unset until the run first waits. */
   fiber: AnyFiber | undefined = undefined
+  changes: Stream.Stream<unknown> | undefined = undefined
 
   constructor(run: Run) {
     this.run = run
@@ -65,7 +66,7 @@ class ForkedRun implements RunWatcher {
   }
 }
 
-/** An Effect of a handle. It takes less memory than a closure in `Effect.suspend`, and every waiting run has five. */
+/** An Effect of a handle. It takes less memory than a closure in `Effect.suspend`, and every waiting run has four. */
 class HandleEffect<A> extends Effectable.Class<A> {
   readonly #forked: ForkedRun
   readonly #use: (forked: ForkedRun) => Effect.Effect<A>
@@ -88,9 +89,22 @@ class Handle extends HandleWithoutEvents {
   readonly await: AnyEffect
   readonly state: AnyEffect
   readonly snapshot: AnyEffect
-  readonly changes: Stream.Stream<unknown>
   readonly signal: ForkedRun["signal"]
   readonly interrupt: AnyEffect
+  readonly #forked: ForkedRun
+
+  /** A Stream takes more memory than the rest of the handle, so it is created when it is first read. */
+  private static readonly changes: PropertyDescriptor = {
+    enumerable: true,
+    configurable: true,
+    set(this: Handle, changes: Stream.Stream<unknown>): void {
+      this.#forked.changes = changes
+    },
+    get(this: Handle): Stream.Stream<unknown> {
+      this.#forked.changes ??= Stream.fromPull(new HandleEffect(this.#forked, pullChanges))
+      return this.#forked.changes
+    }
+  }
 
   constructor(forked: ForkedRun, fiber: AnyFiber) {
     super()
@@ -101,9 +115,10 @@ class Handle extends HandleWithoutEvents {
     this.await = new HandleEffect(forked, awaitEnd)
     this.state = new HandleEffect(forked, readState)
     this.snapshot = new HandleEffect(forked, readSnapshot)
-    this.changes = Stream.fromPull(new HandleEffect(forked, pullChanges))
     this.signal = forked.signal.bind(forked)
     this.interrupt = new HandleEffect(forked, interrupt)
+    this.#forked = forked
+    Object.defineProperty(this, "changes", Handle.changes)
   }
 }
 
