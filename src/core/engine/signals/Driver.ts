@@ -13,6 +13,7 @@ import { once } from "../../base/once.ts"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import type { PendingTimer } from "../model/signals.ts"
 import { Alarm } from "../time/Alarm.ts"
+import { hasSucceeded } from "../userCode/handlerResult.ts"
 import { needsAlarm, type Receiver, type SignalQueue, type Watcher } from "./SignalQueue.ts"
 
 /** Says that nothing is due. The driver calls `next` again once `poll` returns true. */
@@ -80,8 +81,8 @@ export abstract class Listening extends Effectable.Class<unknown, unknown, unkno
     this.isAsleep = true
     this.seenChanges = this.queue.changeCount
     if (!needsAlarm(timers)) return asleep
-    this.alarm = new Alarm(timers, clock, this)
-    this.alarm.start()
+    this.alarm = new Alarm(this)
+    this.alarm.start(timers, clock)
     return this.isAsleep ? asleep : again
   }
 
@@ -104,26 +105,31 @@ export abstract class Listening extends Effectable.Class<unknown, unknown, unkno
 
   /** Runs a step that `next` has returned, and then the rest of the record, with a driver of its own. */
   continueAfter(step: AnyEffect): AnyEffect {
-    return new Driver(this.queue, Effect.succeed).run(this, step)
+    return new Driver(this.queue).run(this, step)
   }
 }
 
-export class Driver implements Watcher {
+/** Executing a driver takes its record's next step. Only the driver itself does so, which saves an Effect for each step. */
+export class Driver extends Effectable.Class<unknown, unknown, unknown> implements Watcher {
   private readonly queue: SignalQueue
-  private readonly onResult: (result: unknown) => AnyEffect
   private record: Listening | undefined = undefined
+  /** The result of the last step, until the fiber gets to it. */
+  private result: unknown = noResult
   /** Set while the fiber sleeps. */
   private resume: ((next: AnyEffect) => void) | undefined = undefined
   /** Whether something has changed since the record fell asleep. The fiber may yield before it sleeps too. */
   private isStale = false
-  private readonly afterStep = this.follow.bind(this)
   /** The sleep needs no finalizer, because `run` cleans up after an interruption. */
-  private readonly sleepThenStep = Effect.flatMap(Effect.callback(this.onAsleep.bind(this)), this.afterStep)
+  private readonly sleep = Effect.callback(this.onAsleep.bind(this))
 
-  /** `onResult` receives the result of each record, and may call `start` with the next one. */
-  constructor(queue: SignalQueue, onResult: (result: unknown) => AnyEffect) {
+  constructor(queue: SignalQueue) {
+    super()
     this.queue = queue
-    this.onResult = onResult
+  }
+
+  /** Receives the result of each record, and may call `start` with the next one. */
+  protected onResult(result: unknown): AnyEffect {
+    return Effect.succeed(result)
   }
 
   /** Drives the first record, and all those that `onResult` starts. */
@@ -131,7 +137,7 @@ export class Driver implements Watcher {
     this.attach(record)
     const steps = once(() => {
       this.queue.addWatcher(this)
-      return Effect.flatMap(step, this.afterStep)
+      return this.continueAfter(step)
     })
     return Effect.onExitPrimitive(steps, this.end.bind(this))
   }
@@ -149,7 +155,20 @@ export class Driver implements Watcher {
   private step(record: Listening): AnyEffect {
     const step = record.next()
     this.isStale = false
-    return step === asleep ? this.sleepThenStep : Effect.flatMap(step, this.afterStep)
+    return step === asleep ? this.sleep : this.continueAfter(step)
+  }
+
+  /** Even a finished step goes back to the fiber, which can then yield or be interrupted. */
+  private continueAfter(step: AnyEffect): AnyEffect {
+    if (!hasSucceeded(step)) return Effect.flatMap(step, this.follow.bind(this))
+    this.result = step.value
+    return this
+  }
+
+  asEffect(): AnyEffect {
+    const { result } = this
+    this.result = noResult
+    return this.follow(result)
   }
 
   private follow(result: unknown): AnyEffect {
@@ -166,7 +185,7 @@ export class Driver implements Watcher {
   }
 
   private onAsleep(resume: (next: AnyEffect) => void): void {
-    if (this.isStale && this.record!.poll()) resume(again)
+    if (this.isStale && this.record!.poll()) resume(this)
     else this.resume = resume
   }
 
@@ -178,7 +197,7 @@ export class Driver implements Watcher {
     const { resume } = this
     this.isStale = true
     this.resume = undefined
-    resume?.(again)
+    resume?.(this)
   }
 
   private end(exit: AnyExit): Effect.Effect<void> | undefined {

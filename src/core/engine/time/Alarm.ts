@@ -11,46 +11,47 @@ interface AlarmOwner<D> {
   onAlarm(first: D | undefined): void
 }
 
-export class Alarm<D extends Deadline> extends SleepStage<D> {
-  private readonly owner: AlarmOwner<D>
+export class Alarm<D extends Deadline> {
+  /** `cancel` clears these two, because V8 may keep a cancelled timer for long, and with it all that we refer to. */
+  private owner: AlarmOwner<D> | undefined
+  private stage: SleepStage<D> | undefined = undefined
   private timer: ReturnType<typeof setTimeout> | undefined = undefined
   private stopSleeper: (() => void) | undefined = undefined
   failure: Exit.Exit<unknown> | undefined = undefined
 
-  constructor(deadlines: ReadonlyArray<D>, clock: Clock.Clock, owner: AlarmOwner<D>) {
-    super(deadlines, clock)
+  constructor(owner: AlarmOwner<D>) {
     this.owner = owner
   }
 
   /** Call this in the fiber that waits. */
-  start(): void {
-    if (isDefaultClock(this.clock)) this.sleepOneStage()
-    else this.sleepInFiber()
+  start(deadlines: ReadonlyArray<D>, clock: Clock.Clock): void {
+    if (isDefaultClock(clock)) this.sleep(new SleepStage(deadlines, clock))
+    else this.sleepInFiber(sleepUntilFirst(deadlines, clock))
   }
 
   cancel(): void {
     if (this.timer !== undefined) clearTimeout(this.timer)
+    this.owner = this.stage = this.timer = undefined
     this.stopSleeper?.()
   }
 
-  private sleepOneStage(): void {
-    if (this.millis > 0) this.timer = setTimeout(this.onTimeout.bind(this), this.millis)
-    else this.owner.onAlarm(this.first)
+  private sleep(stage: SleepStage<D>): void {
+    this.stage = stage
+    if (stage.millis > 0) this.timer = setTimeout(this.onTimeout.bind(this), stage.millis)
+    else this.owner!.onAlarm(stage.first)
   }
 
   private onTimeout(): void {
     this.timer = undefined
-    this.end()
-    this.begin()
-    this.sleepOneStage()
+    if (this.stage !== undefined) this.sleep(this.stage.next())
   }
 
-  private sleepInFiber(): void {
+  private sleepInFiber(sleep: Effect.Effect<D>): void {
     const { context, id } = Fiber.getCurrent()!
-    const sleeper = Effect.runForkWith(context)(sleepUntilFirst(this.deadlines, this.clock))
+    const sleeper = Effect.runForkWith(context)(sleep)
     const stopObserving = sleeper.addObserver((exit) => {
       if (Exit.isFailure(exit)) this.failure = exit
-      this.owner.onAlarm(Exit.isSuccess(exit) ? exit.value : undefined)
+      this.owner?.onAlarm(Exit.isSuccess(exit) ? exit.value : undefined)
     })
     this.stopSleeper = () => {
       stopObserving()
