@@ -12,6 +12,6 @@ it.effect("a consumer that leaves during a burst stops collecting it", () =>
       yield* Effect.yieldNow
     }
     yield* Fiber.join(consumer)
-    expect(log.listeners.size).toBe(0)
+    expect(log.consumers).toEqual([])
   })
 )
