@@ -65,6 +65,17 @@ describe.each(copiesFrom("names", age, server))("database: %s", (_, copy) => {
         expect(requestsOf("s-Rollback")).toEqual(["~/2/undo/0 given up of ~/2", "~/1/undo/0 last attempt of ~/1"])
         expect(requestsOf("s-limited")).toEqual([])
         expect(yield* Durable.toUndo(Rest, "s-limited")).toEqual([])
+
+        // The old release's undos are unknown, whereas those since the upgrade are recorded.
+        const resultsOf = (id: string) =>
+          Effect.map(Durable.history(Rest, id), (steps) =>
+            steps.flatMap(({ undos = [] }) => undos.map(({ result }) => result))
+          )
+        expect(yield* resultsOf("s-Rollback")).toEqual(["failed", "done"])
+        expect(yield* resultsOf("s-limited")).toEqual(["failed", "resolved", "resolved"])
+        const failed = yield* Durable.history(Repair, "r-failed")
+        expect(failed.filter(({ undos, undosUnknown }) => undos !== undefined || !undosUnknown)).toEqual([])
+        expect((yield* Durable.history(Tally, "again")).filter(({ undosUnknown }) => undosUnknown)).toEqual([])
       })
       yield* Effect.provide(checking, Layer.provideMerge(Layer.merge(repairs.client, rests.client), yield* copy))
     }).pipe(Effect.scoped, quietly)

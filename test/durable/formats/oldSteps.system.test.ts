@@ -36,6 +36,8 @@ it.live.each(Object.keys(copies))("a step of 0.12.0 stays marked until its run l
 
     yield* journal.revise({ ...change, next: run.visit, standing: blocked }, ["blocked"])
     expect(yield* isOld(run)).toBe(false)
+    const lastVisits = yield* journal.visits(run.key, run.visit.seq, 2)
+    expect(lastVisits.map(({ isOld }) => isOld)).toEqual([true, undefined])
 
     const { place, payload } = run.visit
     const record = Struct.pick(run, ["workflow", "version", "input", "startedAt", "tags", "priority"])

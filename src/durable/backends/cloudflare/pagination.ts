@@ -4,7 +4,7 @@
  */
 import { Effect, Predicate } from "effect"
 import type { JournalUnavailable } from "../../../core/base/JournalUnavailable.ts"
-import type { Batch, Batches, Journal, LoadedRun, Step, Visit } from "../../journal/Journal.ts"
+import type { Batch, Batches, Journal, LoadedRun, Part, Step, Visit } from "../../journal/Journal.ts"
 
 type Arguments = ReadonlyArray<unknown>
 
@@ -15,7 +15,8 @@ type Arguments = ReadonlyArray<unknown>
 const cursorAfter: Readonly<Record<string, (last: never) => unknown>> = {
   list: ({ key }: LoadedRun) => key,
   visits: ({ seq }: Visit) => seq + 1,
-  toUndo: ({ n, seq }: Step) => ({ n, seq })
+  toUndo: ({ n, seq }: Step) => ({ n, seq }),
+  undos: ({ n, seq }: Part) => ({ n, seq })
 }
 
 export const isPaginated = (method: string): boolean => Object.hasOwn(cursorAfter, method)

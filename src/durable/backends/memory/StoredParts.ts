@@ -5,6 +5,7 @@
 
 import type { Part, PartKey, Step } from "../../journal/Journal.ts"
 import { afterVisitsKey, toStoredPart, visitOfReply } from "../../journal/replies.ts"
+import { undoneStepKeyOf } from "../../journal/undoKeys.ts"
 import { binarySearch } from "./binarySearch.ts"
 
 export class StoredParts {
@@ -15,18 +16,21 @@ export class StoredParts {
   private ordered: Array<Part> = []
   /** Replies to requests, keyed by the request's message number. */
   readonly replies = new Map<number, Part>()
+  /** The results of undos, by their keys. A rollback would insert each of them at the start of `ordered`. */
+  private undoResults: Map<string, Part> | undefined
 
   constructor(parts: ReadonlyArray<Part> = []) {
     for (const part of parts) this.add(part)
   }
 
   toJSON(): ReadonlyArray<Part> {
-    return [...this.ordered, ...this.replies.values()]
+    return [...this.ordered, ...this.replies.values(), ...(this.undoResults?.values() ?? [])]
   }
 
   add(part: Part): void {
     if (part.kind === "aside" || part.kind === "left") this.remove(part)
-    if (part.kind !== "reply") this.ordered.splice(this.indexOf(part), 0, part)
+    if (part.kind === "undo") this.undoResults = (this.undoResults ?? new Map()).set(`${part.seq}/${part.n}`, part)
+    else if (part.kind !== "reply") this.ordered.splice(this.indexOf(part), 0, part)
     else if (!this.replies.has(Number(part.name))) this.replies.set(Number(part.name), toStoredPart(part))
   }
 
@@ -65,17 +69,26 @@ export class StoredParts {
     return steps
   }
 
+  undos(after: PartKey, limit: number, lastSeq: number): ReadonlyArray<Part> {
+    return [...(this.undoResults?.values() ?? [])]
+      .filter((part) => compare(part, after) > 0 && part.seq <= lastSeq)
+      .sort(compare)
+      .slice(0, limit)
+  }
+
   /** The numbers of the steps whose work a rollback would have to undo. */
   get visitsToUndo(): ReadonlySet<number> {
     return new Set(this.ordered.flatMap(({ seq, undo }) => (undo ? seq : [])))
   }
 
   /**
-   * Called when old steps are deleted from the history. Deletes their results and replies too, but keeps the replies to
-   * `keptMessages`.
+   * Called when old steps are deleted from the history. Deletes their results, undos and replies too, but keeps the
+   * replies to `keptMessages`.
    */
   trim(isDeleted: (seq: number) => boolean, keptMessages: ReadonlySet<number>): void {
     this.ordered = this.ordered.filter(({ seq }) => !isDeleted(seq))
+    for (const [name, part] of this.undoResults ?? [])
+      if (isDeleted(undoneStepKeyOf(part).seq)) this.undoResults?.delete(name)
     for (const [message, reply] of this.replies)
       if (isDeleted(visitOfReply(reply)) && !keptMessages.has(message)) this.replies.delete(message)
   }

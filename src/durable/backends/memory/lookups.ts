@@ -8,7 +8,7 @@ import { currentStore, toLoadedRun } from "./MemoryRun.ts"
 
 export const makeLookups = (
   memory: MemoryDatabase
-): Pick<Journal, "find" | "awaitEnd" | "batches" | "past" | "over"> => {
+): Pick<Journal, "find" | "awaitEnd" | "batches" | "past" | "over" | "undos"> => {
   const { runs } = memory
   return {
     find: (workflow, id, isBare) =>
@@ -32,6 +32,8 @@ export const makeLookups = (
 
     past: (run) => Effect.sync(() => runs.get(run)?.parts.branches ?? []),
 
-    over: (run) => Effect.sync(() => runs.get(run)?.parts.over ?? [])
+    over: (run) => Effect.sync(() => runs.get(run)?.parts.over ?? []),
+
+    undos: (run, after, limit, lastSeq) => Effect.sync(() => runs.get(run)?.parts.undos(after, limit, lastSeq) ?? [])
   }
 }

@@ -49,6 +49,8 @@ export class PendingChange {
   settled: ReadonlyArray<PartKey> | undefined
   /** Items of the current `forEach` that the journal does not have yet. */
   listRows: Array<Part> | undefined
+  /** The rows that record failed undos, which have no write of their own. */
+  failedUndos: Array<Part> | undefined
   /** Set if the stored checkpoint has a time limit of an attempt that is over. */
   needsCheckpoint = false
   /**
@@ -82,6 +84,11 @@ export class PendingChange {
     this.listRows.push(row)
   }
 
+  addFailedUndo(row: Part): void {
+    this.failedUndos ??= []
+    this.failedUndos.push(row)
+  }
+
   /** Forgets the handlers' results, so that their signals stay in the journal. */
   dropHandled(): void {
     this.handled = undefined
@@ -111,6 +118,7 @@ export class PendingChange {
     if (later.handled !== undefined) this.addHandled(later.handled)
     this.settled = concatOptional(this.settled, later.settled)
     for (const row of later.listRows ?? []) this.addListRow(row)
+    for (const row of later.failedUndos ?? []) this.addFailedUndo(row)
     this.needsCheckpoint ||= later.needsCheckpoint
     this.finalCalls = later.finalCalls
     return this

@@ -130,7 +130,7 @@ it.live.each<[keyof typeof forms, string, string, string, number]>([
     "undone task",
     "a cancellation",
     "7 BEGIN, 2 delete, 4 insert, 9 select",
-    "10 commit, 4 deletion, 3 entry, 3 find, 1 inbox, 5 row, 1 toUndo, 2 visits",
+    "10 commit, 4 deletion, 3 entry, 3 find, 1 inbox, 7 row, 1 toUndo, 2 visits",
     2
   ]
 ])("a durable run's %s that meets %s books each entry once, at a fixed cost", ([form, event, ...expected]) =>

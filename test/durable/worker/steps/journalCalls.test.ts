@@ -43,7 +43,7 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "a cancellation",
     false,
     "cancelled, parcel a",
-    "28 commit, 10 deletion, 3 entry, 13 find, 4 inbox, 17 row, 5 toUndo, 6 visits"
+    "28 commit, 10 deletion, 3 entry, 13 find, 4 inbox, 23 row, 8 toUndo, 6 visits"
   ],
   [
     "waits for all",
@@ -58,42 +58,42 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, parcel a",
-    "23 commit, 11 deletion, 2 entry, 9 find, 4 inbox, 18 row, 2 toUndo, 2 visits"
+    "23 commit, 11 deletion, 2 entry, 9 find, 4 inbox, 22 row, 4 toUndo, 2 visits"
   ],
   [
     "has a timeout",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "28 commit, 13 deletion, 4 entry, 17 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
+    "28 commit, 13 deletion, 4 entry, 17 find, 4 inbox, 24 row, 7 toUndo, 3 visits"
   ],
   [
     "has a timeout",
     "nothing",
     true,
     "GaveUp, parcel a",
-    "28 commit, 13 deletion, 4 entry, 20 find, 4 inbox, 18 row, 4 toUndo, 3 visits"
+    "28 commit, 13 deletion, 4 entry, 20 find, 4 inbox, 24 row, 7 toUndo, 3 visits"
   ],
   [
     "has a timer",
     "nothing",
     false,
     "GaveUp, parcel a",
-    "30 commit, 12 deletion, 5 entry, 12 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "30 commit, 12 deletion, 5 entry, 12 find, 4 inbox, 23 row, 7 toUndo, 3 visits"
   ],
   [
     "has branch timeouts",
     "nothing",
     false,
     "Done, a, parcel a",
-    "26 commit, 14 deletion, 3 entry, 17 find, 4 inbox, 20 row, 2 toUndo, 2 visits"
+    "26 commit, 14 deletion, 3 entry, 17 find, 4 inbox, 24 row, 4 toUndo, 2 visits"
   ],
   [
     "handles a signal",
     "a signal",
     false,
     "GaveUp, parcel a",
-    "27 commit, 11 deletion, 4 entry, 12 find, 4 inbox, 17 row, 4 toUndo, 3 visits"
+    "27 commit, 11 deletion, 4 entry, 12 find, 4 inbox, 23 row, 7 toUndo, 3 visits"
   ]
 ])(
   "a cart that %s and meets %s makes a fixed number of calls (killed before: %s)",

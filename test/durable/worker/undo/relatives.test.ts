@@ -49,24 +49,24 @@ const fork = (from: number): Act => forkParkedRun(Delivery, "d", { from, id: "f"
 const [finishFork, cancel] = [Delivery.signal("f", "Finish"), Durable.cancel(Delivery, "d")]
 
 it.live.each<[string, ReadonlyArray<Act>, string, string]>([
-  ["no relative", [cancel], "cancelled -b -fee", "9 commit, 4 deletion, 4 find, 1 inbox, 2 row, 4 toUndo, 4 visits"],
+  ["no relative", [cancel], "cancelled -b -fee", "9 commit, 4 deletion, 4 find, 1 inbox, 6 row, 5 toUndo, 4 visits"],
   [
     "an unfinished fork",
     [fork(2), cancel],
     "cancelled -b -fee",
-    "9 commit, 4 deletion, 5 find, 1 inbox, 2 row, 5 toUndo, 4 visits"
+    "9 commit, 4 deletion, 5 find, 1 inbox, 6 row, 6 toUndo, 4 visits"
   ],
   [
     "a finished fork that began after the children",
     [fork(2), finishFork, cancel],
     "failed Send Fee",
-    "4 commit, 1 deletion, 4 find, 1 inbox, 1 row, 6 toUndo, 3 visits"
+    "4 commit, 1 deletion, 4 find, 1 inbox, 4 row, 6 toUndo, 3 visits"
   ],
   [
     "a finished fork, which an operator overrules",
     [fork(2), finishFork, cancel, Durable.undoAgain(Delivery, "d")],
     "failed -b -fee",
-    "6 commit, 3 deletion, 3 find, 1 inbox, 1 row, 3 toUndo, 3 visits"
+    "6 commit, 3 deletion, 3 find, 1 inbox, 4 row, 4 toUndo, 3 visits"
   ]
 ])("a rollback with %s refunds what no fork needs, with a fixed number of calls", ([, acts, ...expected]) =>
   playDelivery(function* ({ bank }) {

@@ -132,32 +132,32 @@ it.live.each<[Form, keyof typeof hosts, string, string, string]>([
     "a kill",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "19 commit, 10 deletion, 2 entry, 8 find, 15 row, 2 toUndo, 2 visits"
+    "19 commit, 10 deletion, 2 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "a shutdown",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "20 commit, 10 deletion, 3 entry, 8 find, 15 row, 2 toUndo, 2 visits"
+    "20 commit, 10 deletion, 3 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "the end of `work`",
     once,
     "2 aside, 2 called, 1 list, 1 over",
-    "20 commit, 10 deletion, 3 entry, 8 find, 15 row, 2 toUndo, 2 visits"
+    "20 commit, 10 deletion, 3 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's stored catch",
     "a kill",
     once,
     "2 aside, 2 called, 1 item, 1 list, 1 over",
-    "21 commit, 10 deletion, 3 entry, 8 find, 17 row, 2 toUndo, 2 visits"
+    "21 commit, 10 deletion, 3 entry, 8 find, 21 row, 4 toUndo, 2 visits"
   ],
 
-  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 9 row"],
-  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "10 commit, 6 deletion, 4 entry, 9 row"]
+  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 11 row"],
+  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "10 commit, 6 deletion, 4 entry, 11 row"]
 ])("%s that meets %s repeats no payment, and needs a fixed number of rows and calls", ([form, mishap, ...expected]) =>
   playParty(function* (world) {
     const calls = new Tally()
@@ -175,13 +175,13 @@ it.live.each<[Form, string, string, string]>([
     "a child's catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 list, 1 over, 1 run",
-    "15 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 12 row, 1 toUndo, 1 visits"
+    "15 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 14 row, 2 toUndo, 1 visits"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
     "1 aside, 2 called, 1 item, 1 list, 1 over, 1 run",
-    "17 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 14 row, 1 toUndo, 1 visits"
+    "17 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 16 row, 2 toUndo, 1 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
   playParty(function* (world) {
