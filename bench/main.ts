@@ -7,7 +7,7 @@ import { join } from "node:path"
 
 const benchmarks: Readonly<Record<string, string>> = {
   speed: "in-memory steps, joins, requests and machines",
-  release: "timers in memory, beside another build",
+  release: "timers and the store, beside another build",
   durable: "durable runs, beside hand-written code and other engines",
   cluster: "processes that share PostgreSQL",
   growth: "costs as data accumulates",

@@ -130,7 +130,6 @@ expectType<Awaitable<boolean>>(store.has("notes"))
 expectType<Awaitable<void>>(store.set("notes", []))
 expectType<Awaitable<void>>(store.append("notes"))
 expectType<Awaitable<void>>(store.remove("notes"))
-expectType<Awaitable<void>>(store.clear)
 
 // Rejects an unknown key, a value of the wrong type, and `append` on a key that does not hold an array.
 expectError(store.getOption("typo"))

@@ -8,17 +8,6 @@ import { isDate, isMap, isSet, isUint8Array, localPrototypeOf } from "./realms.t
  */
 export const maxItemDepth = 32
 
-/** Lets `deepCopy` reuse objects from an earlier copy, so that they stay `===` across copies. */
-export interface CopyReuse {
-  /** Filled in by `deepCopy`: maps each original object to its new copy. */
-  readonly copies: Map<object, object>
-  /**
-   * Returns an existing copy to use for `original`, if any. `isMember` is true if `original` is an element of an array,
-   * Set or Map.
-   */
-  readonly findReusable: (original: object, isMember: boolean) => object | undefined
-}
-
 /**
  * Copies plain objects, arrays, Dates, Maps, Sets and byte arrays recursively. Any other object, such as a class
  * instance, is passed to `copyInstance`, which by default returns it as it is. Objects nested deeper than `maxDepth`
@@ -27,19 +16,16 @@ export interface CopyReuse {
 export const deepCopy = <A>(
   value: A,
   copyInstance: (value: object) => unknown = Function.identity,
-  maxDepth = Number.POSITIVE_INFINITY,
-  reuse?: CopyReuse
+  maxDepth = Number.POSITIVE_INFINITY
 ): A => {
   if (typeof value !== "object") return value
   // Tracking the copies preserves shared references and cycles.
-  const copies = reuse?.copies ?? new Map<object, object>()
+  const copies = new Map<object, object>()
   let maps: Array<Map<unknown, unknown>> | undefined
   let depth = 0
-  const copy = (original: unknown, isMember = false): unknown => {
+  const copy = (original: unknown): unknown => {
     if (typeof original !== "object" || original === null) return original
     const prototype = localPrototypeOf(original)
-    const reusable = reuse?.findReusable(original, isMember)
-    if (reusable !== undefined) return reusable
     const leafCopy = copyDateOrBytes(original, prototype)
     if (leafCopy !== undefined) copies.set(original, leafCopy)
     const existingCopy = copies.get(original)
@@ -82,12 +68,12 @@ const remapKeys = (map: Map<unknown, unknown>, copies: ReadonlyMap<unknown, obje
 }
 
 /** Returns a deep copy, or the result of `fallback` if the value contains anything other than plain data. */
-export const deepCopyOrElse = (value: unknown, fallback: () => unknown, reuse?: CopyReuse): unknown => {
+export const deepCopyOrElse = (value: unknown, fallback: () => unknown): unknown => {
   let isData = true
   const copyInstance = () => {
     isData = false
   }
-  const copy = deepCopy(value, copyInstance, undefined, reuse)
+  const copy = deepCopy(value, copyInstance)
   return isData ? copy : fallback()
 }
 
@@ -109,21 +95,16 @@ const startCopy = (value: object, prototype: unknown): object | undefined => {
 }
 
 /** An object with its own methods, such as an API client, is not plain data and must not be copied. */
-const hasMethod = <A extends object>(value: A): boolean => {
+export const hasMethod = <A extends object>(value: A): boolean => {
   for (const key in value) if (typeof value[key] === "function" && Object.hasOwn(value, key)) return true
   return false
 }
 
-const copyMembers = (
-  target: object,
-  value: object,
-  copyMember: (member: unknown, isMember?: boolean) => unknown
-): void => {
-  if (target instanceof Map && isMap(value))
-    for (const [key, member] of value) target.set(key, copyMember(member, true))
-  else if (target instanceof Set && isSet(value)) for (const member of value) target.add(copyMember(member, true))
+const copyMembers = (target: object, value: object, copyMember: (member: unknown) => unknown): void => {
+  if (target instanceof Map && isMap(value)) for (const [key, member] of value) target.set(key, copyMember(member))
+  else if (target instanceof Set && isSet(value)) for (const member of value) target.add(copyMember(member))
   else if (Array.isArray(target))
-    for (let index = 0; index < target.length; index++) target[index] = copyMember(target[index], true)
+    for (let index = 0; index < target.length; index++) target[index] = copyMember(target[index])
   else {
     // Maps, Sets and arrays are handled above, so `target` is a plain object.
     const record = target as Record<string, unknown>

@@ -7,16 +7,15 @@ export const unsharedLists: WeakSet<Array<unknown>> = /* @__PURE__ */ new WeakSe
 /** Maps an unshared list to the array from which its lazy copies will read. `handOut` replaces that array. */
 const copySources = /* @__PURE__ */ new WeakMap<Array<unknown>, { items: ReadonlyArray<unknown> }>()
 
-/** Returns a function that gives the items that an unshared list has now. The copy is made by its first call. */
+/** Returns a function that gives the items that an unshared list has now. */
 export const copyLazily = (list: Array<unknown>): (() => ReadonlyArray<unknown>) => {
   const source = copySources.get(list) ?? { items: list }
   copySources.set(list, source)
   const { length } = list
-  let copy: ReadonlyArray<unknown> | undefined
-  return () => (copy ??= source.items.slice(0, length))
+  return () => source.items.slice(0, length)
 }
 
-/** Call this before user code gets a stored value, so that `append` stops changing it. */
+/** Call this before user code gets a stored list itself, so that `append` stops changing it. */
 export const handOut = (value: unknown): unknown => {
   if (!Array.isArray(value) || !unsharedLists.delete(value)) return value
   const source = copySources.get(value)

@@ -6,10 +6,10 @@
  * must be plain data.
  */
 import { Function, Predicate } from "effect"
+import { isAlike } from "../../core/base/isAlike.ts"
 import { isMap, isSet, localPrototypeOf } from "../../core/base/realms.ts"
 import { tryOr } from "../../core/base/tryOr.ts"
 import type { Data } from "../records/parts.ts"
-import { isAlike } from "./objectTraversal.ts"
 import { readData, writeData } from "./schemalessCodec.ts"
 
 /** A string is a property's name, and a number is a position in an array, Map, Set or other collection. */

@@ -159,7 +159,7 @@ describe("store operations", () => {
     })
   )
 
-  it.effect("`keys` lists the keys that currently have a value, both before and after `clear`", () =>
+  it.effect("`keys` lists the keys that currently have a value, both before and after `remove`", () =>
     Effect.gen(function* () {
       const result = yield* withStore((store) =>
         Effect.gen(function* () {
@@ -168,7 +168,7 @@ describe("store operations", () => {
           yield* store.set("owner", "Ada")
           yield* store.set("total", 7)
           const filled = yield* store.keys
-          yield* store.clear
+          for (const key of filled) yield* store.remove(key)
           return { before, filled, cleared: yield* store.keys, total: yield* store.get("total") }
         })
       )

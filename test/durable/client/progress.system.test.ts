@@ -66,22 +66,18 @@ it.effect("progress events are written to the journal once a second and at the n
   }).pipe(Effect.provide(live))
 })
 
-it.effect("an event that does not match its schema is dropped and logged once, and the run continues", () => {
+it.effect("an event that does not match its schema blocks the run", () => {
   const half = Import.implement({
     Read: ({ emit, payload, to }) => Effect.as(emit.Progress(payload / 2), to.Check()),
     Check: Import.wait("Check", { Go: ({ to }) => to.Done() })
   })
-  const { live, logged } = withRecording(half)
+  const { live } = withRecording(half)
   return Effect.gen(function* () {
-    for (const id of ["i-1", "i-2"]) yield* Durable.start(Import, 1, { id })
+    yield* Durable.start(Import, 1, { id: "i-1" })
     yield* TestClock.adjust("1 minute")
-    const { events, state } = yield* Durable.get(Import, "i-2")
-    assert.deepStrictEqual([state, events], ["Check", {}])
-    assert.lengthOf(logged, 1)
-    assert.match(
-      logged[0]!,
-      /^Event 'Progress' of run 'i-1' \(workflow 'Import'\) was not stored, and the run continues: .*integer/s
-    )
+    const { events, reason, state, status } = yield* Durable.get(Import, "i-1")
+    assert.deepStrictEqual([status, state, events], ["blocked", "Read", {}])
+    assert.match(reason!, /event 'Progress'.*integer/s)
   }).pipe(Effect.provide(live))
 })
 

@@ -8,7 +8,7 @@
 import { DateTime, Duration } from "effect"
 import { isDate, isMap, isSet, isUint8Array, localPrototypeOf } from "../../base/realms.ts"
 import { tryOr } from "../../base/tryOr.ts"
-import { isCopiedInstance } from "../../graph/storeChanges.ts"
+import { isModel } from "../../graph/frozenValues.ts"
 
 type Events = Readonly<Record<string, unknown>>
 
@@ -20,7 +20,7 @@ const maxContentLength = 1000
 
 export class KeptEventsView {
   private shown: Events = {}
-  /** Recorded because a handler may mutate a payload and then emit it again. */
+  /** Recorded because a handler may mutate a `Workflow.type` payload and then emit it again. */
   private readonly shownContents = new Map<string, Content>()
   private readonly unreadPayloads = new Map<string, unknown>()
 
@@ -64,7 +64,7 @@ const membersOf = (value: object): Iterable<unknown> | undefined => {
   if (DateTime.isDateTime(value)) return [value.epochMilliseconds, DateTime.isZoned(value) && value.zone]
   if (Duration.isDuration(value)) return [value.value]
   const prototype = localPrototypeOf(value)
-  return prototype === Object.prototype || prototype === null || isCopiedInstance(value) ? fieldsOf(value) : undefined
+  return prototype === Object.prototype || prototype === null || isModel(value) ? fieldsOf(value) : undefined
 }
 
 function* fieldsOf(value: object): Iterable<unknown> {

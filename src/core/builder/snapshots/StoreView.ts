@@ -2,11 +2,14 @@
  * Provides the `store` of an in-memory run's snapshots: a record that keeps its identity until the store changes.
  *
  * Stored objects are never inspected, because they may be large, or be resources such as sockets. So every write of an
- * object counts as a change. That includes the object that was already there, which `update` may have mutated.
+ * object counts as a change. That includes the object that was already there, which `update` may have mutated if its key
+ * has `Workflow.type`.
  */
 import { Effect, Inspectable, Predicate } from "effect"
-import { copyLazily, handOut, unsharedLists } from "../../graph/growingLists.ts"
-import type { Values } from "../../graph/storeChanges.ts"
+import { copyLazily, unsharedLists } from "../../graph/growingLists.ts"
+import { copiersInMemory } from "../../graph/Store.ts"
+import type { CopierOf, ValueCopier, Values } from "../../graph/storeChanges.ts"
+import type { CellRecord } from "../../types/Store.ts"
 
 interface Entry {
   readonly key: string
@@ -21,6 +24,7 @@ const maxShortListLength = 100
 
 export class StoreView {
   private readonly keys: ReadonlyArray<string>
+  private readonly copierOf: CopierOf
   private readonly values: Values
   private readonly reusableEntries = new Map<string, Entry>()
   private entries: ReadonlyArray<Entry> = []
@@ -28,8 +32,9 @@ export class StoreView {
   private writeCount = 0
 
   /** Wraps the methods of `values`, so that a run pays for reporting its writes only once somebody looks at it. */
-  constructor(keys: ReadonlyArray<string>, values: Values, onWrite: () => void) {
-    this.keys = keys
+  constructor(cells: CellRecord, values: Values, onWrite: () => void) {
+    this.keys = Object.keys(cells)
+    this.copierOf = copiersInMemory(cells)
     this.values = values
     const [set, remove] = [values.set.bind(values), values.delete.bind(values)]
     values.set = (key, value) => {
@@ -76,7 +81,7 @@ export class StoreView {
     const length = Array.isArray(value) ? value.length : undefined
     const previous = this.reusableEntries.get(key)
     if (previous !== undefined && Object.is(previous.value, value) && previous.length === length) return previous
-    const entry = { key, value, length, property: toProperty(value) }
+    const entry = { key, value, length, property: toProperty(value, this.copierOf(key)) }
     this.reusableEntries.set(key, entry)
     return entry
   }
@@ -88,11 +93,13 @@ function withGettersRead(this: object): object {
 }
 
 /**
- * A long list that `append` is growing is copied only if somebody reads it. Handing it out would force the next `append`
- * to copy it, so a watched run would take quadratic time.
+ * A long list that `append` is growing is copied only if somebody reads it. Otherwise a watched run would take
+ * quadratic time.
  */
-const toProperty = (value: unknown): PropertyDescriptor => {
+const toProperty = (value: unknown, copier: ValueCopier): PropertyDescriptor => {
   if (!Array.isArray(value) || value.length <= maxShortListLength || !unsharedLists.has(value))
-    return { value: handOut(value), enumerable: true, configurable: true, writable: true }
-  return { get: copyLazily(value), enumerable: true, configurable: true }
+    return { value: copier.read(value), enumerable: true, configurable: true, writable: true }
+  const copy = copyLazily(value)
+  let list: unknown
+  return { get: () => (list ??= copier.read(copy())), enumerable: true, configurable: true }
 }

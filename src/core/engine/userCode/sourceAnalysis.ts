@@ -51,7 +51,7 @@ export const analyzeContextUsage = (f: object): ContextUsage => {
     head !== undefined &&
     /[{,]\s*store\s*[,}]/.test(head) &&
     !/\bstore\s*:/.test(head) &&
-    !/\bstore\b(?!\.(?:keys\b|clear\b|\w+\())/.test(source.slice(head.length))
+    !/\bstore\b(?!\.(?:keys\b|\w+\())/.test(source.slice(head.length))
   return {
     onlyDestructures: head !== undefined,
     isGenerator,

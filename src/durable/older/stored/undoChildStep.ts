@@ -111,7 +111,7 @@ const runChildCompensation = (machine: Machine, step: ChildStep, { cause, retryi
     const context = {
       run: makeUndoRunInfo(id, undoKeyOf(found, workKey, key), workKey),
       cause,
-      store: standIn.createStore(valuesOf(graph, step), undefined),
+      store: standIn.createStore(valuesOf(graph, step)),
       ...label
     }
     const expose = (owner: object, name: string, field: keyof ChildStep["texts"], text = texts[field]): object => {

@@ -7,9 +7,9 @@
  */
 
 import { Cause, Duration, Effect, Fiber, Function, Option, Predicate, Stream } from "effect"
+import { isAlike } from "../../../core/base/isAlike.ts"
 import type { NamedItem } from "../../../core/engine/model/work.ts"
 import { type Branch, type BranchSource, StreamSource } from "../../../core/engine/split/branchSources.ts"
-import { isAlike } from "../../encoding/objectTraversal.ts"
 import type { ListAttempt, UnlistedItems } from "./ListAttempt.ts"
 
 /** A queue never repeats an item, so stored items stop waiting for their namesakes if the source is this quiet. */

@@ -1,11 +1,12 @@
 /** What watching a run's store may cost, and how long it may keep a consumer waiting. */
 import { expect, it } from "@effect/vitest"
 import { Effect, type Scheduler } from "effect"
+import { Workflow } from "sluice"
 import { StoreView } from "../../../../src/core/builder/snapshots/StoreView.ts"
 
 const watch = (value: unknown) => {
   const values = new Map([["value", value]])
-  const view = new StoreView(["value", "count"], values, () => {})
+  const view = new StoreView({ value: Workflow.type<unknown>(), count: Workflow.type<number>() }, values, () => {})
   expect(view.current.value === value).toBe(true)
   return { values, view }
 }

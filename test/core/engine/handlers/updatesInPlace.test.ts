@@ -1,22 +1,29 @@
-/** Tests in-memory runs in which a signal handler mutates a store value in place and then fails. */
+/** Tests in-memory runs in which a signal handler changes the Maps, Sets and Dates of a store value in place and then fails. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Fiber, Schema } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
-import { MutationSnapshot } from "../../../../src/core/base/MutationSnapshot.ts"
+import type { Frozen } from "sluice/types"
+import { z } from "zod"
 
 const empty = () => ({ lines: [{ count: 0 }], totals: new Map([["sum", 0]]), seen: new Set<number>(), at: new Date(0) })
 
-const add = (cart: ReturnType<typeof empty>) => {
-  cart.lines.push({ count: cart.lines[0]!.count++ })
+const add = (cart: Frozen<ReturnType<typeof empty>>) => {
   cart.totals.set("sum", cart.totals.get("sum")! + 1)
   cart.seen.add(cart.seen.size)
   cart.at.setTime(cart.at.getTime() + 1)
-  return cart
+  return { ...cart, lines: [...cart.lines, { count: cart.lines.length }] }
 }
 
+const Cart = z.object({
+  lines: z.array(z.object({ count: z.int() })),
+  totals: z.map(z.string(), z.int()),
+  seen: z.set(z.int()),
+  at: z.date()
+})
+
 class Shop extends Workflow.define("Shop")
-  .store({ cart: Workflow.type<ReturnType<typeof empty>>() }, { cart: empty() })
+  .store({ cart: Cart, raw: Workflow.type<ReturnType<typeof empty>>() }, { cart: empty() })
   .signal("Add", Schema.Void)
   .state("Open", Schema.Void, ["Done"])
   .exit("Done", Schema.Unknown)
@@ -32,7 +39,9 @@ it.effect.each(["retry", "timeout", "beside work"] as const)(
     const Add = ({ store, to }: Context) =>
       Effect.gen(function* () {
         const before = yield* store.get("cart")
-        expect(yield* store.update("cart", add)).toBe(before)
+        const { size } = before.seen
+        yield* store.update("cart", add)
+        expect(before.seen.size).toBe(size)
         if (calls++ === 0) yield* Effect.delay(Effect.fail("busy"), "5 seconds")
         return yield* done({ store, to })
       })
@@ -55,16 +64,22 @@ it.effect.each(["retry", "timeout", "beside work"] as const)(
 )
 
 // Here a state's handler and a signal handler use the store concurrently.
-it.effect("`store.set` does not copy the object that it is given", () => {
+it.effect("`store.set` does not copy a value that is declared with `Workflow.type`", () => {
   let reads = 0
   const cart = Object.defineProperty(empty(), "probe", { enumerable: true, get: () => reads++ })
   const Open = Shop.task("Open", ({ store }) =>
-    store
-      .set("cart", cart)
-      .pipe(Effect.andThen(Effect.delay(store.update("cart", add), "2 seconds")), Effect.andThen(Effect.never))
+    store.set("raw", cart).pipe(
+      Effect.andThen(
+        Effect.delay(
+          store.update("raw", (raw) => Object.assign(raw, { at: new Date(1) })),
+          "2 seconds"
+        )
+      ),
+      Effect.andThen(Effect.never)
+    )
   )
     .on({
-      Add: ({ store }) => Effect.andThen(store.set("cart", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
+      Add: ({ store }) => Effect.andThen(store.set("raw", cart), Effect.delay(Effect.fail("busy"), "5 seconds"))
     })
     .catch(({ to }) => to.Done(undefined))
   return Effect.gen(function* () {
@@ -74,28 +89,6 @@ it.effect("`store.set` does not copy the object that it is given", () => {
     yield* TestClock.adjust("1 second")
     expect(reads).toBe(0)
     yield* TestClock.adjust("1 minute")
-    expect(cart.lines).toEqual(add(empty()).lines)
+    expect(cart.at).toEqual(new Date(1))
   })
-})
-
-// A `MutationSnapshot` records the contents of objects, so that in-place updates can be reverted.
-it("keeping a backup of an object takes no extra copies as the number of in-place updates grows", () => {
-  const copiesFor = (updates: number) => {
-    let copies = 0
-    const ownKeys = (row: object) => {
-      copies++
-      return Reflect.ownKeys(row)
-    }
-    const rows = [new Proxy<{ n: number }>({ n: 0 }, { ownKeys })]
-    const contents = new MutationSnapshot()
-    while (rows.length <= updates) {
-      contents.record([...rows])
-      for (const row of rows) row.n++
-      rows.push({ n: 0 })
-    }
-    contents.restore()
-    expect(rows.filter(({ n }) => n !== 0)).toEqual([])
-    return copies
-  }
-  expect(copiesFor(200)).toBe(copiesFor(20))
 })

@@ -275,17 +275,17 @@ describe("`store` and `emit` in non-Effect handlers", () => {
     })
   )
 
-  it.effect("a synchronous handler gets one warning for discarding the Effect from `store.set`", () =>
+  it.effect("a handler gets one warning for returning a finished Effect that leaves out its `store.set`", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const Pay = Order.task("Pay", ({ store, to }) => {
         store.set("sum", 1)
-        return to.Ship("")
+        return Effect.succeed(to.Ship(""))
       })
       const twice = Effect.replicateEffect(Order.implement({ Pay, Ship }).run(), 2)
       const logger = Logger.layer([Logger.make(({ message }) => void lines.push(`${message}`))])
       expect((yield* Effect.provide(twice, logger)).map(({ payload }) => payload.sum)).toEqual([0, 0])
-      expect(lines).toEqual([expect.stringMatching(/state 'Pay'.*does nothing there: make the function `async`/)])
+      expect(lines).toEqual([expect.stringMatching(/state 'Pay'.*does nothing: chain the call into the Effect/)])
     })
   )
 })

@@ -1,7 +1,4 @@
-/**
- * An object in the store (a "row") keeps its identity within an attempt. Mutating it in place affects only the function
- * that mutates it.
- */
+/** An object in the store (a "row") is frozen, and keeps its identity. */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Option, Schema, Stream } from "effect"
 import { Join, type Workflow } from "sluice"
@@ -36,6 +33,11 @@ const forms: Record<string, Form> = {
     ...list,
     schema: z.array(Zod.extend({ at: z.coerce.date() })),
     row: (row) => ({ ...row, at: new Date(0) })
+  },
+  "a list with URLs": {
+    ...list,
+    schema: Schema.Array(Schema.Struct({ ...Plain.fields, link: Schema.URLFromString })),
+    row: (row) => ({ ...row, link: new URL("https://example.com") })
   },
   "a list of instances": { ...list, schema: Schema.Array(Payout), row: (row) => new Payout(row) },
   "a list in an object": {
@@ -116,7 +118,7 @@ describe.each(Object.entries(forms))("objects in a run's store (collection type:
     })
 
     // A journal cannot store a class instance from the store as an item.
-    if (where === "memory" || form !== forms["a list of instances"])
+    if (where === "memory" || ![forms["a list of instances"], forms["a list with URLs"]].includes(form))
       it.effect("a `forEach` iterates over the original objects in the run's store, not over copies of them", () => {
         const Pay = Payroll.forEach(
           "Pay",
@@ -153,87 +155,35 @@ describe.each(Object.entries(forms))("objects in a run's store (collection type:
       })
       return leaves("b", Payroll.implement({ Pay, Report }))
     })
-  })
 
-  describe("mutations in a durable run", () => {
-    const { leaves, names, Payroll, Report } = payrollOf(form, true)
-
-    it.effect("mutating the result of `store.get` does not change the store", () => {
-      let earlier: Row | undefined
-      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
-        rows(yield* store.get("due"))[0]!.to = "x"
-        const due = yield* store.get("due")
-        expect(names(due)).toBe("a,b,a")
-        expect(rows(due)).not.toContain(earlier)
-        earlier = rows(due)[2]
-        rows(due)[1]!.to = "y"
-        yield* store.update("due", (due) => due)
-        return attempt === 1 ? yield* Effect.fail("busy") : to.Report()
-      }).retry({ times: 1 })
-      return leaves("a,b,a", Payroll.implement({ Pay, Report }))
-    })
-
-    it.effect("a branch does not see changes that another branch makes to a stored object in place", () => {
-      const Pay = Payroll.forEach(
-        "Pay",
-        () => ["x", "y"],
-        function* ({ item, store }) {
-          const due = yield* store.get("due")
-          yield* Effect.sleep("1 milli")
-          rows(due)[0]!.to += item
-          expect(names(due)).toBe(`a${item},b,a`)
-        },
-        { concurrency: 2 }
-      ).join(Join.all, ({ to }) => to.Report())
-      return leaves("a,b,a", Payroll.implement({ Pay, Report }))
-    })
-
-    it.effect("a retried task does not see the mutations of earlier attempts", () => {
-      const Pay = Payroll.task("Pay", function* ({ attempt, store, to }) {
-        const due = yield* store.get("due")
-        expect(names(due)).toBe("a,b,a")
-        const [third, , first] = rows(due).reverse()
-        expect(rows(yield* store.get("due"))).toContain(first)
-        first!.to = "x"
-        expect(names(yield* store.get("due"))).toBe("a,b,a")
-        if (attempt < 20) return yield* Effect.fail("busy")
-        yield* store.update("due", (due) => form.of(rows(due).filter((row) => row !== third)))
-        return to.Report()
-      }).retry({ times: 20 })
-      return leaves("a,b", Payroll.implement({ Pay, Report }))
-    })
-
-    it.effect("a mutation is saved if a step mutates an object, removes it from the store and adds it back", () => {
+    it.effect("changing a row throws, whichever call has returned it", () => {
       const Pay = Payroll.task("Pay", function* ({ store, to }) {
-        yield* store.get("due")
-        const taken: Array<Row> = []
-        yield* store.update("due", (due) => {
-          taken.push(Object.assign(rows(due)[0]!, { to: "x" }))
-          return form.of(rows(due).slice(1))
-        })
-        yield* store.update("due", (due) => form.of([...rows(due), ...taken]))
+        const expectFrozen = (due: unknown) => {
+          expect(() => Object.assign(rows(due)[0]!, { to: "x" })).toThrow(TypeError)
+          return due
+        }
+        expectFrozen(yield* store.get("due"))
+        expectFrozen(Option.getOrThrow(yield* store.getOption("due")))
+        expectFrozen(yield* store.update("due", expectFrozen))
+        yield* store.modify("due", (due) => [0, expectFrozen(due)])
+        yield* store.set("due", form.of([form.row?.({ to: "c" }) ?? { to: "c" }]))
+        expectFrozen(yield* store.get("due"))
+        yield* store.remove("due")
+        expectFrozen(yield* store.get("due"))
         return to.Report()
       })
-      return leaves("b,a,x", Payroll.implement({ Pay, Report }))
+      return leaves("a,b,a", Payroll.implement({ Pay, Report }))
     })
 
-    it.effect(
-      "mutating an object inside `store.update` does not affect a value that `store.get` returned earlier",
-      () => {
-        const Pay = Payroll.task("Pay", function* ({ store, to }) {
-          const before = yield* store.get("due")
-          const after = yield* store.update("due", (due) => {
-            rows(due)[0]!.to = "x"
-            return due
-          })
-          const taken = yield* store.modify("due", (due) => [Object.assign(rows(due)[1]!, { to: "y" }), due])
-          expect([names(before), names(after), taken.to]).toEqual(["a,b,a", "x,b,a", "y"])
-          expect(rows(yield* store.get("due"))).toContain(taken)
-          return to.Report()
-        })
-        return leaves("x,y,a", Payroll.implement({ Pay, Report }))
-      }
-    )
+    it.effect("`store.update` does not affect a value that `store.get` returned earlier", () => {
+      const Pay = Payroll.task("Pay", function* ({ store, to }) {
+        const before = yield* store.get("due")
+        const after = yield* store.update("due", (due) => form.of(rows(due).slice(1)))
+        expect([names(before), names(after)]).toEqual(["a,b,a", "b,a"])
+        return to.Report()
+      })
+      return leaves("b,a", Payroll.implement({ Pay, Report }))
+    })
   })
 })
 

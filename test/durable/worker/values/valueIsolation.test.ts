@@ -10,6 +10,7 @@ import { z } from "zod"
 import { deepCopy } from "../../../../src/core/base/deepCopy.ts"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { declare, inMemoryLayer } from "../../../support/bothWays.ts"
+import { untyped } from "../../../support/loose.ts"
 import { passing } from "../../../support/processes.ts"
 
 const Line = z.object({ cents: z.int() })
@@ -187,7 +188,7 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
 })
 
 it.effect.each(["memory", "journal"] as const)(
-  "each run gets its own copy of a class instance in the initial store (backend: %s)",
+  "a run cannot change a class instance in the initial store (backend: %s)",
   (where) => {
     class Cart extends Schema.Class<Cart>("Cart")({ lines: Schema.mutable(Schema.Array(Schema.String)) }) {}
     class Shop extends declare("Shop", where === "journal")
@@ -199,8 +200,8 @@ it.effect.each(["memory", "journal"] as const)(
       *Add({ payload, store, to }) {
         yield* store.remove("cart")
         const cart = yield* store.get("cart")
-        cart.lines.push(payload)
-        return to.Done(cart)
+        expect(() => untyped<Array<string>>(cart.lines).push(payload)).toThrow(TypeError)
+        return to.Done(new Cart({ lines: [...(yield* store.get("cart")).lines, payload] }))
       }
     })
     return Effect.andThen(Shop.run("Ann"), Shop.run("Bob")).pipe(

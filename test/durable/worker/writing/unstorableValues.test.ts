@@ -72,17 +72,18 @@ it.live.each(["waiting", "paused"] as const)(
     })
 )
 
-it.live("a run keeps its last valid event, and warns once of the invalid ones", () =>
-  playSurvey(function* ({ warnings }) {
+it.live("an invalid event blocks the run, which keeps its last valid one", () =>
+  playSurvey(function* () {
     const Ask = Survey.task("Ask", function* ({ emit, to }) {
       for (const progress of [1, 1.5, 2.5]) yield* Effect.andThen(emit.Progress(progress), Effect.sleep(3000))
       return to.Done()
     })
     yield* Effect.andThen(boot(workersOf(Ask)), start)
-    expect(yield* surveyAfter(15)).toMatchObject({ status: "done", events: { Progress: 1 } })
-    expect(warnings).toEqual([
-      expect.stringContaining("Event 'Progress' of run 's' (workflow 'Survey') was not stored")
-    ])
+    expect(yield* surveyAfter(15)).toMatchObject({
+      status: "blocked",
+      reason: expect.stringContaining("the payload of event 'Progress' does not match its schema"),
+      events: { Progress: 1 }
+    })
   })
 )
 
