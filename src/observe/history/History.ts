@@ -3,7 +3,7 @@
  * be incomplete, because a run may be in progress or some events may not have been stored.
  */
 import type { Cause } from "effect"
-import type { BranchStarted, Caller, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
+import type { BranchStarted, Caller, InterruptReason, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
 
 export interface History {
   /** Earliest known time, in milliseconds since the epoch. */
@@ -85,6 +85,7 @@ export interface RecordedBranch extends Period {
   retries: number
   /** The failure that the branch's own `catch` replaced with a value. */
   recovered?: Cause.Cause<unknown>
+  interruptReason?: InterruptReason | undefined
   undoing?: RecordedUndo
 }
 

@@ -225,6 +225,7 @@ class Recorder {
   private recordBranchEnd(run: RecordedRun, event: BranchEnd): void {
     const branch = getOrAddBranch(run, event)
     endPeriod(branch, event.time, outcomes[event._tag], causeOf(event))
+    if (event._tag === "BranchInterrupted") branch.interruptReason = event.reason
     if (event._tag === "BranchSucceeded") append(this.completed, stepId(event), { run, work: branch })
   }
 

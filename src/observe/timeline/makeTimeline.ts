@@ -13,7 +13,14 @@ import {
   type RecordedUndo,
   type RecordedVisit
 } from "../history/History.ts"
-import { describeWait, explainCause, nameCause, nameEnding, withFormattedTimes } from "../history/labels.ts"
+import {
+  describeInterruption,
+  describeWait,
+  explainCause,
+  nameCause,
+  nameEnding,
+  withFormattedTimes
+} from "../history/labels.ts"
 import { collapseLanes } from "./collapseLanes.ts"
 import { flattenLanes, type Lane, type Mark, type SpanKind, type Timeline } from "./Lane.ts"
 import { type OpenEnd, spanKindOf, spansOfAttempt, spansOfVisit } from "./spans.ts"
@@ -139,14 +146,14 @@ const laneOfAttempt = (visit: RecordedVisit, index: number, now: OpenEnd): Lane 
 const lanesOfBranches = ({ branches }: RecordedAttempt, now: OpenEnd): ReadonlyArray<Lane> => {
   const lanes = [...branches.values()].map((branch) => {
     const lane = makeLane("branch", nameBranch(branch), branch, now)
-    const { recovered, retries, undoing } = branch
+    const { interruptReason, recovered, retries, undoing } = branch
     const notes = [
       ...lane.notes,
       ...(recovered === undefined ? [] : [`recovered: ${nameCause(recovered)}`]),
       ...(retries === 0 ? [] : [count(retries + 1, "attempt")]),
       ...describeUndoing(undoing)
     ]
-    return { ...lane, notes }
+    return { ...lane, notes, details: interruptReason ? [describeInterruption(interruptReason)] : lane.details }
   })
   return collapseLanes(lanes, [...branches.keys()].some((name) => typeof name === "number") ? "items" : "branches")
 }

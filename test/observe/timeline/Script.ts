@@ -67,7 +67,7 @@ export class Script {
   }
 
   stopBranch(...names: ReadonlyArray<string | number>): this {
-    for (const branch of names) this.add("BranchInterrupted", this.branchFields(branch))
+    for (const branch of names) this.add("BranchInterrupted", { ...this.branchFields(branch), reason: "lost" })
     return this
   }
 

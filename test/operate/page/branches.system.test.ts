@@ -144,7 +144,7 @@ it("`runs show` lists the outcome of each branch under the step that started the
   await startBlocked("t-3")
   const text = await show(filename, "t-3")
   expect(text).toMatch(/Notify.*\n {5}192 succeeded, 8 failed \(showing 10\)\n/)
-  expect(text).toMatch(/Book.*\n {5}1 succeeded, 1 failed, 1 interrupted\n {7}flight {2}succeeded/)
+  expect(text).toMatch(/Book.*\n {5}1 succeeded, 1 failed, 1 interrupted by a failure\n {7}flight {2}succeeded/)
   expect(text).toContain(`3 attempts  ${shown}\n`)
   expect(text).not.toContain("last join")
   const { path } = JSON.parse(await show(filename, "t-3", "--json"))

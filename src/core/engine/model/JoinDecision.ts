@@ -10,6 +10,8 @@ export class JoinDecision {
   private readonly functionMillis: number
   private readonly mayExpire = Latch.makeUnsafe(true)
   private isDecided = false
+  /** Set just before the timeout interrupts the join, so that its branches can report why they were stopped. */
+  hasExpired = false
   /** When the join function will have had the whole timeout. */
   private functionDeadline = Number.NEGATIVE_INFINITY
   /** Lets a durable run withdraw the stored copy of the timeout. */
@@ -26,8 +28,14 @@ export class JoinDecision {
       if (!this.mayExpire.isOpen())
         return Effect.flatMap(Effect.andThen(this.mayExpire.await, Effect.yieldNow), () => this.overtime)
       const remainingMillis = this.functionDeadline - clock.currentTimeMillisUnsafe()
-      return remainingMillis > 0 ? Effect.flatMap(Effect.sleep(remainingMillis), () => this.overtime) : Effect.void
+      if (remainingMillis > 0) return Effect.flatMap(Effect.sleep(remainingMillis), () => this.overtime)
+      this.expire()
+      return Effect.void
     })
+  }
+
+  expire(): void {
+    this.hasExpired = true
   }
 
   set(isDecided: boolean): void {

@@ -82,7 +82,7 @@ describe("the summary of a join's branches in `lastJoin`", () => {
     ])
     const { branches, ...join } = yield* lastJoin
     const counts = { succeeded: 2, failed: 1, interrupted: 1, running: 0 }
-    expect(join).toEqual({ seq: 0, attempt: 1, rule: "allSettled", counts })
+    expect(join).toEqual({ seq: 0, attempt: 1, rule: "allSettled", counts, interruptReason: "timedOut" })
     expect(DateTime.toEpochMillis(branches[0]!.at!)).toBe(1)
   })
 
