@@ -22,6 +22,10 @@ export const timerId = ({ isReminder, name, phase, since }: WaitLimit, isShared:
   return name === undefined ? `${owner} ${since}` : `${owner} ${since} ${encodeURIComponent(name)}`
 }
 
+/** Removes the state, phase or shared policy from a deadline's id. */
+export const withoutOwner = (id: string | undefined): string | undefined =>
+  id?.replace(/^(state|policy|phase \S+) /, "")
+
 export const isReminderId = (id: string | undefined): boolean => id?.startsWith(reminderPrefix) === true
 
 export const timersIn = (policies: ReadonlyArray<Policy>): ReadonlyArray<WaitLimit> =>

@@ -18,9 +18,6 @@ type Form = Parameters<typeof buildDurable>[1]
 /** A deadline's identity includes its owner, which is a phase in one form and a state in the other. */
 const withoutOwners = (text: string): string => text.replaceAll(/phase P\d+ last/g, "state last")
 
-/** A deadline that changes its owner in a deploy is a new timer, so its handler gets a key of its own. */
-const withoutTimers = (keys: string): string => keys.replaceAll(/\/after\/.*/g, "")
-
 /** Restarts the worker at every fifth step, each time with the next of `forms`. Returns the keys and the journal's writes. */
 const record = (chart: Chart, steps: ReadonlyArray<string | number>, forms: ReadonlyArray<Form>) => {
   const recording = new Recording()
@@ -45,19 +42,18 @@ const record = (chart: Chart, steps: ReadonlyArray<string | number>, forms: Read
     yield* Effect.sleep("1 minute")
     const { status } = yield* Durable.get(Chart, "c")
     const { keys, writes } = recording.of(untyped({ ledger }))
-    return { keys: withoutOwners(keys), writes: withoutOwners(writes), status }
+    return { keys, writes: withoutOwners(writes), status }
   }).pipe(Effect.scoped, Effect.provide([services, Logger.layer([])]), passing, Effect.runPromise)
 }
 
-it("a workflow with phases has the same keys and writes as its copy by hand, and calls the same handlers if deploys swap the two", () =>
+it("a workflow with phases has the same keys and writes as its copy by hand, even if deploys swap the two", () =>
   fc.assert(
     fc.asyncProperty(anyChart, anySteps, async (chart, steps) => {
       const byHand = await record(chart, steps, ["by hand"])
       expect(byHand.status).toMatch(/cancelled|done/)
       expect(byHand.writes).toContain("commit")
       expect(await record(chart, steps, ["phases"])).toEqual(byHand)
-      const swapped = await record(chart, steps, ["by hand", "phases"])
-      expect([withoutTimers(swapped.keys), swapped.status]).toEqual([withoutTimers(byHand.keys), byHand.status])
+      expect(await record(chart, steps, ["by hand", "phases"])).toEqual(byHand)
     }),
     { numRuns: 15 }
   ))
