@@ -118,7 +118,7 @@ export class Timeline {
   /** Retries `run` after each failure, waiting `spacing` first. Calls `again` before each retry. */
   retry(
     times: number,
-    spacing: number,
+    spacing: number | (() => number),
     run: Run,
     again: (at: number, failed: Ended) => void,
     beforeWait: (failed: Ended, limit: number) => Ended = (failed) => failed
@@ -128,7 +128,7 @@ export class Timeline {
       for (let i = 0; i < times && ended.result._tag === "failed"; i++) {
         const { at, result } = beforeWait(ended, limit)
         if (result !== ended.result) return { at, result }
-        const next = this.due(at, at + spacing)
+        const next = this.due(at, at + (typeof spacing === "number" ? spacing : spacing()))
         if (next > limit) return { at: limit, result: interrupted }
         again(next, ended)
         ended = pastHandler(run(next, limit))

@@ -3,9 +3,12 @@
  *
  * A run calls one signal or timer handler at a time, so a handler that awaited such a request would wait for itself. We
  * know a handler by its fiber. A fiber that it forks may ask, because the handler need not wait for that fiber.
+ *
+ * Nothing tells whether an async handler awaits a Promise, so its requests count as those of a forked fiber.
  */
 import { Effect } from "effect"
 import { type AnyFiber, isExit } from "../../base/effectInternals.ts"
+import { runOfAsyncHandler } from "../userCode/asyncHandlers.ts"
 import { toEffect } from "../userCode/handlerResult.ts"
 import { PromiseAwaiter } from "../userCode/PromiseAwaiter.ts"
 import { CurrentRun } from "../visit/runFiber.ts"
@@ -33,7 +36,7 @@ export const withKnownFiber =
  * wait for its turn, because the run may be waiting for that code, such as a finalizer or a compensation.
  */
 export const checkOwnRequest = (sender: AnyFiber, request: string, isRecipient: (run: Run) => boolean): boolean => {
-  const run = sender.getRef(CurrentRun)
+  const run = sender.getRef(CurrentRun) ?? runOfAsyncHandler()
   if (run === undefined || !isRecipient(run)) return true
   if (handlerFibers.has(sender))
     throw new Error(

@@ -10,8 +10,9 @@ import type { LimitInput } from "../../base/numericValidation.ts"
 import type { AnyEffect, PerRun, RetryOptions } from "../../graph/HandlerSpec.ts"
 import { scheduleWithConditions } from "../../graph/retryConditions.ts"
 import { withEndlessRetryWarning } from "../mistakes/endlessRetries.ts"
-import { enclosingUnfinishedWork, type Frame } from "../model/frame.ts"
+import { type CallFrame, type CallTries, enclosingUnfinishedWork, type Frame } from "../model/frame.ts"
 import { IsCatchingUp } from "../model/waiting.ts"
+import { waitDeadlineName } from "../names/storedNames.ts"
 import { checkLimit, toDuration } from "../time/time.ts"
 import { GaveWay } from "../userCode/contexts.ts"
 import { type EffectfulWork, hasSucceeded, resolvePerRun } from "../userCode/handlerResult.ts"
@@ -55,7 +56,29 @@ const limitCall = (
   })
 }
 
+/** A call that a restart has cut off continues with its count, once its delay has ended or a deadline is due. */
 const retryCall = (inner: EffectfulWork, visit: Visit, options: RetryOptions, layer: number): AnyEffect => {
+  const call = visit.frame!.call!
+  const stored = visit.runtime.journal?.visit.notes.retriedCall
+  const until = stored !== undefined && stored.name === storedNameOf(call) ? stored.tries[layer]?.until : undefined
+  if (until === undefined) return attemptWithRetries(inner, visit, options, layer)
+  call.tries = stored!.tries
+  const pause = Effect.suspend(() => sleepUntilMillis(Math.min(until, call.givesWayAt)))
+  return Effect.flatMap(pause, () => attemptWithRetries(inner, visit, options, layer))
+}
+
+const storedNameOf = ({ name }: CallFrame): string => name ?? waitDeadlineName
+
+const sleepUntilMillis = (at: number): Effect.Effect<void> =>
+  Effect.flatMap(Clock.currentTimeMillis, (now) => (at > now ? Effect.sleep(at - now) : Effect.void))
+
+const setTries = ({ frame, runtime: { journal } }: Visit, tries: CallTries): void => {
+  const call = frame!.call!
+  call.tries = tries
+  if (journal !== undefined && !call.isReminder) journal.visit.notes.retriedCall = { name: storedNameOf(call), tries }
+}
+
+const attemptWithRetries = (inner: EffectfulWork, visit: Visit, options: RetryOptions, layer: number): AnyEffect => {
   const first = recoverable(inner, visit)
   return hasSucceeded(first)
     ? first
@@ -64,7 +87,8 @@ const retryCall = (inner: EffectfulWork, visit: Visit, options: RetryOptions, la
 
 /**
  * A reminder gives way between its attempts, so its timer holds the count, and a durable run can be unloaded meanwhile.
- * Any other handler keeps its turn, unless a deadline of the state comes before its next attempt.
+ * Any other handler keeps its turn, unless a deadline of the state comes before its next attempt. Its count goes into the
+ * checkpoint, or each deploy would give it all its attempts again.
  */
 const retryAfter = Effect.fnUntraced(function* (
   firstError: unknown,
@@ -84,18 +108,18 @@ const retryAfter = Effect.fnUntraced(function* (
     { discard: true }
   )
   const giveUp = (error: unknown) => () => {
-    call.tries = call.tries && Record.remove(call.tries, String(layer))
+    if (call.tries !== undefined) setTries(visit, Record.remove(call.tries, String(layer)))
     return Effect.fail(error)
   }
   yield* Pull.catchDone(Effect.provideService(catchUp, IsCatchingUp, true), giveUp(firstError))
   for (let count = earlierCount + 1, error = firstError; ; count++) {
     const [, delay] = yield* Pull.catchDone(step(yield* Clock.currentTimeMillis, error), giveUp(error))
-    call.tries = { ...call.tries, [layer]: { count, since } }
     yield* undoBeforeHandling(visit, layer, error) ?? Effect.void
     const now = yield* Clock.currentTimeMillis
     const [retryAt, givesWayAt] = [now + Duration.toMillis(delay), call.givesWayAt]
-    const pauseMillis = Math.min(retryAt, givesWayAt) - now
-    if (pauseMillis > 0) yield* Effect.sleep(pauseMillis)
+    setTries(visit, { ...call.tries, [layer]: { count, since, ...(!call.isReminder && { until: retryAt }) } })
+    if (run.journal !== undefined && !call.isReminder) yield* run.journal.inbox.write
+    yield* sleepUntilMillis(Math.min(retryAt, givesWayAt))
     if (givesWayAt <= retryAt) {
       // The state is about to end, so the call will never finish.
       const unfinished = call.isReminder ? undefined : enclosingUnfinishedWork(visit.frame)?.frame
@@ -103,7 +127,7 @@ const retryAfter = Effect.fnUntraced(function* (
       return new GaveWay(retryAt, call.isReminder)
     }
     // Without a delay, the attempts must not keep other fibers from running.
-    if (pauseMillis <= 0) yield* Effect.yieldNow
+    if (retryAt <= now) yield* Effect.yieldNow
     const result = yield* Effect.result(Effect.suspend(attempt))
     if (result._tag === "Success") return result.success
     error = result.failure

@@ -7,7 +7,7 @@ import type { LeftOverReason } from "../model/signals.ts"
 
 export const leftOverExplanations: Readonly<Record<LeftOverReason, string>> = {
   ended: "the run has ended",
-  failed: "the handler has failed, and the run has left the state",
+  failed: "the handler has failed, and will not be called again",
   unjoined: "no join function has used what the branches had taken",
   unaccepted: "none of the waiting branches accepts it",
   removed: "a migration has removed the signal from the definition",

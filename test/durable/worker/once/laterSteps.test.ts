@@ -151,20 +151,15 @@ it.live.each(["deleted", "replaced"])("a stalled process does not commit its SQL
 
 class Desk extends Workflow.durable("Desk", { timeout: Infinity })
   .signal("Pay", Schema.Int)
-  .state("Open", Schema.Void, ["Note", "Closed"])
-  .state("Note", Schema.Void, ["Again"])
-  .state("Again", Schema.Void, ["Closed"])
+  .state("Open", Schema.Void, ["Closed"])
   .exit("Closed")
   .start("Open") {}
 
-// Another step uses `Durable.once` between the two deliveries.
+// A catch uses `Durable.once` between the two deliveries.
 it.live.each(["in memory", "durable"])(
   "redelivering a signal does not repeat the SQL that its handler committed with `Durable.once` (run: %s)",
   (how) =>
     Effect.gen(function* () {
-      const pay = Durable.once(({ signal, to }: Workflow.SignalContext<typeof Desk, "Again", "Pay">) =>
-        Effect.as(book(`pay ${signal}`), to.Closed())
-      )
       const desk = Desk.implement({
         // The first signal of a wait uses the step's own key, so the test starts with a signal that does nothing.
         Open: Desk.wait("Open", {
@@ -172,11 +167,13 @@ it.live.each(["in memory", "durable"])(
             context.signal === 0
               ? context.stay()
               : Durable.once(() => Effect.as(book("pay 5"), context.to.Closed()))(context).pipe(
-                  Effect.tap(Effect.fail("lost"))
+                  Effect.tap(context.attempt === 1 ? Effect.fail("lost") : Effect.void)
                 )
-        }).catch(({ to }) => to.Note()),
-        Note: (context) => Effect.orDie(Durable.once(() => Effect.as(book("note"), context.to.Again()))(context)),
-        Again: Desk.task("Again", () => Effect.never).on({ Pay: (context) => Effect.orDie(pay(context)) })
+        })
+          .catch((context) =>
+            Effect.tap(Durable.once(() => Effect.as(book("note"), context.to.Closed()))(context), Effect.fail("again"))
+          )
+          .retry({ times: 1, delay: 0 })
       })
       if (how === "in memory")
         yield* Effect.gen(function* () {

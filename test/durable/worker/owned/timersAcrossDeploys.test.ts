@@ -219,12 +219,12 @@ describe("failing handlers in a waiting state", () => {
     })
   )
 
-  it.effect("a run retries a failed signal handler before firing a timer that became due in the meantime", () =>
+  it.effect("a run retries a failed signal handler before firing a reminder that became due in the meantime", () =>
     Effect.gen(function* () {
       const Open = Order.wait("Open", {
         Go: ({ attempt, to }) => (attempt === 1 ? Effect.fail("down") : Effect.succeed(to.Done()))
       })
-        .after("10 seconds", () => Effect.die("late"))
+        .remind("late", "10 seconds", ({ stay }) => Effect.as(Effect.die("late"), stay()))
         .retry({ times: 2, delay: "30 seconds" })
       const layer = Durable.layer(Order.implement({ Open }), options)
       const run = yield* new Office().process(layer, Effect.andThen(Effect.all([start, go]), result))

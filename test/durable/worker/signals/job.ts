@@ -46,7 +46,19 @@ export class Log {
 }
 
 /** `down` kills the worker until `up`. Only signals and `cancel` apply to a run in memory. */
-type Action = "Go" | "Poke" | "Nudge" | "Skip" | "Ask" | "cancel" | "pause" | "resume" | "crash" | "down" | "up"
+type Action =
+  | "Go"
+  | "Poke"
+  | "Nudge"
+  | "Skip"
+  | "Ask"
+  | "cancel"
+  | "pause"
+  | "resume"
+  | "retry"
+  | "crash"
+  | "down"
+  | "up"
 
 type Acting = Effect.Effect<unknown, unknown, Job | Durable.Journal>
 
@@ -110,6 +122,7 @@ export const playJob = (place: (typeof places)[number], trial: Trial) => {
       if (action === "crash") return Effect.sync(() => process.kill())
       if (action === "down") return Effect.suspend(() => Scope.close(process.scope, Exit.void))
       if (action === "cancel") return Durable.cancel(Job, "j")
+      if (action === "retry") return Durable.retry(Job, "j")
       if (action === "pause") return Durable.pause(Job, "j")
       return action === "resume" ? Durable.resume(Job, "j") : Job.signal("j", untyped<"Go">(action))
     }
