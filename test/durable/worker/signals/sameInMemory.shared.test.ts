@@ -7,8 +7,11 @@ import { generate, playMachine } from "./slowMachines.ts"
 const firstSeed = numberOf("SLUICE_SEED") ?? 0
 const seeds = Array.from({ length: numberOf("SLUICE_CASES") ?? 1000 }, (_, index) => firstSeed + index)
 
-it.each(shareOf(seeds))("a machine with delays and slow handlers behaves alike in both: seed %i", async (seed) => {
-  const machine = generate(seed)
-  const expected = await playMachine(machine, "memory")
-  expect(await playMachine(machine, "a journal"), JSON.stringify(machine)).toEqual(expected)
-})
+it.each(shareOf(seeds))(
+  "a machine with delays, reminders and retried handlers behaves alike in both: seed %i",
+  async (seed) => {
+    const machine = generate(seed)
+    const expected = await playMachine(machine, "memory")
+    expect(await playMachine(machine, "a journal"), JSON.stringify(machine)).toEqual(expected)
+  }
+)
