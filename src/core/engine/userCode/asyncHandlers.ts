@@ -19,5 +19,5 @@ export const withKnownAsyncContext =
 /** The run whose async handler has started the calling code. Code that outlives the handler's call does not count. */
 export const runOfAsyncHandler = (): Run | undefined => {
   const visit = storage?.getStore()
-  return visit?.frame!.call!.isRunning ? visit.runtime : undefined
+  return visit?.frame?.call?.isRunning ? visit.runtime : undefined
 }
