@@ -15,7 +15,7 @@ const interrupted = /* @__PURE__ */ Exit.interrupt()
 
 /** Until the handlers get a fiber, this record itself sleeps for them. */
 export abstract class WorkAndHandlers extends Listening {
-  protected hasWorkBegun = false
+  hasWorkBegun = false
   /** Set if the work is a wait without policies. */
   private wait: WaitAttempt | undefined = undefined
   /** The wait starts first, and goes on until it has to sleep. */
