@@ -59,6 +59,31 @@ const payment = Payment.implement({
   }).undo(() => {})
 })
 
+/** A parent must ask more about a child without an undo, which a deploy may have given one. */
+class Letter extends Workflow.durable("Letter", { timeout: Infinity })
+  .state("Send", Schema.Int, ["Sent"])
+  .exit("Sent")
+  .start("Send") {}
+
+class Mailing extends Workflow.durable("Mailing", { timeout: Infinity })
+  .signal("Close")
+  .state("SendAll", Schema.Void, ["Review"])
+  .state("Review", Schema.Void, ["Closed"])
+  .exit("Closed")
+  .start("SendAll") {}
+
+const letter = Letter.implement({ Send: ({ to }) => to.Sent() })
+
+const mailing = Mailing.implement({
+  SendAll: Mailing.forEach(
+    "SendAll",
+    () => Array.from({ length: childCount }, (_, n) => n),
+    Workflow.call(Letter, ({ item }) => item),
+    { concurrency: childCount }
+  ).join(Join.all, ({ to }) => to.Review()),
+  Review: Mailing.wait("Review", { Close: ({ to }) => to.Closed() })
+})
+
 const batch = Batch.implement({
   PayAll: Batch.forEach(
     "PayAll",
@@ -83,6 +108,9 @@ const fill = async (filename: string): Promise<void> => {
   }
   for (const [id, times] of Object.entries({ done: 60_000, cancelled: 10_000, waiting: 20_000, blocked: 10_000 }))
     copyRun(filename, id, times)
+  await using letters = await open(letter, options)
+  await using mailings = await open(mailing, { ...options, provide: [letters.layer] })
+  await mailings.wait(await mailings.start(undefined, { id: "sent" }), { until: "Review" })
   await using payments = await open(payment, options)
   await using batches = await open(batch, { ...options, provide: [payments.layer] })
   await batches.wait(await batches.start("paid", { id: "paid" }), { until: "Review" })
@@ -102,6 +130,7 @@ const views = {
   "a run": "/Order/waiting-7777",
   "the workflow": "/Order",
   "a parent of 1,000 finished children": "/Batch/paid",
+  "the same, without undos": "/Mailing/sent",
   "a parent of 1,000 blocked children": "/Batch/stuck",
   "the list of those children": "?search=stuck/"
 }
@@ -110,7 +139,10 @@ const measure = async (journal: ReturnType<typeof SqliteJournal.layer | typeof P
   await using orders = await open.client(Order, { journal, tags })
   await using payments = await open.client(Payment, { journal })
   await using batches = await open.client(Batch, { journal })
-  const dashboard = orders.handler({ page: "/runs", workflows: [batches, payments], authorize: () => true })
+  await using letters = await open.client(Letter, { journal })
+  await using mailings = await open.client(Mailing, { journal })
+  const workflows = [batches, payments, mailings, letters]
+  const dashboard = orders.handler({ page: "/runs", workflows, authorize: () => true })
   const load = async (path: string) => {
     const [cpuBefore, before] = [process.cpuUsage(), performance.now()]
     const response = await dashboard(new Request(`http://localhost/runs${path}`))

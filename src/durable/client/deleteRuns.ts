@@ -16,6 +16,7 @@ import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
 import { hasStoredStepsToUndo } from "./pendingCompensations.ts"
+import { findRunsWithSteps } from "./runsWithSteps.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -78,11 +79,18 @@ const parentExists = "its parent still exists"
 export const hasStepsToUndo = "it has steps to undo"
 
 /** The steps of a run that is done are meant to stay in effect. Those of a cancelled run were left by `terminate`. */
-const hasLeftSteps = (journal: Journal, run: RunHeader): JournalEffect<boolean> => {
-  if (run.status === "cancelled") return hasStoredStepsToUndo(journal, run)
-  if (run.status !== "failed") return Effect.succeed(false)
-  return Effect.map(journal.toUndo(run.key, undefined, 1), ({ length }) => length > 0)
-}
+const withLeftSteps = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<ReadonlyArray<RunHeader>> =>
+  Effect.gen(function* () {
+    const stopped = runs.filter(({ status }) => status === "failed" || status === "cancelled")
+    const withSteps = yield* findRunsWithSteps(journal, stopped)
+    return yield* Effect.filter(
+      stopped.filter(({ key }) => withSteps.has(key)),
+      (run) =>
+        run.status === "failed" || withSteps.get(run.key)!.hasOwnStep
+          ? Effect.succeed(true)
+          : hasStoredStepsToUndo(journal, run)
+    )
+  })
 
 /** Tracks, by run key, what one operation has deleted and what it has left. */
 class Deletion {
@@ -113,8 +121,7 @@ class Deletion {
 
   /** Keeps the runs that are the only record of steps to undo. */
   keepUnfinishedRollbacks(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
-    const finding = Effect.filter(runs, (run) => hasLeftSteps(this.journal, run), { concurrency: batchSize })
-    return Effect.map(finding, (needed) => {
+    return Effect.map(withLeftSteps(this.journal, runs), (needed) => {
       for (const run of needed) this.keep(run, hasStepsToUndo)
     })
   }

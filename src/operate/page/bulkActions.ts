@@ -5,7 +5,6 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import { endedStatuses, openStatuses, type RunStatus } from "../../core/base/status.ts"
 import {
   applyToSelected,
-  batchSize,
   describeChanged,
   type SelectedRun,
   type SkippedRun,
@@ -17,6 +16,7 @@ import { type RunHeader, toHeader } from "../../durable/client/descendants.ts"
 import { hasEndableDelay, statusesWithDelays } from "../../durable/client/endableDelays.ts"
 import * as operations from "../../durable/client/operations.ts"
 import { retryNow } from "../../durable/client/retryNow.ts"
+import { findRunsWithSteps } from "../../durable/client/runsWithSteps.ts"
 import type { RunNotReady } from "../../durable/journal/durableErrors.ts"
 import type { Journal, LoadedRun } from "../../durable/journal/Journal.ts"
 import type { JournalEffect } from "../../durable/records/declareRecord.ts"
@@ -109,9 +109,11 @@ export const bulkActions = {
     label: (runs) => `Retry the compensations of ${runs}`,
     explanation: "Each run tries again to undo the steps that are still in effect, under the same idempotency keys.",
     findRefused: ({ journal }, runs) =>
-      Effect.filter(runs, ({ key }) => Effect.map(journal.toUndo(key, undefined, 1), ({ length }) => length === 0), {
-        concurrency: batchSize
-      }).pipe(Effect.map((runs) => runs.map(({ id, workflow }) => ({ workflow, id, why: "it has no steps to undo" }))))
+      Effect.map(findRunsWithSteps(journal, runs), (withSteps) =>
+        runs.flatMap(({ id, key, workflow }) =>
+          withSteps.has(key) ? [] : { workflow, id, why: "it has no steps to undo" }
+        )
+      )
   },
   pause: {
     ...changing(operations.pausableStatuses, operations.pause),

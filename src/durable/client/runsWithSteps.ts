@@ -1,0 +1,25 @@
+/** Finds which of many runs have stored steps to undo. Asking for each run would take a round trip for each. */
+import { Array, Effect } from "effect"
+import type { Journal, RunWithSteps } from "../journal/Journal.ts"
+import type { JournalEffect } from "../records/declareRecord.ts"
+import { batchSize } from "./bulkOperations.ts"
+
+const keysPerQuery = 1000
+
+/** Returns them by key. Without the journal's shortcuts, `hasOwnStep` looks only at a run's newest step. */
+export const findRunsWithSteps = (
+  journal: Journal,
+  runs: ReadonlyArray<{ readonly key: number }>
+): JournalEffect<ReadonlyMap<number, RunWithSteps>> => {
+  const keys = runs.map(({ key }) => key)
+  const readOne = (key: number): JournalEffect<ReadonlyArray<RunWithSteps>> =>
+    Effect.map(
+      journal.toUndo(key, undefined, 1),
+      Array.map(({ kind }) => ({ key, hasOwnStep: kind !== "run" }))
+    )
+  const reading =
+    journal.shortcuts === undefined
+      ? Effect.forEach(keys, readOne, { concurrency: batchSize })
+      : Effect.forEach(Array.chunksOf(keys, keysPerQuery), journal.shortcuts.runsWithSteps)
+  return Effect.map(reading, (found) => new Map(found.flat().map((run) => [run.key, run])))
+}
