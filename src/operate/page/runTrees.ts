@@ -13,6 +13,7 @@ export interface ListEntry {
   readonly origin: string
   /** Whether the run is collapsed under its top-level run instead of getting its own row. */
   readonly isFolded: boolean
+  readonly hasBlockedChild?: boolean
 }
 
 /**

@@ -9,10 +9,10 @@ export const script = `const statusLine = document.getElementById("state")
 const sections = new Map()
 for (const section of document.querySelectorAll("[data-live]")) sections.set(section.id, section.cloneNode(true))
 
-/** Replacing a section would move the caret of the field that the user is typing in, or close the open dialog. */
+/** Replacing a section would move the caret of the field that the user is typing in, close a dialog, or swallow a click. */
 const isBusy = (section) =>
   (section.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) ||
-  section.querySelector("dialog[open]") !== null
+  section.querySelector("dialog[open], :active") !== null
 
 const editedFields = new WeakSet()
 // A checkbox is left out, because its agreement must not carry over to a question that may have changed.
