@@ -403,7 +403,7 @@ const testActions = (database: "SQLite" | "PostgreSQL", source: "module" | "runs
     for (const from of ["", "abc", "-1", "1.5", "1e99", "99999999999999999999"])
       expect(await post("/Order/bad", { do: "fork", from, repeat: "true" })).toMatch(/^400 .*from.* number of a step/s)
     const fork = { do: "fork", from: "0", repeat: "true" }
-    expect(await post("/Order/bad", { ...fork, id: "x".repeat(3000) })).toMatch(/^400 .* id .*bytes/s)
+    expect(await post("/Order/bad", { ...fork, id: "x".repeat(3000) })).toMatch(/^400 .*id has 3000 bytes/s)
     expect(await post("/Order/bad", { ...fork, repeat: "yes" })).toMatch(/^409 .*tick the form/s)
     expect(await post("/Order/bad", { do: "resolve", why: " " })).toMatch(/^400 .*why/s)
     expect(await post("/Order/bad", { do: "move", state: "Gone" })).toMatch(/^400 .*no state or exit/s)
