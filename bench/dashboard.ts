@@ -9,8 +9,9 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
-import { Schema } from "effect"
+import { type Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
+import type { Journal } from "sluice/durable"
 import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
 import { open } from "sluice/promise"
@@ -135,7 +136,7 @@ const views = {
   "the list of those children": "?search=stuck/"
 }
 
-const measure = async (journal: ReturnType<typeof SqliteJournal.layer | typeof PostgresJournal.layer>) => {
+const measure = async (journal: Layer.Layer<Journal, unknown>) => {
   await using orders = await open.client(Order, { journal, tags })
   await using payments = await open.client(Payment, { journal })
   await using batches = await open.client(Batch, { journal })

@@ -2,14 +2,13 @@
  * Reads the runs that match a search, status by status, for the counts and for the choice of bulk actions. The database
  * cannot count them, because errors and times are compared here. So only the newest runs of each status are read.
  */
-import { Clock, Effect, Option } from "effect"
+import { Clock, Effect } from "effect"
 import { type RunStatus, runStatuses } from "../../core/base/status.ts"
 import type { Client } from "../../durable/client/Client.ts"
-import { scanRuns } from "../../durable/client/scanRuns.ts"
 import type { Counts, LoadedRun } from "../../durable/journal/Journal.ts"
 import { withoutData } from "../../durable/journal/runSize.ts"
-import { hasSearch, makeRunMatcher, parseFilter, searchableStatuses } from "./filter.ts"
-import { pageSize } from "./runLists.ts"
+import { hasSearch, makeRunMatcher, searchableStatuses } from "./filter.ts"
+import { pageSize, scansOfStatus } from "./runLists.ts"
 import type { JournalEffect } from "./Site.ts"
 
 export interface Matches {
@@ -28,18 +27,18 @@ export const readMatches = (
 ): JournalEffect<Matches> =>
   Effect.gen(function* () {
     const isMatch = makeRunMatcher(query, yield* Clock.currentTimeMillis)
-    const limit = Math.max(pageSize, Math.floor(maxReadPerStatus / clients.length))
     const statuses = searchableStatuses(query, runStatuses).filter(
       (status) => (totals[status] ?? 0) > 0 && (hasSearch(query) || status === query.get("status"))
     )
     const runs: Array<LoadedRun> = []
     const partialStatuses = new Set<RunStatus>()
-    for (const client of clients) {
-      const filter = Option.getOrUndefined(parseFilter(client, query, clients))
-      if (filter === undefined) continue
-      const add = (run: LoadedRun) => isMatch(client, run) && runs.push(withoutData(run))
-      for (const status of statuses)
-        if (yield* scanRuns(client, { ...filter, status }, add, { limit, withData: false })) partialStatuses.add(status)
+    for (const status of statuses) {
+      const scans = scansOfStatus(clients, query, status)
+      const limit = Math.max(pageSize, Math.floor(maxReadPerStatus / scans.length))
+      for (const scan of scans) {
+        const add = (run: LoadedRun) => isMatch(scan.clientOf(run), run) && runs.push(withoutData(run))
+        if (yield* scan.forEachRun(add, { limit, withData: false })) partialStatuses.add(status)
+      }
     }
     return { runs, partialStatuses }
   })

@@ -257,8 +257,10 @@ it("the dashboard loads one page of runs for 50 workflows, and its pages show ea
       )
       // A list by state also loads each workflow's newest run, to see whether a newer version may have renamed the state.
       const newestRuns = query.includes("state") ? 50 : 0
-      expect(statements).toBe(1 + newestRuns)
-      expect(rows).toBeLessThanOrEqual(51 + newestRuns)
+      // A filter's counts and bulk actions need all its matches, which the workflows also load together.
+      const [matchLoads, matches] = query === "" ? [0, 0] : [2, 120]
+      expect(statements).toBe(1 + newestRuns + matchLoads)
+      expect(rows).toBeLessThanOrEqual(51 + newestRuns + matches)
       expect(page).toContain(" 120</a>")
       ids.push(...new Set(page.match(/shown-\d+/g)))
       path = /rel="next" href="([^"]+)"/.exec(page)?.[1]?.replaceAll(/&(amp|#38);/g, "&")

@@ -207,6 +207,7 @@ const testActions = (database: "SQLite" | "PostgreSQL", source: "module" | "runs
       await visit("?search=p-")
       await page.getByRole("link", { name: `${action} all…` }).click()
       await press(`${action} 1 run`)
+      expect(await notice()).toBe("1 run changed.")
       await until("p-2", status)
     }
   })
