@@ -7,7 +7,7 @@ import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { EndedStatus } from "../../core/base/status.ts"
 import type { Journal } from "../journal/Journal.ts"
 
-/** Like `Journal.purge`, but skips runs that ended before `from`, and returns when each deleted run had ended. */
+/** Like `Journal.purge`, but skips runs that ended before `from`, and returns the deleted runs. */
 type PurgeFrom = (
   workflow: string,
   status: EndedStatus,
@@ -15,7 +15,7 @@ type PurgeFrom = (
   limit: number,
   withParent: boolean,
   from: number
-) => Effect.Effect<ReadonlyArray<{ readonly since: number }>, JournalUnavailable>
+) => Effect.Effect<ReadonlyArray<{ readonly since: number; readonly origin: string | null }>, JournalUnavailable>
 
 export const resumablePurge = (purgeFrom: PurgeFrom): Journal["purge"] => {
   const cursors = new Map<string, number>()
@@ -24,12 +24,14 @@ export const resumablePurge = (purgeFrom: PurgeFrom): Journal["purge"] => {
     status,
     endedBefore,
     limit,
-    withParent = true
+    withParent = true,
+    onDeleted
   ) {
     const name = `${status} ${workflow}`
     const from = cursors.get(name)
     cursors.delete(name)
     const deleted = yield* purgeFrom(workflow, status, endedBefore, limit, withParent, from ?? Number.MIN_SAFE_INTEGER)
+    for (const { origin } of deleted) if (origin !== null) onDeleted?.(origin)
     if (deleted.length === limit)
       cursors.set(
         name,
@@ -37,7 +39,7 @@ export const resumablePurge = (purgeFrom: PurgeFrom): Journal["purge"] => {
       )
     if (deleted.length === limit || from === undefined) return deleted.length
     // Look at the skipped runs once more, because their parents may have been deleted meanwhile.
-    return deleted.length + (yield* purge(workflow, status, endedBefore, limit - deleted.length, withParent))
+    return deleted.length + (yield* purge(workflow, status, endedBefore, limit - deleted.length, withParent, onDeleted))
   })
   return purge
 }

@@ -49,17 +49,11 @@ it.live("a join can reduce a result above `payloadLimit`, and a stored result ou
   })
 )
 
-it.live.each(["payload", "store"])("`Durable.once` writes no SQL if its %s is huge", (kind) =>
+it.live("`Durable.once` writes no SQL if its payload is huge", () =>
   playWithoutServices(function* () {
     const ledger = new Ledger()
     const crawl = Crawl.implement({
-      Fetch: Durable.once(({ store, to }: Workflow.Context<typeof Crawl, "Fetch">) =>
-        Effect.gen(function* () {
-          yield* book("page")
-          if (kind === "store") yield* store.set("page", new Array(20_000).fill("a".repeat(100_000)))
-          return to.Done(kind === "payload" ? halves : null)
-        })
-      )
+      Fetch: Durable.once(({ to }: Workflow.Context<typeof Crawl, "Fetch">) => Effect.as(book("page"), to.Done(halves)))
     })
     const run = yield* Effect.provide(runOnce, Layer.provide(Durable.layer(crawl), ledger.layer))
     expect([run, ledger.booked]).toMatchObject([

@@ -102,7 +102,6 @@ it.live("runs complete while the application makes its own transactions on the j
 
 class Transfer extends Workflow.define("Transfer")
   .failure(Schema.String)
-  .store({ fee: Schema.Finite })
   .state("Book", Schema.Finite, ["Tell"])
   .state("Tell", Schema.Finite, ["Booked"])
   .exit("Booked", Schema.String)
@@ -114,19 +113,17 @@ it.live("`Durable.once` commits a step's SQL once per run, and rolls the SQL bac
       let works = 0
       const Book = Transfer.task(
         "Book",
-        Durable.once(function* ({ payload, store, to }) {
+        Durable.once(function* ({ payload, to }) {
           const sql = yield* SqlClient.SqlClient
           works++
           yield* sql`insert into bookings values (${payload})`
           if (payload < 0) return yield* Effect.fail("too little")
-          yield* store.set("fee", payload / 7)
           return to.Tell(payload * 2)
         })
       ).catchTag("SqlError", Effect.die)
       const transfer = Transfer.implement({
         Book,
-        Tell: ({ payload, store, to }) =>
-          Effect.map(Effect.orDie(store.get("fee")), (fee) => to.Booked(`${payload}, and ${fee} for us`))
+        Tell: ({ payload, to }) => to.Booked(`${payload}, and ${payload / 14} for us`)
       })
       const sql = yield* SqlClient.SqlClient
       yield* sql`create table bookings (sum integer)`

@@ -158,7 +158,7 @@ describe("a retry", () => {
   )
 })
 
-it.effect("the store changes of `Durable.once` are converted together with the other keys, after a crash", () =>
+it.effect("a store change after `Durable.once` counts once, after a crash and a migration", () =>
   Effect.gen(function* () {
     const [office, sql] = [new Office(), yield* SqlClient.SqlClient]
     const Next = define(2, ["sum"])
@@ -170,8 +170,9 @@ it.effect("the store changes of `Durable.once` are converted together with the o
           () => Effect.void
         ),
         Tip: (context) => {
-          const book = Durable.once(({ store, to }: typeof context) => Effect.as(addTo(store, "total", 700), to.Pay()))
-          return Effect.tap(Effect.orDie(book(context)), isOld ? Effect.never : Effect.void)
+          const book = Durable.once(({ to }: typeof context) => Effect.succeed(to.Pay()))
+          const booked = Effect.tap(Effect.orDie(book(context)), addTo(context.store, isOld ? "total" : "sum", 700))
+          return Effect.tap(booked, isOld ? Effect.never : Effect.void)
         },
         Pay: ({ to }) => to.Paid()
       })

@@ -131,8 +131,7 @@ const secret = Secret.implement({
   }),
   Once: Secret.task(
     "Once",
-    Durable.once(function* ({ emit, store, to }) {
-      yield* store.set("value", "qq_onceStore")
+    Durable.once(function* ({ emit, to }) {
       yield* emit.Each("qq_onceEvent")
       return to.Hold({ note: "qq_onceResult" })
     })

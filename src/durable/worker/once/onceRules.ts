@@ -1,5 +1,5 @@
 /** Decides whether a `Durable.once` function is called. `OnceCall.ts` reads the facts. */
-import type { RecordedResult, StoreChanges, StoredResult } from "../../journal/entryValues.ts"
+import type { RecordedResult, StoredResult } from "../../journal/entryValues.ts"
 
 export interface KnownResults {
   /** What the journal says about the idempotency key. `unknown` means that an earlier release may have committed. */
@@ -13,16 +13,14 @@ export interface KnownResults {
 }
 
 type OnceVerdict =
-  | { readonly _tag: "replayRecord"; readonly stored: StoredResult; readonly before: StoreChanges | undefined }
-  | { readonly _tag: "replayRow" | "migrateRow"; readonly stored: StoredResult }
+  | { readonly _tag: "replay" | "migrateRow"; readonly stored: StoredResult }
   | { readonly _tag: "askOperator" | "call" }
 
 export const judgeOnceCall = ({ hasRenames, recorded, row, version }: KnownResults): OnceVerdict => {
-  if (recorded !== "unknown" && recorded?.stored !== undefined)
-    return { _tag: "replayRecord", stored: recorded.stored, before: recorded.before }
+  if (recorded !== "unknown" && recorded?.stored !== undefined) return { _tag: "replay", stored: recorded.stored }
   if (row !== undefined)
     return {
-      _tag: version === undefined || (row.version === version && !hasRenames) ? "replayRow" : "migrateRow",
+      _tag: version === undefined || (row.version === version && !hasRenames) ? "replay" : "migrateRow",
       stored: row
     }
   return { _tag: recorded === "unknown" ? "askOperator" : "call" }

@@ -38,9 +38,10 @@ const booking = Booking.implement({
     .on({
       Tip: (c) =>
         thenHang(
-          Durable.once((own: typeof c) =>
-            request(own, "tip").pipe(Effect.andThen(own.store.update("tips", (n) => n + 1)), Effect.as(own.stay()))
-          )(c)
+          Effect.tap(
+            Durable.once((own: typeof c) => Effect.as(request(own, "tip"), own.stay()))(c),
+            c.store.update("tips", (n) => n + 1)
+          )
         )
     })
     .catchTag("SqlError", Effect.die),

@@ -51,7 +51,6 @@ class Transfer extends Workflow.durable("Transfer", { timeout: Infinity })
   .failure(Schema.Unknown)
   .signal("Go")
   .signal("Stop")
-  .store({ credits: Schema.Int }, { credits: 0 })
   .state("Debit", Schema.Void, ["Send", "Stopped"])
   .state("Send", Schema.Void, ["Refused"])
   .exit("Stopped")
@@ -324,10 +323,7 @@ describe.each(durableHosts)("`Durable.once` in a compensation (executed by: %s)"
       )
         .journal(Schema.Int)
         .undo(
-          Durable.once(function* ({ store }) {
-            yield* store.update("credits", (count) => count + 1)
-            yield* book(yield* store.get("credits"))
-          }),
+          Durable.once(({ item }) => Effect.asVoid(book(4 - item))),
           { timeout: "10 seconds", retry: { times: 1 } }
         )
         .join(Join.all, ({ results, to }) => (results.length > 0 ? to.Send() : to.Stopped()))

@@ -43,19 +43,21 @@ const tipAfter = (millis: number) => Effect.delay(Till.signal("t", "Tip"), milli
 const later = Effect.delay(Durable.get(Till, "t"), "20 seconds")
 
 it.live.each([
-  ["reverts its store changes if no handler can have changed the store", false, { tips: 0, refunds: 1 }],
-  ["keeps a signal handler's change to the store", true, { tips: 1 }]
-] as const)("a compensation that times out in its transaction %s", ([, hasHandler, store]) =>
+  ["if there is no signal handler", false, { tips: 0, refunds: 1 }],
+  ["and keeps a signal handler's change", true, { tips: 1, refunds: 1 }]
+] as const)("a compensation that times out in its transaction counts once, %s", ([, hasHandler, store]) =>
   playTill(function* () {
     const ledger = new Ledger()
     let calls = 0
-    const refund = Durable.once(function* ({ store }: Pick<Workflow.Context<typeof Till, "Sell">, "store">) {
-      yield* Effect.andThen(
-        book("refund"),
-        store.update("refunds", (refunds) => refunds + 1)
-      )
+    const refundOnce = Durable.once(function* () {
+      yield* book("refund")
       if (calls++ === 0) yield* Effect.never
     })
+    const refund = (context: Pick<Workflow.Context<typeof Till, "Sell">, "store">) =>
+      Effect.andThen(
+        refundOnce(context),
+        context.store.update("refunds", (refunds) => refunds + 1)
+      )
     const Sell = Till.task("Sell", (context) =>
       Effect.as(context.attempt === 1 ? Effect.fail(new Down()) : Effect.void, close(context))
     )
@@ -88,12 +90,12 @@ it.live.each([
 const credit = [() => Effect.void, { grace: 0 }] as const
 
 it.live.each<[string, unknown, string]>([
-  ["a task without `once`", endless.undo(...credit), "cancelled"],
-
-  ["a signal handler without `once`", endless.on({ Tip: hang }).undo(...credit), "cancelled"],
-  ["a wait without `once`", Till.wait("Sell", { Tip: hang }).undo(...credit), "cancelled"],
+  ["a task without a compensation", endless, "cancelled"],
   ["a catch with `once` but no compensation", endless.catch(sell), "cancelled"],
-  ["a catch with `once` after the compensation", endless.undo(...credit).catch(sell), "cancelled"],
+  // Any function may call `once`.
+  ["a task with a compensation", endless.undo(...credit), "running"],
+  ["a signal handler with a compensation", endless.on({ Tip: hang }).undo(...credit), "running"],
+  ["a wait with a compensation", Till.wait("Sell", { Tip: hang }).undo(...credit), "running"],
   [
     "a task with `once` and a compensation",
     Till.task("Sell", sell)

@@ -116,14 +116,14 @@ it.live.each<[keyof typeof forms, string, string, string, number]>([
     "task with signals",
     "a kill",
     "10 BEGIN, 3 delete, 5 insert, 13 select",
-    "6 commit, 1 deletion, 4 entry, 5 find, 3 inbox, 2 row",
+    "6 commit, 1 deletion, 3 entry, 5 find, 3 inbox, 2 row",
     2
   ],
   [
     "task",
     "a retry",
     "8 BEGIN, 3 delete, 3 insert, 9 select",
-    "5 commit, 1 deletion, 4 entry, 3 find, 1 inbox, 2 row",
+    "5 commit, 1 deletion, 3 entry, 3 find, 1 inbox, 2 row",
     1
   ],
   [

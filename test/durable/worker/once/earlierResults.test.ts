@@ -80,11 +80,11 @@ it.live(
   () =>
     Effect.gen(function* () {
       let visits = 0
-      const tick = Durable.once(function* ({ stay, store }: TimeContext<typeof Order, "Pay">) {
-        const sum = yield* store.update("sum", (sum) => sum + 1)
-        yield* book(`tick ${sum}`)
-        return stay.after(0)
-      })
+      const tick = (context: TimeContext<typeof Order, "Pay">) =>
+        Effect.flatMap(
+          context.store.update("sum", (sum) => sum + 1),
+          (sum) => Durable.once(() => Effect.as(book(`tick ${sum}`), context.stay.after(0)))(context)
+        )
       const Pay = Order.task("Pay", ({ to }) => Effect.as(Effect.never, to.Mail())).remind("tick", 0, (context) =>
         Effect.gen(function* () {
           if ((yield* context.store.get("sum")) < 25 + visits) return yield* Effect.orDie(tick(context))

@@ -1,6 +1,6 @@
-/** What happens to the store when the SQL of a `Durable.once` function is rolled back or skipped. */
+/** What a handler may do with `Durable.once`, and what happens when its SQL is rolled back or skipped. */
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Schema } from "effect"
+import { Effect, Function, Layer, Logger, Schema } from "effect"
 import { SqlClient } from "effect/sql"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
@@ -24,19 +24,22 @@ type Context = Pick<Workflow.Context<typeof Bill, "Book">, "store" | "to">
 const insert = (cents: number) =>
   Effect.asVoid(SqlClient.SqlClient.use((sql) => sql`insert into ledger values (${cents})`))
 
-/** Adds an amount to the ledger and to the store. The first call then runs `trouble`. */
+/** Adds an amount to the ledger, and then to the store. The first transaction also runs `trouble`. */
 const book = (cents: number, trouble: Effect.Effect<void, unknown> = Effect.void) => {
   let calls = 0
-  return Durable.once(function* ({ store, to }: Context) {
+  const bookOnce = Durable.once(function* ({ to }: Context) {
     yield* insert(cents)
-    yield* store.update("total", (total) => total + cents)
     if (calls++ === 0) yield* trouble
     return to.Sum()
   })
+  return (context: Context) => Effect.tap(bookOnce(context), () => add(context, cents))
 }
 
+const add = ({ store }: Pick<Context, "store">, cents: number) => store.update("total", (total) => total + cents)
+
 describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (where) => {
-  const defect = where === "memory" ? /Die.*has not written the SQL/s : /blocked.*has not written the SQL/s
+  const defect =
+    where === "memory" ? /Die.*the second SQL was not written/s : /blocked.*the second SQL was not written/s
 
   const runWithLedger = Effect.fnUntraced(function* (
     Book: Handler<typeof Bill, "Book", "Sum", unknown, SqlClient.SqlClient>
@@ -63,7 +66,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     ["fails", Effect.fail("deadlock")],
     ["times out", Effect.never]
   ] as const)(
-    "a failed transaction discards the changes that its callback made to the run's store (callback's outcome: %s)",
+    "a failed transaction counts neither in the database nor in the run's store (callback's outcome: %s)",
     ([, trouble]) =>
       Effect.map(
         runWithLedger(Bill.task("Book", book(100, trouble)).timeout("1 minute").retry({ times: 1 })),
@@ -71,18 +74,15 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
       )
   )
 
-  it.effect(
-    "a compensation's timeout discards what its transaction wrote to the database and to the run's store",
-    () => {
-      let calls = 0
-      const credit = Durable.once(function* ({ store }: Pick<Context, "store">) {
-        yield* insert(yield* store.update("total", (total) => total - 100))
-        if (calls++ === 0) yield* Effect.never
-      })
-      const Book = Bill.task("Book", book(100)).undo(credit, { timeout: "1 minute", retry: { times: 1 } })
-      return Effect.map(runWithLedger(Book), ({ lines }) => expect(lines).toEqual([100, 0]))
-    }
-  )
+  it.effect("a compensation's timeout discards what its transaction wrote to the database", () => {
+    let calls = 0
+    const credit = Durable.once(function* () {
+      yield* insert(-100)
+      if (calls++ === 0) yield* Effect.never
+    })
+    const Book = Bill.task("Book", book(100)).undo(credit, { timeout: "1 minute", retry: { times: 1 } })
+    return Effect.map(runWithLedger(Book), ({ lines }) => expect(lines).toEqual([100, -100]))
+  })
 
   it.effect(
     "rolling back a transaction keeps a change that a timer handler made to the run's store in the meantime",
@@ -96,10 +96,7 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
             stay()
           )
         )
-      const kept = { total: 205, log: [expect.stringContaining("keeps the changes of the store")] }
-      return Effect.map(runWithLedger(Book), (result) =>
-        expect(result).toMatchObject(where === "memory" ? kept : { total: 105, log: [] })
-      )
+      return Effect.map(runWithLedger(Book), (result) => expect(result).toMatchObject({ total: 105, log: [] }))
     }
   )
 
@@ -115,18 +112,60 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     })
   )
 
-  it.effect(
-    "a retried step gets the result that its first attempt committed, even if the retry gives `Durable.once` another callback",
-    () => {
-      const ways = [book(1), book(2)]
-      const mail = () => (ways.length > 0 ? Effect.fail("down") : Effect.void)
-      const Book = Bill.task("Book", (context) =>
-        Effect.suspend(() => ways.shift()!(context)).pipe(Effect.tap(mail), Effect.retry({ times: 1 }))
+  it.effect("an `Effect.retry` may repeat `Durable.once` only until it has committed", () =>
+    Effect.gen(function* () {
+      const flaky = book(1, Effect.fail("deadlock"))
+      const before = Bill.task("Book", (context) => Effect.retry(flaky(context), { times: 1 }))
+      expect(yield* runWithLedger(before)).toEqual({ total: 1, lines: [1], log: [] })
+      const after = Bill.task("Book", (context) =>
+        Effect.retry(Effect.tap(book(1)(context), Effect.fail("down")), { times: 1 })
       )
-      const log = [expect.stringContaining("has not written the SQL")]
-      return Effect.map(runWithLedger(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log }))
-    }
+      expect(String(yield* Effect.exit(runWithLedger(after)))).toMatch(defect)
+    })
   )
+
+  it.effect("it is a defect if a handler makes two calls concurrently", () => {
+    const Book = Bill.task("Book", (context) =>
+      Effect.zipWith(book(1)(context), book(2)(context), (first) => first, { concurrent: true })
+    )
+    return Effect.map(Effect.exit(runWithLedger(Book)), (exit) => expect(String(exit)).toMatch(defect))
+  })
+
+  const inOnce = (change: (own: Context) => Effect.Effect<unknown>) =>
+    Durable.once((own: Context) =>
+      Effect.as(
+        Effect.andThen(insert(1), () => change(own)),
+        own.to.Sum()
+      )
+    )
+
+  it.effect.each<[string, (outer: Context) => (own: Context) => Effect.Effect<unknown>]>([
+    ["`update`", () => (own) => add(own, 1)],
+    ["`set`", () => (own) => own.store.set("total", 1)],
+    ["`modify`", () => (own) => own.store.modify("total", (total) => [total, 1])],
+    ["`remove`", () => (own) => own.store.remove("total")],
+    ["the handler's own store", (outer) => () => add(outer, 1)],
+    ["an Effect that was created outside", (outer) => Function.constant(add(outer, 1))],
+    ["a call that is never run", () => (own) => Effect.sync(() => void add(own, 1))]
+  ])("a store change inside `Durable.once` is a defect (change: %s)", ([, changeOf]) =>
+    Effect.map(Effect.exit(runWithLedger(Bill.task("Book", (context) => inOnce(changeOf(context))(context)))), (exit) =>
+      expect(String(exit)).toMatch(/(Die|blocked).*In state 'Book'.*change it after once, or in the next state/s)
+    )
+  )
+
+  it.effect("the function may read the store, and run another workflow that changes its own", () => {
+    class Count extends Workflow.define("Count")
+      .store({ n: Schema.Int })
+      .state("Add", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Add") {}
+    const count = Count.implement({ Add: ({ store, to }) => Effect.as(store.set("n", 1), to.Done()) })
+    const Book = Bill.task(
+      "Book",
+      inOnce(({ store }) => Effect.andThen(store.get("total"), count.run()))
+    )
+    return Effect.map(runWithLedger(Book), (result) => expect(result).toEqual({ total: 0, lines: [1], log: [] }))
+  })
 
   it.effect(
     "a second call with the same idempotency key is a defect, even if both functions have the same source",
@@ -141,7 +180,10 @@ describe.each(["memory", "a journal"])("`Durable.once` (run storage: %s)", (wher
     () => {
       let attempts = 0
       const mail = () => (attempts++ === 0 ? Effect.fail("down") : Effect.void)
-      const Book = Bill.task("Book", (context) => Effect.tap(book(1)(context), mail)).retry({ times: 1 })
+      const bookOne = (context: Context) => Durable.once(({ to }: Context) => Effect.as(insert(1), to.Sum()))(context)
+      const Book = Bill.task("Book", (context) =>
+        bookOne(context).pipe(Effect.tap(mail), Effect.tap(add(context, 1)))
+      ).retry({ times: 1 })
       return Effect.map(runWithLedger(Book), (result) => expect(result).toEqual({ total: 1, lines: [1], log: [] }))
     }
   )

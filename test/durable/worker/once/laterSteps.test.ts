@@ -41,11 +41,12 @@ class Till extends Workflow.durable("Till", { timeout: Infinity })
 
 const Count = Till.task("Count", ({ store, to }) => Effect.map(store.get("sum"), (sum) => to.Done(sum)))
 const endless = Till.task("Work", ({ to }) => Effect.as(Effect.never, to.Count()))
-const work = Durable.once(function* ({ store, to }: Workflow.Context<typeof Till, "Work">) {
-  yield* book("work")
-  yield* store.update("sum", (sum) => sum + 1)
-  return to.Count()
-})
+const workThen = (after: Effect.Effect<unknown, string>) => (context: Workflow.Context<typeof Till, "Work">) =>
+  Durable.once(() => Effect.as(book("work"), context.to.Count()))(context).pipe(
+    Effect.tap(after),
+    Effect.tap(context.store.update("sum", (sum) => sum + 1))
+  )
+const work = workThen(Effect.void)
 const add = ({ signal, stay, store }: Workflow.SignalContext<typeof Till, "Work", "Add">) =>
   Effect.map(
     store.update("sum", (sum) => sum + signal),
@@ -62,7 +63,7 @@ it.live(
       const Work = endless.on({
         Add: (context) => {
           key = context.run.idempotencyKey
-          return Effect.orDie(Durable.once(add)(context))
+          return Effect.orDie(Durable.once(() => Effect.succeed(context.stay(context.signal)))(context))
         }
       })
       const live = Layer.provide(
@@ -243,7 +244,7 @@ it.live(
     Effect.gen(function* () {
       const { halt, reached, resume } = newHalt()
       const Work = Till.task("Work", (context) =>
-        Effect.tap(work(context), context.attempt === 1 ? Effect.andThen(halt, Effect.fail("lost")) : Effect.void)
+        workThen(context.attempt === 1 ? Effect.andThen(halt, Effect.fail("lost")) : Effect.void)(context)
       )
         .retry({ times: 1 })
         .on({ Add: add })

@@ -1,4 +1,4 @@
-/** A step's SQL and store changes take effect once, although several releases take turns at the step. */
+/** A step's SQL takes effect once, although several releases take turns at the step. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Record, Schema } from "effect"
 import { Workflow } from "sluice"
@@ -26,7 +26,7 @@ const playSale = playWith(Durable.client(V1))
 
 type Pricing = Pick<Workflow.Context<typeof V1, "Price">, "store" | "to">
 
-const sell = ({ store, to }: Pricing) => Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay())
+const sell = ({ to }: Pricing) => Effect.as(book("sale"), to.Pay())
 const price = Durable.once(sell)
 const [down, selling] = [Effect.fail("down"), V1.task("Price", price)]
 const endingWith = (end: Effect.Effect<unknown, unknown>) => V1.task("Price", ({ to }) => Effect.as(end, to.Pay()))
@@ -123,58 +123,48 @@ it.live("a retried step whose transaction has failed commits, although its recor
 )
 
 const inCents: Release = { total: [Schema.Int, (euros) => euros * 100] }
-const inWords: Release = { total: [Schema.String, (euros) => `${euros} euros`] }
-
-it.live.each([
-  ["is converted if only the old schema accepts it", inWords, ["done", "12 euros"]],
-  ["blocks the run if both schemas accept it", inCents, ["blocked", undefined]]
-] as const)("a row with no version %s", ([, next, expected]) =>
-  playSale(function* (world) {
-    const ledger = new Ledger()
-    const hanging = V1.task("Price", (context) => Effect.tap(price(context), Effect.never))
-    yield* serve([world, ledger], start, hanging, { isOld: true })
-    ledger.column(`update sluice_once set cells = json_patch(cells, '{"${onceVersionKey}":null}')`)
-    expect([yield* serve([world, ledger], Effect.void, price, next), ledger.booked]).toEqual([expected, ["sale"]])
-  })
-)
 
 it.live.each([
   ["whose answer was lost", true],
   ["that succeeded", false]
-] as const)("a migration converts a commit %s together with a signal handler's later update", ([, isLost]) =>
-  playSale(function* (world) {
-    const ledger = new Ledger()
-    const breaking = Durable.once((context: Pricing) => {
-      // The commit takes effect, but neither its answer nor the next query arrives.
-      if (isLost) ledger.break("after", /^COMMIT|^select .* in \(\?\)$/, 2)
-      return sell(context)
+] as const)(
+  "a commit %s is not repeated after a migration, which converts a signal handler's later update",
+  ([, isLost]) =>
+    playSale(function* (world) {
+      const ledger = new Ledger()
+      const breaking = Durable.once((context: Pricing) => {
+        // The commit takes effect, but neither its answer nor the next query arrives.
+        if (isLost) ledger.break("after", /^COMMIT|^select .* in \(\?\)$/, 2)
+        return sell(context)
+      })
+      const Price = V1.task("Price", (context) =>
+        Effect.flatten(Effect.tap(Effect.exit(breaking(context)), Effect.never))
+      )
+      const tipped = Price.retry(everySecond(1)).on({
+        Tip: ({ stay, store }) => Effect.as(store.set("total", 15), stay())
+      })
+      yield* serve([world, ledger], Effect.andThen(start, Effect.delay(V1.signal("s", "Tip"), 3000)), tipped)
+      expect([yield* serve([world, ledger], Effect.void, price, inCents), ledger.booked]).toEqual([
+        ["done", 1500],
+        ["sale"]
+      ])
     })
-    const Price = V1.task("Price", (context) =>
-      Effect.flatten(Effect.tap(Effect.exit(breaking(context)), Effect.never))
-    )
-    const tipped = Price.retry(everySecond(1)).on({
-      Tip: ({ stay, store }) => Effect.as(store.set("total", 15), stay())
-    })
-    yield* serve([world, ledger], Effect.andThen(start, Effect.delay(V1.signal("s", "Tip"), 3000)), tipped)
-    expect([yield* serve([world, ledger], Effect.void, price, inCents), ledger.booked]).toEqual([
-      ["done", 1500],
-      ["sale"]
-    ])
-  })
 )
 
-it.live("a retry replays the store changes of the process that committed, and not those that were rolled back", () =>
-  playSale(function* (world) {
-    const ledger = new Ledger()
-    const overtaken = Durable.once((context: Workflow.Context<typeof V1, "Price">) => {
-      const key = context.run.idempotencyKey
-      // The ledger has one connection, so the other process's row must be put back after the rollback.
-      const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', 'null', null, '{"${onceVersionKey}":1,"total":"7"}'`
-      ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
-      return sell(context)
+it.live(
+  "a retry uses the row of the process that committed, but not the store values that an old release put in it",
+  () =>
+    playSale(function* (world) {
+      const ledger = new Ledger()
+      const overtaken = Durable.once((context: Workflow.Context<typeof V1, "Price">) => {
+        const key = context.run.idempotencyKey
+        // The ledger has one connection, so the other process's row must be put back after the rollback.
+        const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', 'null', null, '{"${onceVersionKey}":1,"total":"7"}'`
+        ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
+        return sell(context)
+      })
+      const failing = V1.task("Price", (context) => Effect.tap(overtaken(context), down))
+      expect((yield* serve([world, ledger], start, failing))[0]).toBe("blocked")
+      expect([yield* serve([world, ledger], retry, selling), ledger.booked]).toEqual([["done", undefined], []])
     })
-    const failing = V1.task("Price", (context) => Effect.tap(overtaken(context), down))
-    expect((yield* serve([world, ledger], start, failing))[0]).toBe("blocked")
-    expect([yield* serve([world, ledger], retry, selling), ledger.booked]).toEqual([["done", 7], []])
-  })
 )

@@ -15,7 +15,6 @@ import { book, Ledger } from "./ledger.ts"
 const define = (version: number) =>
   Workflow.durable("Sale", { version: untyped<1>(version), timeout: Infinity })
     .failure(Schema.Unknown)
-    .store({ total: Schema.Int }, { total: 0 })
     .state("Open", Schema.Void, ["Price"])
     .state("Price", Schema.Void, ["Pay"])
     .state("Pay", Schema.Int, ["Done"])
@@ -28,9 +27,7 @@ const playSale = playWith(Durable.client(V1))
 type Pricing = Pick<Workflow.Context<typeof V1, "Price">, "store" | "to">
 type Price = Handler<typeof V1, "Price", "Pay", unknown, SqlClient.SqlClient>
 
-const price = Durable.once(({ store, to }: Pricing) =>
-  Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay(12))
-)
+const price = Durable.once(({ to }: Pricing) => Effect.as(book("sale"), to.Pay(12)))
 
 interface Release {
   readonly Sale?: typeof V1
@@ -68,7 +65,6 @@ const retry = Durable.retry(V1, "s")
 const priceIn = (factor: number) => ({
   states: { Pay: ({ payload }: { payload: number }) => ({ _tag: "Pay", payload: payload * factor }) }
 })
-const totalInCents = { store: ({ store }: { store: { total: number } }) => ({ total: store.total * 100 }) }
 
 /** Writes as a release did that kept the results of `Durable.once` only in `sluice_once`. */
 const withoutResults = (change: Change): Change => ({
@@ -84,12 +80,12 @@ it.live.each<[string, number | undefined, Release, object]>([
   ["no version is used if no migration converts it", undefined, { Sale: V2, cases: {} }, { status: "done" }],
   ["no version is used if it converts to itself", undefined, { Sale: V2, cases: priceIn(1) }, { payload: 12 }],
   [
-    "no version blocks the run if its store changes would be converted",
+    "no version blocks the run if it would be converted",
     undefined,
-    { Sale: V2, cases: totalInCents },
+    { Sale: V2, cases: priceIn(100) },
     { status: "blocked", reason: expect.stringContaining("of version 1 or of a later one") }
   ],
-  ["the old version is converted", 1, { Sale: V2, cases: totalInCents }, { status: "done", store: { total: 1200 } }],
+  ["the old version is converted", 1, { Sale: V2, cases: priceIn(100) }, { status: "done", payload: 1200 }],
   ["the new version is not converted again", 2, { Sale: V2, cases: priceIn(100) }, { status: "done", payload: 12 }],
   [
     "a version that no migration reaches blocks the run",
@@ -186,8 +182,14 @@ it.live("a committed step whose result cannot be decoded any more blocks the run
     const ledger = new Ledger()
     yield* serve(world, ledger, { stops: "after the commit", rewrite: withoutResults }, start)
     ledger.column(`update sluice_once set payload = '"twelve"'`)
-    const run = yield* serve(world, ledger, {}, Effect.void)
+    const run = yield* serve(
+      world,
+      ledger,
+      { Price: V1.task("Price", price).catch(({ to }) => to.Pay(0)) },
+      Effect.void
+    )
     expect([run.status, ledger.booked]).toEqual(["blocked", ["sale"]])
+    expect(run.reason).toContain("its result no longer decodes")
   })
 )
 
@@ -205,16 +207,15 @@ it.live("a retried step does not forget a recorded result because its database f
 it.live("a step rolls back its SQL, and uses the result that another process has committed in the meantime", () =>
   playSale(function* (world) {
     const ledger = new Ledger()
-    const overtaken = Durable.once(({ run, store, to }: Workflow.Context<typeof V1, "Price">) => {
+    const overtaken = Durable.once(({ run, to }: Workflow.Context<typeof V1, "Price">) => {
       const key = run.idempotencyKey
       // The ledger has one connection, so the other process's row must be put back after the rollback.
       const row = `'${key.slice(0, key.lastIndexOf("/"))}', '${key}', 'Pay', '7', null, '{"${onceVersionKey}":1}'`
       ledger.disturb = () => void ledger.column(`insert or ignore into sluice_once values (${row})`)
-      return Effect.as(Effect.andThen(book("sale"), store.set("total", 12)), to.Pay(12))
+      return Effect.as(book("sale"), to.Pay(12))
     })
     const run = yield* serve(world, ledger, { Price: V1.task("Price", overtaken) }, start)
     expect([run.outcome?.payload, ledger.booked]).toEqual([7, []])
-    expect(run.store).toEqual({ total: 0 })
   })
 )
 
@@ -231,14 +232,13 @@ it.live.each([
       if (calls <= times && statement.startsWith("insert into sluice_once")) throw uniqueViolation
       return undefined
     }
-    const conflicting = Durable.once(function* ({ store, to }: Pricing) {
-      yield* Effect.all([book("sale"), store.update("total", (total) => total + 1)])
+    const conflicting = Durable.once(function* ({ to }: Pricing) {
+      yield* book("sale")
       calls++
       return to.Pay(12)
     })
-    const { status, store } = yield* serve(world, ledger, { Price: V1.task("Price", conflicting) }, start)
+    const { status } = yield* serve(world, ledger, { Price: V1.task("Price", conflicting) }, start)
     expect([status, calls, ledger.booked]).toEqual(expected)
-    expect(store).toEqual({ total: ledger.booked.length })
   })
 )
 
@@ -254,31 +254,27 @@ const retriesInside = (context: Pricing) => {
   )
 }
 
-it.live.each<[string, Price, string, number]>([
-  ["the same function twice", V1.task("Price", (c) => Effect.andThen(price(c), price(c))), "done", 0],
+it.live.each<[string, Price, string]>([
+  ["the same function twice", V1.task("Price", (c) => Effect.andThen(price(c), price(c))), "blocked"],
   [
     "equal functions that it creates in turn",
     V1.task("Price", (c) => Effect.flatMap(sell(c), () => sell(c))),
-    "blocked",
-    0
+    "blocked"
   ],
-  ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "blocked", 0],
-  ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "blocked", 0],
+  ["equal functions that it creates together", V1.task("Price", (c) => Effect.andThen(sell(c), sell(c))), "blocked"],
+  ["different functions in turn", V1.task("Price", (c) => Effect.flatMap(sell(c), () => tax(c))), "blocked"],
   [
     "a different function in its next attempt",
     V1.task("Price", (c) => (c.attempt === 1 ? thenFail(c) : tax(c))).retry(everySecond(1)),
-    "done",
-    0
+    "done"
   ],
-  ["equal functions in an `Effect.retry`", V1.task("Price", retriesInside), "done", 1]
-])(
-  "a step that calls %s commits once, and says so if one call of its handler skips SQL",
-  ([, Price, status, warningCount]) =>
-    playSale(function* (world) {
-      const ledger = new Ledger()
-      expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
-      expect(world.warnings).toEqual(Array(warningCount).fill(expect.stringContaining("has not written the SQL")))
-    })
+  ["equal functions in an `Effect.retry`", V1.task("Price", retriesInside), "blocked"]
+])("a step that calls %s commits once, and is blocked if one call of its handler would skip SQL", ([, Price, status]) =>
+  playSale(function* (world) {
+    const ledger = new Ledger()
+    expect([(yield* serve(world, ledger, { Price }, start)).status, ledger.booked]).toEqual([status, ["sale"]])
+    expect(world.warnings).toEqual([])
+  })
 )
 
 it.live("a catch has a key of its own, so its SQL commits even if the failed work had committed", () =>
@@ -286,5 +282,23 @@ it.live("a catch has a key of its own, so its SQL commits even if the failed wor
     const ledger = new Ledger()
     const { status } = yield* serve(world, ledger, { Price: V1.task("Price", thenFail).catch(tax) }, start)
     expect([status, ledger.booked, world.warnings]).toEqual(["done", ["sale", "tax"], []])
+  })
+)
+
+it.live("the first call returns its result as the schema decodes it, like a call after a restart", () =>
+  playSale(function* (world) {
+    const seen: Array<unknown> = []
+    const Order = Workflow.define("Order")
+      .state("Save", Schema.Void, ["Saved"])
+      .exit("Saved", Schema.Struct({ id: Schema.Int }))
+      .start("Save")
+    const row = { id: 1, secret: "a column that the schema omits" }
+    const Save = Order.task("Save", (context) =>
+      Effect.tap(Durable.once(() => Effect.succeed(context.to.Saved(row)))(context), ({ payload }) =>
+        Effect.sync(() => seen.push(payload))
+      )
+    )
+    yield* Effect.provide(Order.implement({ Save }).run(), new Ledger().layer)
+    expect([seen, world.warnings]).toEqual([[{ id: 1 }], []])
   })
 )

@@ -30,18 +30,20 @@ const withLedger = <A, E, R>(test: Effect.Effect<A, E, R>) =>
     Effect.provide(Layer.unwrap(Effect.map(newFile, (filename) => SqliteJournal.sqlClient({ filename }))))
   )
 
-const pay = Durable.once(function* ({ store, to }: Workflow.Context<typeof Order, "Pay">) {
-  yield* book("pay")
-  return to.Ship(yield* store.update("sum", (sum) => sum + 1))
-})
+const pay = (context: Workflow.Context<typeof Order, "Pay">) =>
+  Effect.tap(
+    Durable.once(() => Effect.as(book("pay"), context.to.Ship(1)))(context),
+    context.store.update("sum", (sum) => sum + 1)
+  )
 
 it.live("a restart does not repeat SQL that a task or its signal handlers committed with `Durable.once`", () => {
   const memory = new MemoryDatabase()
   const journal = () => Layer.succeed(Durable.Journal, make(memory))
-  const add = Durable.once(function* ({ signal, stay, store }: Workflow.SignalContext<typeof Order, "Pay", "Add">) {
-    yield* book(`add ${signal}`)
-    return stay(yield* store.update("sum", (sum) => sum + signal))
-  })
+  const add = (context: Workflow.SignalContext<typeof Order, "Pay", "Add">) =>
+    Effect.tap(
+      Durable.once(() => Effect.as(book(`add ${context.signal}`), context.stay(context.signal)))(context),
+      context.store.update("sum", (sum) => sum + context.signal)
+    )
   const process = (after: Effect.Effect<unknown>) => {
     const order = Order.implement({
       Reserve: ({ to }) => to.Pay(),

@@ -2,13 +2,16 @@
  * `Durable.once` records each transaction in the table `sluice_once`. These tests check when those rows are deleted,
  * and that a step's SQL is still written only once.
  */
+import { PgClient } from "@effect/sql-pg"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Exit, Fiber, Latch, Layer, Schema, Scope } from "effect"
+import { type Duration, Effect, Exit, Fiber, Latch, Layer, Redacted, Schedule, Schema, Scope } from "effect"
 import { SqlClient } from "effect/sql"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import * as PostgresJournal from "sluice/durable/postgres"
 import * as SqliteJournal from "sluice/durable/sqlite"
+import type { ServiceOf } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import type { Journal } from "../../../../src/durable/journal/Journal.ts"
 import { inMemoryLayer } from "../../../support/bothWays.ts"
@@ -16,7 +19,6 @@ import { newFile } from "../../files.ts"
 import { connect, serverOfTests } from "../../postgres.ts"
 
 class Booking extends Workflow.durable("Booking", { timeout: Infinity })
-  .store({ calls: Schema.Int })
   .state("Book", Schema.Int, ["Booked"])
   .exit("Booked", Schema.Int)
   .start("Book") {}
@@ -29,22 +31,17 @@ interface Process {
   readonly journal?: Journal
 }
 
-/**
- * Starts a simulated process, and returns a function that books an amount in a new run. Each run ends with the number
- * of calls that its store has counted.
- */
+/** Starts a simulated process, and returns a function that books an amount in a new run. */
 const begin = ({
   after = () => Effect.void,
   before = Effect.void,
   journal = make(new MemoryDatabase())
 }: Process = {}) => {
-  const book = Durable.once(function* ({ payload, store, to }: Workflow.Context<typeof Booking, "Book">) {
+  const book = Durable.once(function* ({ payload, to }: Workflow.Context<typeof Booking, "Book">) {
     const sql = yield* SqlClient.SqlClient
     yield* before
     yield* sql`insert into account values (${payload})`
-    const calls = 1 + (yield* Effect.orElseSucceed(store.get("calls"), () => 0))
-    yield* store.set("calls", calls)
-    return to.Booked(calls)
+    return to.Booked(1)
   })
   const Book = Booking.task("Book", (context) => Effect.tap(Effect.orDie(book(context)), after(context.payload)))
   const live = Durable.layer(Booking.implement({ Book }), { shutdownTimeout: 0 })
@@ -238,4 +235,119 @@ it.live.each(["stays", "leaves"])(
       assert.deepStrictEqual([yield* Fiber.join(asking), yield* booked], [101, [100]])
     }).pipe(Effect.provide(Layer.provide(Durable.client(Till), journal())), withAccount(inFile))
   }
+)
+
+const inServerLive = Layer.unwrap(Effect.sync(() => PgClient.layer({ url: Redacted.make(server().url) })))
+
+class Payout extends Workflow.durable("Payout", { timeout: Infinity })
+  .state("Pay", Schema.Void, ["Paid"])
+  .exit("Paid", Schema.Int)
+  .start("Pay") {}
+
+const insert = (cents: number) => Effect.asVoid(column(`insert into account values (${cents})`))
+const payOnce = Durable.once(({ to }: Workflow.Context<typeof Payout, "Pay">) => Effect.as(insert(5), to.Paid(5)))
+const refundOnce = Durable.once(({ result }: { readonly result: { readonly payload: number } | undefined }) =>
+  result === undefined ? Effect.void : insert(-result.payload)
+)
+
+/** The handler has code around its `once`, so nothing shows that it uses the table. */
+const payoutWith = (after: Effect.Effect<unknown>) =>
+  Payout.implement({
+    Pay: Payout.task("Pay", (context) => Effect.tap(Effect.orDie(payOnce(context)), after)).undo(refundOnce, {
+      grace: 0
+    })
+  })
+
+describe.each([
+  ["SQLite", inFile],
+  ["PostgreSQL", inServerLive]
+] as const)("retention (database: %s)", (name, database) => {
+  it.live("the rows of a deleted run are deleted too, and those of another run stay", () =>
+    Effect.gen(function* () {
+      const journal = name === "SQLite" ? SqliteJournal.layer({ filename: yield* newFile }) : PostgresJournal.layer()
+      const services = yield* Layer.build(journal)
+      const serve = <A, E>(
+        keep: Duration.Input,
+        act: Effect.Effect<A, E, ServiceOf<typeof Payout> | SqlClient.SqlClient>
+      ) =>
+        Effect.provide(
+          act,
+          Layer.provide(
+            Durable.layer(payoutWith(Effect.never), { keep: { cancelled: keep }, shutdownTimeout: 0 }),
+            Layer.succeedContext(services)
+          )
+        )
+      const until = <E, R>(isSo: Effect.Effect<boolean, E, R>) =>
+        Effect.repeat(isSo, { until: (isSo) => isSo, schedule: Schedule.spaced(10) })
+      const startAndCommit = (id: string, count: number) =>
+        Effect.andThen(
+          Durable.start(Payout, undefined, { id }),
+          until(Effect.map(booked, ({ length }) => length === count))
+        )
+      yield* serve(
+        "1 day",
+        Effect.gen(function* () {
+          yield* Effect.andThen(startAndCommit("p", 1), startAndCommit("p-open", 2))
+          yield* Effect.andThen(Durable.cancel(Payout, "p"), Effect.exit(Durable.wait(Payout, "p")))
+        })
+      )
+      assert.include((yield* column("select run from sluice_once")).join(), " kept")
+      yield* serve(0, until(Effect.map(runsWithRows, (ids) => !ids.includes("p"))))
+      assert.deepStrictEqual([yield* runsWithRows, yield* booked], [["p-open"], [-5, 5, 5]])
+    }).pipe(withAccount(database))
+  )
+})
+
+// The process freezes just before or just after it asks the journal whether it may commit.
+it.live.each([
+  ["before", []],
+  ["after", [-5, 5]]
+] as const)("a rollback misses no commit of a process that freezes %s its check of the journal", ([when, lines]) =>
+  Effect.gen(function* () {
+    const memory = new MemoryDatabase()
+    const [journal, lease, frozen] = [make(memory), yield* Scope.make(), newHalt()]
+    const sql = yield* SqlClient.SqlClient
+    let isFrozen = false
+    const freeze = Effect.andThen(
+      Effect.sync(() => (isFrozen = true)),
+      frozen.halt
+    )
+    const find: Journal["find"] = (...run) =>
+      Effect.flatMap(Effect.serviceOption(sql.transactionService), (transaction) => {
+        if (transaction._tag === "None") return journal.find(...run)
+        const finding = Effect.suspend(() => journal.find(...run))
+        return when === "before" ? Effect.andThen(freeze, finding) : Effect.tap(finding, freeze)
+      })
+    const deaf: Journal = {
+      ...journal,
+      find,
+      own: () =>
+        Scope.provide(
+          journal.own(() => {}),
+          lease
+        ),
+      inbox: () => Effect.succeed([]),
+      commit: (change) => (isFrozen ? Effect.succeed("Lost") : journal.commit(change))
+    }
+    const process = (journal: Journal) =>
+      Layer.build(
+        Layer.provide(
+          Durable.layer(payoutWith(Effect.void), { shutdownTimeout: 0 }),
+          Layer.succeed(Durable.Journal, journal)
+        )
+      )
+    const client = yield* Layer.build(
+      Layer.provide(Durable.client(Payout), Layer.succeed(Durable.Journal, make(memory)))
+    )
+    yield* Effect.provide(Durable.start(Payout, undefined, { id: "p" }), client)
+    yield* Effect.andThen(process(deaf), frozen.reached)
+    yield* Scope.close(lease, Exit.void)
+    yield* Effect.provide(Durable.cancel(Payout, "p"), client)
+    yield* process(make(memory))
+    const waiting = column("select pid from pg_stat_activity where wait_event_type = 'Lock'")
+    yield* Effect.repeat(waiting, { until: ({ length }) => length > 0, schedule: Schedule.spaced(10) })
+    yield* frozen.resume
+    yield* Effect.provide(Effect.exit(Durable.wait(Payout, "p")), client)
+    assert.deepStrictEqual<unknown>(yield* booked, lines)
+  }).pipe(withAccount(inServerLive))
 )

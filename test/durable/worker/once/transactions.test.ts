@@ -1,4 +1,4 @@
-/** The SQL of `Durable.once` and its changes to the store take effect together and once, or not at all. */
+/** The SQL of `Durable.once` and the store changes after it take effect together and once, or not at all. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Random, Schema } from "effect"
 import type { SqlClient } from "effect/sql"
@@ -27,14 +27,14 @@ type Book = Handler<typeof Invoice, "Book", "Send", unknown, SqlClient.SqlClient
 
 /** Updates one store key, removes another, and sets a third. */
 const change = ({ store }: Pick<Booking, "store">) =>
-  Effect.all([
-    book("sale"),
-    store.update("total", (total) => total + 10),
-    store.remove("coupon"),
-    store.set("receipt", "r")
-  ])
+  Effect.all([store.update("total", (total) => total + 10), store.remove("coupon"), store.set("receipt", "r")])
 
-const sell = Durable.once((context: Booking) => Effect.as(change(context), context.to.Send()))
+/** Executes `transaction` in `Durable.once`, and then changes the store. */
+const sellBy = (transaction: Effect.Effect<unknown, unknown, SqlClient.SqlClient>) => (context: Booking) =>
+  Effect.tap(Durable.once(() => Effect.as(transaction, context.to.Send()))(context), change(context))
+
+const sale = book("sale")
+const sell = sellBy(sale)
 const [untouched, changed] = [
   { total: 0, coupon: "spring" },
   { total: 10, receipt: "r" }
@@ -58,7 +58,7 @@ const firstTime = <E>(first: Effect.Effect<void, E>) => {
   return Effect.suspend(() => (calls++ === 0 ? first : Effect.void))
 }
 
-it.live.each(mishaps)("a step that restarts after its commit and %s gets its store changes back", (mishap) =>
+it.live.each(mishaps)("a step that restarts after its commit and %s makes its store changes once", (mishap) =>
   playInvoice(function* (world) {
     const [ledger, hang] = [new Ledger(), firstTime(Effect.never)]
     const Book = Invoice.task("Book", (context) => Effect.tap(sell(context), hang))
@@ -80,20 +80,19 @@ it.live.each([
 
 const failingOnce = () => {
   const fail = firstTime(Effect.fail("declined"))
-  return Invoice.task(
-    "Book",
-    Durable.once((context: Booking) => Effect.as(Effect.andThen(change(context), fail), context.to.Send()))
-  )
+  return Invoice.task("Book", sellBy(Effect.andThen(sale, fail)))
 }
 
 /** Breaks the connection at the step's next commits, rather than at those that prepare the table. */
 const breakingCommits = (ledger: Ledger, when: "before" | "after", times: number) =>
   Invoice.task(
     "Book",
-    Durable.once((context: Booking) => {
-      ledger.break(when, /^COMMIT/, times)
-      return Effect.as(change(context), context.to.Send())
-    })
+    sellBy(
+      Effect.andThen(
+        Effect.sync(() => ledger.break(when, /^COMMIT/, times)),
+        sale
+      )
+    )
   )
 
 it.live.each([1, 3])("a step succeeds although the answers to %i of its commits are lost", (times) =>
@@ -148,12 +147,8 @@ it.live.each([
   })
 )
 
-it.live.each([
-  ["warns if other work has changed one of its store keys", 5, 1],
-  ["does not warn if its store keys have their old values", 0, 0],
-  ["does not warn if its store keys have their new values", 10, 0]
-] as const)("a step that an operator's retry replays %s", ([, total, warningCount]) =>
-  playInvoice(function* ({ warnings }) {
+it.live.each([0, 5])("a step that an operator retries adds to a total of %i, and does not overwrite it", (total) =>
+  playInvoice(function* () {
     const ledger = new Ledger()
     const outage = firstTime(Effect.fail("down"))
     let visits = 0
@@ -162,8 +157,7 @@ it.live.each([
     )
     yield* Effect.andThen(boot(workersOf(ledger, Book)), start)
     yield* Durable.retry(Invoice, "i")
-    expect([yield* outcomeOf(ledger), visits]).toEqual([["done", changed, ["sale"]], 2])
-    expect(warnings.filter((text) => text.includes("sets store key 'total'"))).toHaveLength(warningCount)
+    expect([yield* outcomeOf(ledger), visits]).toEqual([["done", { ...changed, total: total + 10 }, ["sale"]], 2])
   })
 )
 
@@ -192,7 +186,9 @@ it.live.each(["before", "after"] as const)(
     playInvoice(function* () {
       const ledger = new Ledger()
       const breaking = firstTime(Effect.sync(() => ledger.break(when, /^COMMIT/)))
-      const Book = undoneBy(Durable.once((context) => Effect.andThen(breaking, change(context))))
+      const Book = undoneBy((context) =>
+        Effect.andThen(Durable.once(() => Effect.andThen(breaking, sale))(context), change(context))
+      )
       yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
       yield* Durable.cancel(Invoice, "i")
       expect(yield* outcomeOf(ledger)).toEqual(["cancelled", changed, ["sale"]])
@@ -202,9 +198,7 @@ it.live.each(["before", "after"] as const)(
 it.live("a compensation that returns an Effect without running it commits nothing, and stays in `toUndo`", () =>
   playInvoice(function* () {
     const ledger = new Ledger()
-    const Book = undoneBy(
-      Durable.once((context) => untyped<Effect.Effect<void>>(Effect.as(change(context), book("x"))))
-    )
+    const Book = undoneBy(Durable.once(() => untyped<Effect.Effect<void>>(Effect.as(sale, book("x")))))
     yield* Effect.andThen(boot(workersOf(ledger, Book, Effect.fail("down"))), start)
     yield* Durable.cancel(Invoice, "i")
     const { status } = yield* later
@@ -249,7 +243,7 @@ const withoutPause = Effect.provideService(Random.Random, { nextIntUnsafe: () =>
 it.live("a transaction that is repeated because the journal was down counts once, for the store and a timeout", () =>
   playInvoice(function* ({ memory }) {
     const ledger = new Ledger()
-    const slowly = Durable.once((context: Booking) => Effect.as(Effect.delay(change(context), 3000), context.to.Send()))
+    const slowly = sellBy(Effect.delay(sale, 3000))
     const Book = Invoice.task("Book", (context) => withoutPause(slowly(context))).timeout(5000)
     const outage = () => Effect.fail(new Durable.JournalUnavailable({ reason: "down" }))
     yield* Effect.andThen(boot(workersAsking(connectTo(memory), ledger, Book, outage)), start)
@@ -270,9 +264,7 @@ it.live.each(["nothing", ...mishaps] as const)(
       const [ledger, hang] = [new Ledger(), firstTime(Effect.sleep(6000))]
       // The commit takes effect, but neither its answer nor the next query arrives.
       const breaking = firstTime(Effect.sync(() => ledger.break("after", /^COMMIT|^select .* in \(\?\)$/, 2)))
-      const lost = Durable.once((context: Booking) =>
-        Effect.as(Effect.tap(change(context), breaking), context.to.Send())
-      )
+      const lost = sellBy(Effect.tap(sale, breaking))
       const Book = Invoice.task("Book", (context) => Effect.tapError(lost(context), () => hang))
         .retry(everySecond(1))
         .on({ Tip: tip })

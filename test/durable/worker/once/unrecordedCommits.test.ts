@@ -38,6 +38,9 @@ const endless = (Transfer: typeof V1) => Transfer.task("Debit", ({ to }) => Effe
 
 const forms = {
   "a task": (Transfer) => Transfer.task("Debit", debit).undo(credit, immediately),
+  "a task with code around its `once`": (Transfer) =>
+    Transfer.task("Debit", (context) => Effect.tap(debit(context), Effect.void)).undo(credit, immediately),
+  "a timer's handler": (Transfer) => endless(Transfer).after("1 second", debit).undo(credit, immediately),
   "a signal handler": (Transfer) => endless(Transfer).on({ Go: debit }).undo(credit, immediately),
   "a wait's handler": (Transfer) => Transfer.wait("Debit", { Go: debit }).undo(credit, immediately),
   "a handler that stays": (Transfer) =>
@@ -111,16 +114,12 @@ it.live.each<[Form, string, string]>([
 
 it.live.each<[string, Form, typeof V1, object | undefined, string]>([
   ["nothing", "a task whose undo ignores its result", V1, undefined, "cancelled, credit if debited"],
+  ["nothing", "a task with code around its `once`", V1, undefined, "cancelled, credit 5"],
+  ["nothing", "a timer's handler", V1, undefined, "cancelled, credit 5"],
   ["nothing", "a handler that stays", V1, undefined, "cancelled"],
   ["euros to cents", "a task", V2, inCents((euros) => euros * 100), "cancelled, credit 500"],
   ["euros with a bug", "a task", V2, inCents(() => JSON.parse("?")), "failed, Debit"],
-  [
-    "the minimum amount",
-    "a task",
-    define(1, Schema.Finite.check(Schema.isGreaterThan(9))),
-    undefined,
-    "cancelled, credit 5"
-  ]
+  ["the minimum amount", "a task", define(1, Schema.Finite.check(Schema.isGreaterThan(9))), undefined, "failed, Debit"]
 ])("after a deploy that changes %s, cancelling a debit by %s refunds the right amount or nothing", (row) =>
   playTransfer(function* (world) {
     const [, form, Transfer, cases, outcome] = row
