@@ -3,7 +3,15 @@
  * be incomplete, because a run may be in progress or some events may not have been stored.
  */
 import type { Cause } from "effect"
-import type { BranchStarted, Caller, InterruptReason, Joined, RunParked, Waiting } from "../../core/types/Event.ts"
+import type {
+  BranchStarted,
+  Caller,
+  Compensating,
+  InterruptReason,
+  Joined,
+  RunParked,
+  Waiting
+} from "../../core/types/Event.ts"
 
 export interface History {
   /** Earliest known time, in milliseconds since the epoch. */
@@ -98,6 +106,12 @@ export type Hold = "blocked" | "paused" | "queued"
  */
 export interface RunHeld extends RunParked {
   readonly hold: Hold
+}
+
+/** An undo that the dashboard has read from the journal, which knows exactly whose work it was. */
+export interface StoredCompensating extends Compensating {
+  /** The position of the undone step among the run's visits, or `undefined` if the undo is to mark no step. */
+  readonly visitIndex: number | undefined
 }
 
 /** A period in which the run only waits. */

@@ -4,6 +4,7 @@
 import { Cause } from "effect"
 import type { Caller, RunEvent } from "../../core/types/Event.ts"
 import {
+  type BranchName,
   currentHold,
   type Ending,
   type EventClock,
@@ -15,7 +16,9 @@ import {
   type RecordedUndo,
   type RecordedVisit,
   type RunHeld,
-  runKeyOf
+  runKeyOf,
+  type StoredCompensating,
+  visitsOf
 } from "./History.ts"
 
 /**
@@ -241,13 +244,20 @@ class Recorder {
     append(this.completed, stepId(event), { run, work: visit })
   }
 
-  private recordUndoing(run: RecordedRun, event: EventOf<"Compensating">): void {
+  private recordUndoing(run: RecordedRun, event: EventOf<"Compensating"> | StoredCompensating): void {
     const undoing: RecordedUndo = { ...makeUndo(event, event.time), reportedAt: event.time }
-    const undone = undoing.isUnfinished ? findUnfinishedWork(run, event) : this.completed.get(stepId(event))?.pop()
+    const undone = this.findUndone(run, event)
     if (undone !== undefined) undone.work.undoing = undoing
     const { steps } = undone?.run ?? run
     steps.push(undoing)
     this.undoings.set(stepId(event), undoing)
+  }
+
+  private findUndone(run: RecordedRun, event: EventOf<"Compensating"> | StoredCompensating): Undoable | undefined {
+    if ("visitIndex" in event) return findWork(run, visitsOf(run)[event.visitIndex ?? -1], event.branch)
+    if (!event.unfinished) return this.completed.get(stepId(event))?.pop()
+    const visit = run.steps.findLast((step): step is RecordedVisit => isVisit(step) && step.state === event.state)
+    return findWork(run, visit, event.branch)
   }
 
   private recordUndone(run: RecordedRun, event: EventOf<"Compensated" | "CompensationFailed">): void {
@@ -270,11 +280,12 @@ const makeUndo = ({ branch, state, target, unfinished }: UndoEvent, start: numbe
   start
 })
 
-/** Finds the interrupted step or branch that the given compensation event is undoing. */
-const findUnfinishedWork = (run: RecordedRun, { branch, state }: UndoEvent): Undoable | undefined => {
-  const visit = run.steps.findLast((step) => isVisit(step) && step.state === state)
-  if (visit?.kind !== "visit") return undefined
-  const work = branch === undefined ? visit : visit.attempts.at(-1)?.branches.get(branch)
+const findWork = (
+  run: RecordedRun,
+  visit: RecordedVisit | undefined,
+  branch: BranchName | undefined
+): Undoable | undefined => {
+  const work = branch === undefined ? visit : visit?.attempts.at(-1)?.branches.get(branch)
   return work && { run, work }
 }
 

@@ -1,6 +1,7 @@
 /** Small labels that describe a run in the dashboard: its status, delays and tags. */
-import { String } from "effect"
+import { Cause, String } from "effect"
 import { count } from "../../core/base/displayText.ts"
+import { formatCauseLine } from "../../core/base/formatErrorLine.ts"
 import { isEnded, type RunStatus } from "../../core/base/status.ts"
 import type { AnyDefinition } from "../../core/types/Table.ts"
 import type { Run } from "../../durable/client/DurableRun.ts"
@@ -38,9 +39,11 @@ export const placeNameOf = (
   run: Pick<Run<AnyDefinition>, "state"> & { readonly stored?: { readonly state: string } }
 ): string => run.state ?? run.stored?.state ?? ""
 
-/** Returns the error to display for a run. A cancelled run has none, because its status says enough. */
+const interruptionLine = formatCauseLine(Cause.interrupt())
+
+/** Returns the error to display for a run. A cancellation is none, whichever status its rollback has given the run. */
 export const displayedReason = ({ reason, status }: LabeledRun): string | undefined =>
-  status === "cancelled" ? undefined : reason
+  status === "cancelled" || reason === interruptionLine ? undefined : reason
 
 /** Returns only the signals that the run needs in order to continue, not those that it merely accepts. */
 export const awaitedSignals = ({ drawable }: DashboardWorkflow, run: LabeledRun): ReadonlyArray<string> => {

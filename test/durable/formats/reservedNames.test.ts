@@ -36,7 +36,8 @@ const unreleased = [
   "run/timeout/own",
   "run/timeout/renewal",
   "deferred cancellation",
-  "signals left over"
+  "signals left over",
+  "forked from"
 ]
 
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {

@@ -37,6 +37,8 @@ class Batch extends Workflow.durable("Batch", { timeout: "7 days" })
 /** Honours idempotency keys. A call such as `charge ada` fails while it is in `outages`. */
 class Bank {
   readonly outages = new Set<string>()
+  /** A charge of one of these accounts takes the money, and then answers only as the function does. */
+  readonly answers = new Map<string, () => Promise<void>>()
   /** Every call, including the failed ones. */
   readonly calls: Array<string> = []
   private readonly charges = new Map<string, { readonly account: string; isRefunded: boolean }>()
@@ -68,8 +70,9 @@ const noRetries = { grace: 0, retry: { times: 0 } } as const
 
 const implement = (bank: Bank) => ({
   order: Order.implement({
-    Charge: Order.task("Charge", ({ payload, run, to }) => {
+    Charge: Order.task("Charge", async ({ payload, run, to }) => {
       bank.charge(payload, run.idempotencyKey)
+      await bank.answers.get(payload)?.()
       return to.Approve(payload)
     }).undo(({ payload, run }) => bank.refund(payload, run.workKey), noRetries),
     Approve: Order.wait("Approve", { Approval: ({ payload, to }) => to.Ship(payload) }),
