@@ -12,7 +12,7 @@ if (build !== undefined) {
   const parentURL = pathToFileURL(join(build, "package.json")).href
   registerHooks({
     resolve: (module, context, next) =>
-      next(module, module === "sluice" || module === "effect" ? { ...context, parentURL } : context)
+      next(module, ["sluice", "sluice/promise", "effect"].includes(module) ? { ...context, parentURL } : context)
   })
 }
 

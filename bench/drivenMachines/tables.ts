@@ -38,12 +38,32 @@ const measureInRounds = (subjects: ReadonlyArray<Subject>) => {
  * orders its signals and timers, and keeps its snapshot up to date.
  */
 const rows = [
-  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 1.6, bytes: 0.95 } },
-  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 1.3, bytes: 1.2 } },
-  { name: "toggle with .on", ours: "toggleWithOn", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.3 } },
-  { name: "toggle in a phase", ours: "toggleInPhase", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.3 } },
-  { name: "toggle with async handlers", ours: "asyncToggle", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.2 } },
-  { name: "toggle with work", ours: "toggleWithWork", peers: "toggle", budgets: { cpuMicros: 1.6, bytes: 1.45 } }
+  { name: "SIP transaction", ours: "sip", peers: "sip", budgets: { cpuMicros: 1.6, bytes: 0.9 } },
+  { name: "toggle", ours: "toggle", peers: "toggle", budgets: { cpuMicros: 1.1, bytes: 1.1 } },
+  { name: "toggle with .on", ours: "toggleWithOn", peers: "toggle", budgets: { cpuMicros: 1.3, bytes: 1.15 } },
+  { name: "toggle in a phase", ours: "toggleInPhase", peers: "toggle", budgets: { cpuMicros: 1.3, bytes: 1.15 } },
+  { name: "toggle with async handlers", ours: "asyncToggle", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.1 } },
+  { name: "toggle with work", ours: "toggleWithWork", peers: "toggle", budgets: { cpuMicros: 1.5, bytes: 1.35 } },
+  {
+    name: "toggle with payloads",
+    ours: "toggleWithPayloads",
+    peers: "toggle",
+    budgets: { cpuMicros: 1.3, bytes: 1.1 }
+  },
+  {
+    name: "toggle with snapshots",
+    ours: "toggleWithSnapshots",
+    peers: "toggle",
+    budgets: { cpuMicros: 1.4, bytes: 1.2 }
+  },
+  { name: "toggle with events", ours: "toggleWithEvents", peers: "toggle", budgets: { cpuMicros: 2.5, bytes: 2.25 } },
+  {
+    name: "toggle in sluice/promise",
+    ours: "toggleAsPromise",
+    peers: "toggle",
+    budgets: { cpuMicros: 1.7, bytes: 1.15 }
+  },
+  { name: "counter", ours: "counter", peers: "counter", budgets: { cpuMicros: 2.2, bytes: 2.5 } }
 ] as const
 
 /** The CPU time of the toggle with `.on`, relative to the toggle. */

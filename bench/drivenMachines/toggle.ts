@@ -1,7 +1,9 @@
 /** A light that `Toggle` switches on and off, and that goes off by itself after 30 seconds. `Stop` ends it. */
 import { Effect, Fiber, Option, Queue, Schema, type Scope, Stream } from "effect"
 import { Workflow } from "sluice"
+import { toPromise } from "sluice/promise"
 import { createActor, createMachine } from "xstate"
+import * as z from "zod"
 import { type Start, startActor, startFiber } from "./Machine.ts"
 
 export type Command = "Toggle" | "Stop"
@@ -81,6 +83,28 @@ const workingLight = Light.implement({
   })
 })
 
+const Setting = z.object({ level: z.number(), room: z.string() })
+
+class Dimmer extends Workflow.define("Dimmer")
+  .signal("Toggle", Setting)
+  .signal("Stop", Setting)
+  .state("Off", Setting, ["On", "Stopped"])
+  .state("On", Setting.extend({ offAt: z.date() }), ["Off", "Stopped"])
+  .exit("Stopped")
+  .start("Off") {}
+
+/** Every signal and state has a payload, from which the deadline is computed. */
+const dimmer = Dimmer.implement({
+  Off: Dimmer.wait("Off", {
+    Toggle: ({ signal, to }) => counted("switchedOn", to.On({ ...signal, offAt: new Date(Date.now() + 30_000) })),
+    Stop: ({ to }) => to.Stopped()
+  }),
+  On: Dimmer.wait("On", { Toggle: ({ signal, to }) => to.Off(signal), Stop: ({ to }) => to.Stopped() }).after(
+    ({ payload }) => payload.offAt,
+    ({ payload, to }) => counted("timedOut", to.Off({ level: 0, room: payload.room }))
+  )
+})
+
 interface Handle {
   signal(command: Command): Effect.Effect<unknown, unknown>
   readonly fiber: Fiber.Fiber<unknown, unknown>
@@ -93,6 +117,20 @@ const forkWithEvents = Effect.tap(light.fork(undefined, { events: true }), ({ ev
   Effect.forkScoped(Stream.runDrain(events), { startImmediately: true })
 )
 
+const forkWithPayloads: Start<Command> = Effect.map(dimmer.fork({ level: 0, room: "hall" }), (run) => ({
+  send: (command) => {
+    const setting = { level: 80, room: "hall" }
+    return command === "Stop" ? run.signal("Stop", setting) : run.signal("Toggle", setting)
+  },
+  join: Fiber.join(run.fiber)
+}))
+
+/** Reads the snapshot after each signal, as a user interface does. */
+const forkWithSnapshots: Start<Command> = Effect.map(light.fork(), (run) => ({
+  send: (command) => Effect.andThen(run.signal(command), run.snapshot),
+  join: Fiber.join(run.fiber)
+}))
+
 let runCount = 0
 
 const runWithId: Start<Command> = Effect.suspend(() => {
@@ -101,6 +139,16 @@ const runWithId: Start<Command> = Effect.suspend(() => {
     send: (command) => light.signal(id, command),
     join: Fiber.join(fiber)
   }))
+})
+
+/** Uses only async functions and `sluice/promise`. A signal that is rejected ends the process. */
+const runAsPromise: Start<Command> = Effect.sync(() => {
+  const id = String(runCount++)
+  const outcome = toPromise(asyncLight.run(undefined, { id }))
+  return {
+    send: (command) => Effect.sync(() => void toPromise(asyncLight.signal(id, command))),
+    join: Effect.promise(() => outcome)
+  }
 })
 
 const byHand = Effect.fnUntraced(function* (commands: Queue.Dequeue<Command>) {
@@ -129,7 +177,10 @@ export const toggles = {
   forkAsync: drive(asyncLight.fork()),
   forkWithWork: drive(workingLight.fork()),
   forkWithEvents: drive(forkWithEvents),
+  forkWithPayloads,
+  forkWithSnapshots,
   runWithId,
+  runAsPromise,
   effect: startFiber(byHand),
   xstate: startActor(
     () => createActor(chart),

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict"
 import { Effect, type Scope } from "effect"
 import { cpuNanos } from "../harness.ts"
+import { type Amount, counterReplies, counters } from "./counter.ts"
 import type { Machine, Start } from "./Machine.ts"
 import { type Response, sipClients, sipCounts } from "./sip.ts"
 import { advanceTime } from "./timers.ts"
@@ -93,12 +94,28 @@ const toggle =
         )
     )
 
+/** A counter is asked 20 times to add 1, so its replies add up to 210. */
+const counter =
+  (start: Start<Amount>): Workload =>
+  (count) =>
+    Effect.tap(
+      play(start, count, {
+        opening: [sendToAll<Amount>(1)],
+        middle: Array.from({ length: 19 }, () => sendToAll<Amount>(1)),
+        ending: [sendToAll<Amount>("Stop")]
+      }),
+      () => Effect.sync(() => assert.equal(counterReplies.sum, 210 * count))
+    )
+
 export const furtherToggleSignals = 18
 
 export const workloads = {
   sip: sip(sipClients.fork),
   sipInEffect: sip(sipClients.effect),
   sipInXState: sip(sipClients.xstate),
+  counter: counter(counters.fork),
+  counterInEffect: counter(counters.effect),
+  counterInXState: counter(counters.xstate),
   toggle: toggle(toggles.fork, furtherToggleSignals),
   toggleWithOn: toggle(toggles.forkWithOn, furtherToggleSignals),
   toggleInEffect: toggle(toggles.effect, furtherToggleSignals),
@@ -107,6 +124,9 @@ export const workloads = {
   asyncToggle: toggle(toggles.forkAsync, furtherToggleSignals),
   toggleWithWork: toggle(toggles.forkWithWork, furtherToggleSignals),
   toggleWithEvents: toggle(toggles.forkWithEvents, furtherToggleSignals),
+  toggleWithPayloads: toggle(toggles.forkWithPayloads, furtherToggleSignals),
+  toggleWithSnapshots: toggle(toggles.forkWithSnapshots, furtherToggleSignals),
+  toggleAsPromise: toggle(toggles.runAsPromise, furtherToggleSignals),
   toggleWithId: toggle(toggles.runWithId, furtherToggleSignals),
   // Enough signals to fill the handle's buffer of events.
   oldToggle: toggle(toggles.forkWithEvents, 400)
