@@ -8,12 +8,11 @@
  * A record is also an Effect, which brings its own driver. So a policy, a span or a hold wraps it like any other work.
  */
 import { Effect, Effectable, Exit } from "effect"
-import type { AnyExit } from "../../base/effectInternals.ts"
+import { type AnyExit, isExit } from "../../base/effectInternals.ts"
 import { once } from "../../base/once.ts"
 import type { AnyEffect } from "../../graph/HandlerSpec.ts"
 import type { PendingTimer } from "../model/signals.ts"
 import { Alarm } from "../time/Alarm.ts"
-import { hasSucceeded } from "../userCode/handlerResult.ts"
 import { needsAlarm, type Receiver, type SignalQueue, type Watcher } from "./SignalQueue.ts"
 
 /** Says that nothing is due. The driver calls `next` again once `poll` returns true. */
@@ -160,7 +159,7 @@ export class Driver extends Effectable.Class<unknown, unknown, unknown> implemen
 
   /** Even a finished step goes back to the fiber, which can then yield or be interrupted. */
   private continueAfter(step: AnyEffect): AnyEffect {
-    if (!hasSucceeded(step)) return Effect.flatMap(step, this.follow.bind(this))
+    if (!isExit(step) || step._tag === "Failure") return Effect.flatMap(step, this.follow.bind(this))
     this.result = step.value
     return this
   }
