@@ -1,14 +1,14 @@
 /** Under Jest, `response.json()` and `structuredClone` return objects from another realm. They must behave like this realm's. */
 import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "@effect/vitest"
-import { Effect, Schema } from "effect"
+import { Effect, Result, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as MemoryJournal from "sluice/durable/memory"
 import { open, toPromise } from "sluice/promise"
 import { deepCopy } from "../../src/core/base/deepCopy.ts"
-import { MutationSnapshot } from "../../src/core/base/MutationSnapshot.ts"
 import { isMap, localPrototypeOf } from "../../src/core/base/realms.ts"
 import { identityOf } from "../../src/core/base/valueIdentity.ts"
+import { freezeCopy, readFrozen } from "../../src/core/graph/frozenValues.ts"
 import { templateOf } from "../../src/durable/encoding/CopyTemplate.ts"
 import { writeData } from "../../src/durable/encoding/schemalessCodec.ts"
 import { isSame } from "../../src/testing/compareValues.ts"
@@ -39,7 +39,7 @@ describe.each([
   it("`templateOf` builds a template that produces an equal copy of the value", () => {
     const value = foreign(source)
     const template = Array.from({ length: 10 }, () => templateOf(value)).at(-1)
-    expect(identityOf(template?.()?.value)).toBe(identityOf(value))
+    expect(identityOf(template?.())).toBe(identityOf(value))
   })
 
   it("the value is serialized exactly like the same value from this realm", () => {
@@ -54,13 +54,13 @@ describe.each([
     expect([isSame(foreign(source), local(source)), isSame(foreign(source), changed)]).toEqual([true, false])
   })
 
-  it("`MutationSnapshot` can revert a change that was made to the value in place", () => {
+  it("the store's copy is affected neither by the original nor by a reader", () => {
     const value = foreign(source)
-    const contents = new MutationSnapshot()
-    contents.record(value)
+    const stored = freezeCopy(value)
     change(value)
-    contents.restore()
-    expect(identityOf(value)).toBe(identityOf(local(source)))
+    // Changing a frozen object may throw.
+    Result.try(() => change(readFrozen(stored)))
+    expect(identityOf(readFrozen(stored))).toBe(identityOf(local(source)))
   })
 })
 
