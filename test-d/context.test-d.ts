@@ -2,7 +2,7 @@
 import { Effect, type Option, Schema } from "effect"
 import { Join, type StoreKeyMissing, Workflow } from "sluice"
 import type { Awaitable, BranchContext, CatchContext, Transition } from "sluice/types"
-import { expectAssignable, expectError, expectType } from "tsd"
+import { expectAssignable, expectError, expectNotAssignable, expectType } from "tsd"
 import type { IsEqual } from "type-fest"
 import { Busy, type Order, Shop, type Stock } from "./shop.js"
 
@@ -130,6 +130,13 @@ expectType<Awaitable<boolean>>(store.has("notes"))
 expectType<Awaitable<void>>(store.set("notes", []))
 expectType<Awaitable<void>>(store.append("notes"))
 expectType<Awaitable<void>>(store.remove("notes"))
+
+// A branch gets no result from `update`, and cannot use `modify`. A helper for branches also accepts a state's store.
+declare const branchStore: Branch["store"]
+expectType<Awaitable<void>>(branchStore.update("seen", (seen) => seen + 1))
+expectError(branchStore.modify("seen", (seen) => [seen, seen]))
+expectAssignable<Branch["store"]>(store)
+expectNotAssignable<Pack["store"]>(branchStore)
 
 // Rejects an unknown key, a value of the wrong type, and `append` on a key that does not hold an array.
 expectError(store.getOption("typo"))

@@ -4,10 +4,12 @@
  */
 import { Cause, Effect, Exit } from "effect"
 import type { Workflow } from "sluice"
+import type { BranchContext } from "sluice/types"
 import type { Order } from "./definitions.ts"
 import type { Down, World } from "./World.ts"
 
-type Context = Pick<Workflow.Context<Order, "Pay">, "abortSignal" | "run" | "store">
+type Context = Pick<BranchContext<Order, "Pay">, "abortSignal" | "run" | "store">
+type HandlerContext = Pick<Workflow.Context<Order, "Pay">, "abortSignal" | "run" | "store">
 type SignalContext<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
 type UndoContext = Pick<Context, "abortSignal"> & { readonly run: Record<"idempotencyKey" | "workKey", string> }
 
@@ -78,7 +80,7 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
   // A Promise cannot be interrupted, and the new owner of a lost run does not wait for it. So after a failover, an
   // aborted handler may overlap the next one. The other laws still check its idempotency key, and that its changes stay
   // out of the store.
-  const take = <A>({ abortSignal, store }: Context, id: string, request: () => Promise<void>, result: () => A) =>
+  const take = <A>({ abortSignal, store }: HandlerContext, id: string, request: () => Promise<void>, result: () => A) =>
     recorded(world.beginCall(id, losesRun ? abortSignal : undefined), async () => {
       const booked = await (id === "first" ? store.get("booked") : store.update("booked", (all) => [...all, id]))
       if (id === "first") await store.set("booked", [...booked, id])
@@ -86,7 +88,7 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
       await request()
       return result()
     })
-  const notice = <A>(context: Context & { readonly signal: string }, result: () => A) => {
+  const notice = <A>(context: HandlerContext & { readonly signal: string }, result: () => A) => {
     const { run, signal: id } = context
     const request = world.ask("notice", id, run.idempotencyKey, secondsFor(id))
     return take(context, id, () => outside(request, signalOf(context)), result)
@@ -107,7 +109,7 @@ export const makeAsyncParts = (world: World, { abort, chargesAt, death, losesRun
             () => charge(context, context.signal),
             () => context.to.Ship()
           ),
-    expire: async (context: Context & Pick<Workflow.Context<Order, "Pay">, "to">) =>
+    expire: async (context: HandlerContext & Pick<Workflow.Context<Order, "Pay">, "to">) =>
       take(
         context,
         "deadline",

@@ -136,7 +136,7 @@ const order: Law = function* (play) {
 }
 
 const oneWrite: Law = function* (play) {
-  const { circumstance, disturbance, end, hasJournal, hasPaid, place, world } = play
+  const { circumstance, end, hasJournal, hasPaid, place, world } = play
   const signals = end.booked.filter((entry) => !isWork(entry))
   const hasReturned = (id: string) => world.calls.some((call) => call.id === id && call.hasReturned)
   const twice = signals.find((id, n) => signals.indexOf(id) !== n)
@@ -150,9 +150,8 @@ const oneWrite: Law = function* (play) {
 
   if (hasJournal && world.peeks.length > 0) yield `a function sees unwritten changes of the work: '${world.peeks[0]}'`
   if (!circumstance.works || place.isWait) return
-  // A failed attempt's store changes are kept, so the change may appear more than once after a failure.
   const count = end.booked.length - signals.length
-  if (count > 1 && !disturbance.fails) yield `the change by the work is applied ${count} times`
+  if (count > 1) yield `the change by the work is applied ${count} times`
   if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
 }
 

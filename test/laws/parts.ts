@@ -1,6 +1,7 @@
 /** The building blocks from which places.ts assembles the handlers under test. */
 import { Effect } from "effect"
 import type { Workflow } from "sluice"
+import type { BranchContext } from "sluice/types"
 import { type Abort, makeAsyncParts } from "./asyncParts.ts"
 import type { Cell } from "./cells.ts"
 import { beginningOf, type Circumstance, circumstances } from "./circumstances.ts"
@@ -9,8 +10,9 @@ import { disturbances } from "./disturbances.ts"
 import { formOf, patientRetry } from "./forms.ts"
 import type { Down, World } from "./World.ts"
 
-type Context = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
-type TransitionContext = Context & Pick<Workflow.Context<Order, "Pay">, "to">
+type Context = Pick<BranchContext<Order, "Pay">, "run" | "store">
+type HandlerContext = Pick<Workflow.Context<Order, "Pay">, "run" | "store">
+type TransitionContext = HandlerContext & Pick<Workflow.Context<Order, "Pay">, "to">
 type SignalContext<S extends "Card" | "Deposit" | "Tip"> = Workflow.SignalContext<Order, "Pay", S>
 
 interface Options {
@@ -32,7 +34,8 @@ export const makeParts = (
   const { signals, works } = circumstance
   const { time } = world
 
-  const book = ({ store }: Context, entry: string) => store.update("booked", (booked) => [...booked, entry])
+  const withEntry = (entry: string) => (booked: ReadonlyArray<string>) => [...booked, entry]
+  const book = ({ store }: HandlerContext, entry: string) => store.update("booked", withEntry(entry))
   const readAndBook = ({ store }: Context, entry: string) =>
     Effect.tap(store.get("booked"), (booked) => store.set("booked", [...booked, entry]))
   const charge = ({ run }: Pick<Context, "run">, piece = "order") => world.ask("charge", piece, run.idempotencyKey, 2)
@@ -48,17 +51,20 @@ export const makeParts = (
   const work = <A, E>(context: Context, effect: Effect.Effect<A, E>) =>
     Effect.suspend(() => {
       const entry = `work ${world.work.push(time.now)}`
-      return world.during(entry, works ? Effect.andThen(book(context, entry), effect) : effect)
+      return world.during(
+        entry,
+        works ? Effect.andThen(context.store.update("booked", withEntry(entry)), effect) : effect
+      )
     })
 
   /** The body of a signal or timer handler. It changes the store first, so that a failure has a change to discard. */
-  const take = <A>(context: Context, id: string, request: Effect.Effect<void, Down>, result: () => A) => {
+  const take = <A>(context: HandlerContext, id: string, request: Effect.Effect<void, Down>, result: () => A) => {
     // The store can replay an `update` on a newer value, but not a `get` followed by a `set`, so test both.
     const peek = Effect.map((id === "first" ? readAndBook : book)(context, id), (booked) => world.peek(id, booked))
     return world.call(id, peek.pipe(Effect.andThen(request), Effect.map(result)))
   }
   const secondsFor = (id: string) => (id.startsWith("backlog") ? perSignal : 1)
-  const notice = <A>(context: Context & { readonly signal: string }, result: () => A) => {
+  const notice = <A>(context: HandlerContext & { readonly signal: string }, result: () => A) => {
     const { run, signal: id } = context
     const request = world.ask("notice", id, run.idempotencyKey, secondsFor(id))
     return take(context, id, request, result)

@@ -215,6 +215,12 @@ export const concatRows = (list: Rows, rows: Rows): Array<unknown> => {
   return all
 }
 
+export const firstRows = (list: Rows, count: number): Rows => {
+  const rows = list.slice(0, count)
+  if (ImmutableRows.has(list)) new ImmutableRows(rows)
+  return rows
+}
+
 /** Whether a stored value holds an instance of a class that we can neither freeze nor copy. */
 export const hasInstances = (stored: unknown): boolean => {
   if (!isObject(stored) || Immutable.has(stored) || ImmutableRows.has(stored)) return false

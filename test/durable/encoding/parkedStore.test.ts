@@ -22,12 +22,11 @@ const polling = Import.implement({
   )
 })
 
+// The failed attempt's change is taken back, but that of its undo has to be stored.
 const retrying = Import.implement({
-  Read: Import.task("Read", ({ store, to }) =>
-    Effect.andThen(store.append("sums", 1, 2.5), Effect.as(Effect.fail("down"), to.Done()))
-  ).retry({
-    schedule
-  })
+  Read: Import.task("Read", ({ to }) => Effect.as(Effect.fail("down"), to.Done()))
+    .undo(({ store }) => store.append("sums", 1, 2.5))
+    .retry({ schedule })
 })
 
 // The step's next attempt is a minute later. The log message must not wait for it.

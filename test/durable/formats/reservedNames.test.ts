@@ -37,7 +37,8 @@ const unreleased = [
   "run/timeout/renewal",
   "deferred cancellation",
   "signals left over",
-  "forked from"
+  "forked from",
+  "revocable changes"
 ]
 
 it("the sample journals contain examples of the names that Sluice reserves for its own records", () => {

@@ -3,13 +3,14 @@
  * must not grow with the size of the run.
  */
 import { assert, describe, it } from "@effect/vitest"
-import { Array, Effect, Exit, Layer, Logger, Option, Schema, Scope, Stream } from "effect"
+import { Array, Effect, Exit, Layer, Logger, Schema, Scope, Stream } from "effect"
 import { TestClock } from "effect/testing"
 import { Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { vi } from "vitest"
+import { Author } from "../../../src/core/engine/model/store/Author.ts"
+import { StoreLog } from "../../../src/core/engine/model/store/StoreLog.ts"
 import { MemoryDatabase, make } from "../../../src/durable/backends/memory/MemoryJournal.ts"
-import { ChangeAuthor, UnwrittenKey } from "../../../src/durable/encoding/pendingStoreChanges.ts"
 import { growingWork } from "../../support/growingWork.ts"
 import { passing } from "../../support/processes.ts"
 
@@ -267,23 +268,26 @@ describe("processing cost as runs grow", () => {
     "saving a branch's change to the run's store does not take more work as the number of branches grows (kind of change: %s)",
     (kind) => {
       const readsPerBranch = (size: number) => {
-        const key = new UnwrittenKey(Option.some(0))
-        const authors = Array.makeBy(size, () => new ChangeAuthor(Object.assign(new Map(), { changing: () => key })))
+        const log = new StoreLog(new Map([["total", 0]]), true)
+        const authors = Array.makeBy(
+          size,
+          (n) => new Author(log, { named: { name: `${n}` }, frame: undefined }, "open", false)
+        )
+        for (const author of authors)
+          if (kind === "update") author.update("total", 0, Number)
+          else author.reset("total", 0)
         let reads = 0
-        const counted = (author: ChangeAuthor) => ({
-          kind,
-          apply: Option.map(Number),
-          get by() {
-            reads++
-            return author
-          }
-        })
-        for (const author of authors) key.add(counted(author))
-        for (const author of authors) key.write(author, Option.some(0))
-        assert.isTrue(key.isWritten)
+        const key = log.keyLog("total")
+        const get = (changes: object, property: PropertyKey) => {
+          reads++
+          return Reflect.get(changes, property)
+        }
+        Reflect.set(key, "changes", new Proxy(Reflect.get(key, "changes"), { get }))
+        for (const author of authors) author.write()
+        assert.isFalse(key.hasUnwritten)
         return reads / size
       }
-      assert.isBelow(readsPerBranch(300), 1.5 * readsPerBranch(30))
+      assert.isAtMost(readsPerBranch(300), 1.5 * readsPerBranch(30))
     }
   )
 })

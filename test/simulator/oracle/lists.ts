@@ -1,8 +1,8 @@
 /**
- * Checks a list that handlers append to in the store: no line is duplicated, no line of a completed step is lost, and
- * the list matches what the handlers read.
+ * Checks a list that handlers append to in the store: no line is duplicated, no line of a completed step is lost, a
+ * repeated or undone branch leaves no line, and the list matches what the handlers read.
  */
-import { orderOf, stepOf } from "../program/businessIds.ts"
+import { framesOf, orderOf, stepOf } from "../program/businessIds.ts"
 import { firstLine } from "../program/definitions.ts"
 import type { Business } from "../program/Program.ts"
 import type { Release } from "../program/releases.ts"
@@ -26,11 +26,17 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
       world.violate("list differs from what was read", line)
   }
   if (run.status !== "done" || order.isMoved) return
-  // A restart loses a failed branch's unwritten store changes, so check them only if nothing restarted.
+  // A restart may skip a branch whose store changes it has lost, so check branches only if nothing restarted.
   if (!world.isDisturbed && !world.hasCallTimedOut && order.attempts.length === 1)
-    for (const [id, own] of diary.ofBranches)
-      if (orderOf(id) === order.id && bank.refused.has(id) && !own.some((line) => lines.includes(line)))
-        world.violate("line of a failed branch lost", id)
+    for (const [id, own] of diary.ofBranches) {
+      if (orderOf(id) !== order.id) continue
+      const count = own.filter((line) => lines.includes(line)).length
+      if (count > 1) world.violate("line of a repeated branch stays", id)
+      const step = release.steps.find((step) => step.id === framesOf(id)[0]!.step)
+      if (step === undefined || !bank.refused.has(id)) continue
+      if (step.undo && count > 0) world.violate("line of an undone branch stays", id)
+      if (!step.undo && count === 0) world.violate("line of a failed branch lost", id)
+    }
   const appending = new Set([...diary.lines.values()].map(({ visit }) => visit))
   const last = new Map(diary.decisions.filter(({ path }) => path === order.id).map(({ paid, visit }) => [visit, paid]))
   // A retry may take a different path, and a deploy may remove a step before its transition is written.

@@ -8,7 +8,7 @@
 import { Effect, Inspectable, Predicate } from "effect"
 import { copyLazily, unsharedLists } from "../../graph/growingLists.ts"
 import { copiersInMemory } from "../../graph/Store.ts"
-import type { CopierOf, ValueCopier, Values } from "../../graph/storeChanges.ts"
+import type { CopierOf, ValueCopier, Values } from "../../graph/storeValues.ts"
 import type { CellRecord } from "../../types/Store.ts"
 
 interface Entry {

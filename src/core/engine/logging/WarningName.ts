@@ -4,7 +4,6 @@
  */
 export type WarningName =
   | "async-context-inherited"
-  | "branch-store-unsafe"
   | "definition-changed"
   | "effect-awaited"
   | "events-missed"
@@ -38,7 +37,6 @@ export type WarningName =
   | "step-unsettled"
   | "still-retrying"
   | "store-change-lost"
-  | "store-conflict"
   | "store-key-reserved"
   | "tag-deadlock"
   | "tag-limits-ignored"

@@ -30,10 +30,10 @@ const guardHead = /^(?:(?:function\b\s*)?[\w$]*\s*\(\s*[\w$]+\s*(?:,\s*\{[\w$\s,
 
 const hiddenUse = /\b(?:arguments|eval)\b|\[native code\]/
 
-/** Like `ContextUsage.onlyDestructures`, for a guard, which takes its work first. */
+/** Like `ContextUsage.onlyDestructures`, for a guard, which takes its work first. False if it may use the store. */
 export const onlyDestructuresSecondParameter = (guard: object): boolean => {
   const source = Function.prototype.toString.call(guard)
-  return guardHead.test(source) && !hiddenUse.test(source)
+  return guardHead.test(source) && !hiddenUse.test(source) && !/\bstore\b/.test(source)
 }
 
 /** The function behind each of the test kit's proxies. A Proxy has no source, so a test would differ from production. */

@@ -3,6 +3,7 @@
  */
 import { type Cause, Effect } from "effect"
 import type { Undo } from "../../../core/engine/model/frame.ts"
+import { StoreLog } from "../../../core/engine/model/store/StoreLog.ts"
 import { type Named, parseCallingVisit, possibleParentIds } from "../../../core/engine/names/idempotencyKeys.ts"
 import { Run } from "../../../core/engine/run/Run.ts"
 import { findUndo } from "../../../core/engine/undo/compensations.ts"
@@ -14,7 +15,7 @@ import { childWorkflowsOf } from "../../../core/graph/branchSpecs.ts"
 import type { Graph } from "../../../core/graph/Graph.ts"
 import type { AnyEffect, ChildWorkflow, HandlerSpec } from "../../../core/graph/HandlerSpec.ts"
 import { schemaOf } from "../../../core/graph/Store.ts"
-import type { Values } from "../../../core/graph/storeChanges.ts"
+import type { Values } from "../../../core/graph/storeValues.ts"
 import { type ChildStep, childStepSchemas, decodeChildStepValue } from "../../encoding/childSteps.ts"
 import type { Journal } from "../../journal/Journal.ts"
 import { retryWhileUnavailable } from "../../journal/retryWhileUnavailable.ts"
@@ -111,7 +112,7 @@ const runChildCompensation = (machine: Machine, step: ChildStep, { cause, retryi
     const context = {
       run: makeUndoRunInfo(id, undoKeyOf(found, workKey, key), workKey),
       cause,
-      store: standIn.createStore(valuesOf(graph, step)),
+      store: standIn.createStore(new StoreLog(valuesOf(graph, step), false).beginShared()),
       ...label
     }
     const expose = (owner: object, name: string, field: keyof ChildStep["texts"], text = texts[field]): object => {

@@ -11,7 +11,7 @@ import {
   readFrozen,
   type SameInstance
 } from "../../../core/graph/frozenValues.ts"
-import type { ValueCopier } from "../../../core/graph/storeChanges.ts"
+import type { ValueCopier } from "../../../core/graph/storeValues.ts"
 import type { ValueCodec } from "../../encoding/codecs.ts"
 import { readBack, writeItems } from "../../encoding/lists/itemCodec.ts"
 

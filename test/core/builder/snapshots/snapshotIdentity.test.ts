@@ -269,7 +269,7 @@ describe("in memory", () => {
       const lists = new Set<unknown>()
       yield* watch((context) =>
         Effect.map(context.store.append("lines", ...Array(200).keys()), () =>
-          lists.add(findRun(context).values.get("lines"))
+          lists.add(findRun(context).storeLog.values.get("lines"))
         )
       )
       expect(lists.size).toBe(1)

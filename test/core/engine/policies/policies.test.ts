@@ -172,7 +172,7 @@ describe("the `retry` policy", () => {
     })
   )
 
-  it.effect("an attempt sees the store changes that earlier failed attempts made", () =>
+  it.effect("an attempt does not see the store changes that earlier failed attempts made", () =>
     Effect.gen(function* () {
       class Counted extends Workflow.define("Counted")
         .store({ begun: Schema.Number }, { begun: 0 })
@@ -185,7 +185,7 @@ describe("the `retry` policy", () => {
           return attempt < 3 ? yield* Effect.fail("again") : to.Done(begun)
         }).retry({ times: 5 })
       })
-      expect((yield* workflow.run()).payload).toBe(3)
+      expect((yield* workflow.run()).payload).toBe(1)
     })
   )
 

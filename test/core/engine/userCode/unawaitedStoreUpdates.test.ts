@@ -1,6 +1,7 @@
 /** What happens if user code drops the result of a store update. */
 import { Effect } from "effect"
-import { Join, type Workflow } from "sluice"
+import { Join } from "sluice"
+import type { BranchContext } from "sluice/types"
 import { describe, expect, it } from "vitest"
 import { done, Job, runLogged } from "../../../support/job.ts"
 
@@ -23,8 +24,7 @@ describe("store updates that are not awaited", () => {
   })
 
   it("the calls of a plain list function, item and join function each take effect once", async () => {
-    const add = (store: Workflow.Context<typeof Job, "Work">["store"], n: number) =>
-      store.update("sum", (sum) => sum + n)
+    const add = (store: BranchContext<typeof Job, "Work">["store"], n: number) => store.update("sum", (sum) => sum + n)
     const Work = Job.forEach(
       "Work",
       ({ store }) => {
@@ -33,7 +33,7 @@ describe("store updates that are not awaited", () => {
       },
       ({ item, store }) => void add(store, item)
     ).join(Join.all, ({ store, to }) => {
-      const sum = Effect.runSync(add(store, 100))
+      const sum = Effect.runSync(store.update("sum", (sum) => sum + 100))
       return to.Done(sum)
     })
     expect(await runLogged(Job.implement({ Work }).run(0))).toEqual({ result: 131, warnings: [] })

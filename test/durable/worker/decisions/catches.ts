@@ -1,7 +1,7 @@
 /** Every kind of catch, around work whose first payment loses its answer. Each catch sends a voucher. */
 import { Effect, Record, Schema } from "effect"
 import { Join, Workflow } from "sluice"
-import type { CatchRunInfo, RunInfo } from "sluice/types"
+import type { BranchContext, CatchRunInfo, RunInfo } from "sluice/types"
 import { type Bank, Down, everySecond } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 
@@ -24,7 +24,7 @@ export const Trip = placesOf(durable).start("Book")
 
 type Context = Workflow.Context<typeof Trip, "Book">
 
-type Catching = Pick<Context, "store"> & { readonly run: CatchRunInfo }
+type Catching = Pick<BranchContext<typeof Trip, "Book">, "store"> & { readonly run: CatchRunInfo }
 
 /** `workKeys` collects the `run.workKey` of each call of a catch. */
 export const tripsOf = (bank: Bank, workKeys: Array<string> = [], builder = durable) => {

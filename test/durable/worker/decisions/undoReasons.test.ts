@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import { abruptly, type Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { keepUp } from "../../../support/processes.ts"
@@ -318,7 +319,14 @@ const talliesOf = (bank: Bank) => {
         bank.pay(item, run)
       )
   )
-    .policy((item) => item.catch(() => "none"))
+    .policy((item) =>
+      item.catch(({ store }) =>
+        Effect.as(
+          store.update("count", (count) => count + 1),
+          "none"
+        )
+      )
+    )
     .undo(bank.refund)
     .journal(Schema.String)
     .join(Join.all, ({ store, to }) => Effect.map(store.get("count"), (count) => to.Done(count)))
@@ -331,7 +339,7 @@ it.live.each(["a", "b"])(
     play(function* (world) {
       const { bank } = world
       bank.losing.add(failing)
-      bank.slow.set("b", 500).set("refund", 20_000)
+      bank.slow.set("b", 500).set("refund", 1000)
       const written: Array<string> = []
       let rejections = 0
       const flaky = Effect.map(
@@ -359,11 +367,7 @@ it.live.each(["a", "b"])(
     })
 )
 
-const counted = (
-  bank: Bank,
-  account: string,
-  { run, store }: Pick<Workflow.Context<typeof Tally, "Pay">, "run" | "store">
-) =>
+const counted = (bank: Bank, account: string, { run, store }: BranchContext<typeof Tally, "Pay">) =>
   Effect.andThen(
     store.update("count", (count) => count + 1),
     bank.pay(account, run)
@@ -388,21 +392,23 @@ it.live.each<[string, Form, number]>([
       Tally.task("Pay", (context) => Effect.andThen(counted(bank, "a", context), report(context)))
         .undo(bank.refund)
         .catch(report),
-    1
+    0
   ],
-  ["a join's catch", (bank) => countedItems(bank).join(Join.all, report).catch(report), 2],
-  ["a join that tolerates it", (bank) => countedItems(bank).join(Join.allSettled, report), 2]
-])("the store changes of failed work reach %s, although the process is killed during the refund", ([, form, count]) =>
-  play(function* (world) {
-    const { bank } = world
-    bank.losing.add("a")
-    bank.slow.set("a", 500).set("refund", 5000)
-    const tally = Tally.implement({ Pay: untyped<typeof report>(form(bank)) })
-    const kill = yield* bootUntil("a kill", world, Durable.layer(tally, abruptly))
-    const running = yield* Effect.forkChild(Effect.provide(Tally.run(undefined), Durable.client(Tally)))
-    yield* Effect.andThen(untilRequest(world, "refund"), kill)
-    expect([(yield* Fiber.join(running)).payload, bank.timesOf("a").length]).toEqual([count, 1])
-  })
+  ["a join's catch", (bank) => countedItems(bank).join(Join.all, report).catch(report), 1],
+  ["a join that tolerates it", (bank) => countedItems(bank).join(Join.allSettled, report), 1]
+])(
+  "the store changes of undone work do not reach %s, although the process is killed during the refund",
+  ([, form, count]) =>
+    play(function* (world) {
+      const { bank } = world
+      bank.losing.add("a")
+      bank.slow.set("a", 500).set("refund", 5000)
+      const tally = Tally.implement({ Pay: untyped<typeof report>(form(bank)) })
+      const kill = yield* bootUntil("a kill", world, Durable.layer(tally, abruptly))
+      const running = yield* Effect.forkChild(Effect.provide(Tally.run(undefined), Durable.client(Tally)))
+      yield* Effect.andThen(untilRequest(world, "refund"), kill)
+      expect([(yield* Fiber.join(running)).payload, bank.timesOf("a").length]).toEqual([count, 1])
+    })
 )
 
 it.live("after a deploy, the undo of a failed item spares an unfinished item that still waits for its turn", () =>

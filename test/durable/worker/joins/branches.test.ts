@@ -203,7 +203,7 @@ it.effect(
     })
 )
 
-it.effect("retrying a `forEach` state repeats all items, including those that an earlier process completed", () =>
+it.effect("retrying a `forEach` state reuses the items that an earlier process has stored", () =>
   Effect.gen(function* () {
     const log: Array<string> = []
     const trip = (ends: ReadonlyArray<Effect.Effect<number, string>>) => {
@@ -235,6 +235,6 @@ it.effect("retrying a `forEach` state repeats all items, including those that an
     yield* Effect.provide(begun, process([Effect.never]))
     assert.deepStrictEqual(log.splice(0), ["fly a", "fly b"])
     yield* Effect.provide(Durable.wait(Trip, "t"), process([Effect.fail("sold out"), Effect.succeed(2)]))
-    assert.deepStrictEqual(log, ["fly b", "fly a", "fly b"])
+    assert.deepStrictEqual(log, ["fly b", "fly b"])
   }).pipe(passing)
 )

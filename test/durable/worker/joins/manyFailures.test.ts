@@ -7,7 +7,7 @@ import { abruptly, type Bank, boot, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 
 class Billing extends Workflow.durable("Billing", { timeout: "1 day" })
-  .store({ attempts: Schema.Int }, { attempts: 0 })
+  .store({ letters: Schema.Int }, { letters: 0 })
   .state("All", Schema.Void, ["Done"])
   .exit("Done")
   .start("All") {}
@@ -24,17 +24,20 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
       All: Billing.forEach(
         "All",
         () => customers,
-        ({ item, run, store }) =>
-          Effect.all([store.update("attempts", (n) => n + 1), bank.pay(item, run)]).pipe(
-            Effect.flatMap((): Effect.Effect<string, Error> => Effect.fail(new Error(`Declined:\n${item}`)))
-          ),
+        ({ item, run }) =>
+          bank
+            .pay(item, run)
+            .pipe(Effect.flatMap((): Effect.Effect<string, Error> => Effect.fail(new Error(`Declined:\n${item}`)))),
         { concurrency: 1 }
       )
         .journal(Schema.String)
         .policy((item) =>
-          item.catch(({ error, run }) =>
+          item.catch(({ error, run, store }) =>
             Effect.andThen(
-              bank.pay(error.message, { idempotencyKey: `${run.idempotencyKey}/letter` }),
+              Effect.all([
+                store.update("letters", (n) => n + 1),
+                bank.pay(error.message, { idempotencyKey: `${run.idempotencyKey}/letter` })
+              ]),
               Effect.fail(error)
             )
           )
@@ -57,7 +60,7 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
       }
       const journal = Layer.succeed(Durable.Journal, { ...real, commit })
       yield* boot(Layer.provide(Durable.layer(billingOf(bank)), journal))
-      expect(yield* Effect.provide(bill, journal)).toMatchObject({ status: "done", store: { attempts: 60 } })
+      expect(yield* Effect.provide(bill, journal)).toMatchObject({ status: "done", store: { letters: 60 } })
       const failures = written.filter((json) => json.includes("Declined"))
       expect(failures).toHaveLength(60)
       expect(failures.join()).not.toContain("manyFailures.test")
@@ -68,7 +71,7 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
     play(function* ({ bank }) {
       const worker = Durable.layer(billingOf(bank), { ...abruptly, payloadLimit: 50_000 })
       yield* Effect.forkScoped(Effect.all([untilLastLetter(bank), yield* boot(worker), boot(worker)]))
-      expect(yield* bill).toMatchObject({ status: "done", store: { attempts: 60 } })
+      expect(yield* bill).toMatchObject({ status: "done", store: { letters: 60 } })
       expect([bank.timesOf("Declined:\nc59").length, bank.statement.length]).toEqual([2, 180])
     })
   )
@@ -82,7 +85,7 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
         const { status, store } = yield* bill
         const bookingsOf = (name: string) => bank.statement.filter((entry) => entry.endsWith(name))
         const once = (name: string) => [`+${name}`, `-${name}`, `+Declined:\n${name}`]
-        expect([status, store, bank.timesOf("Declined:\nc50").length]).toEqual(["done", { attempts: 60 }, 2])
+        expect([status, store, bank.timesOf("Declined:\nc50").length]).toEqual(["done", { letters: 60 }, 2])
         expect(bookingsOf("c0")).toEqual(once("c0"))
         expect(bookingsOf("c50")).toEqual(once("c50"))
       })

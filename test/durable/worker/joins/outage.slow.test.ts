@@ -81,12 +81,18 @@ describe.each([1400, 20_000])("`Durable.work` ends while catches wait for the jo
       const real = yield* Durable.Journal
       const commit: typeof real.commit = (change) => Effect.delay(real.commit(change), 20)
       const slowJournal = Layer.succeed(Durable.Journal, { ...real, commit })
-      const outage = { form: "undo and throw", concurrency: 3, countsCharges: true, payloadLimit: limit } as const
+      const outage = {
+        form: "undo and throw",
+        concurrency: 3,
+        counts: true,
+        countsCharges: true,
+        payloadLimit: limit
+      } as const
       const { bill, workers } = billingOf(bank, outage)
       const work = Effect.delay(Durable.work(Layer.provide(workers, slowJournal), { timeout }), 1)
       yield* Effect.forkScoped(Effect.andThen(work, boot(workers)))
       const { status, store } = yield* bill(12)
-      expect([status, store.charges]).toEqual(["done", 12])
+      expect([status, store]).toEqual(["done", { charges: 0, letters: 12 }])
     })
   )
 })

@@ -42,7 +42,7 @@ export const billingOf = (
     .state("All", Schema.Int, ["Done"])
     .exit("Done")
     .start("All") {}
-  type Context = Pick<Sluice.Workflow.Context<typeof Billing, "All">, "run" | "store"> & { readonly item: number }
+  type Context = Pick<Sluice.Types.BranchContext<typeof Billing, "All">, "run" | "store"> & { readonly item: number }
 
   const charge = (item: number, run: { readonly idempotencyKey: string }): Effect.Effect<string, Declined> =>
     Effect.delay(

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Random, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import { MemoryDatabase, make } from "../../../../src/durable/backends/memory/MemoryJournal.ts"
 import { keepUp, passing } from "../../../support/processes.ts"
 import { local, shareOf } from "../../../support/shares.ts"
@@ -17,7 +18,7 @@ class Bill extends Workflow.durable("Bill", { timeout: Infinity })
   .exit("Paid", Schema.Struct({ total: Schema.Int, lines: Schema.Array(Schema.Int) }))
   .start("Serve") {}
 
-type Totals = Workflow.Context<typeof Bill, "Serve">["store"]
+type Totals = BranchContext<typeof Bill, "Serve">["store"]
 
 const ways = {
   update: (store: Totals, more: number) => Effect.asVoid(store.update("total", (total) => total + more)),
@@ -170,8 +171,7 @@ local.describe("updating the store from `split` branches", () => {
       return { total: paid?.payload.total, warnings }
     })
 
-  // The branch reads the key and then sets it, instead of using `store.update`.
-  it.effect("a warning is logged if a branch sets a key that another running branch has updated", () =>
+  it.effect("a branch may read and set a key that a running branch has updated before", () =>
     Effect.gen(function* () {
       const bill = Bill.implement({
         Serve: Bill.split("Serve", {
@@ -184,9 +184,7 @@ local.describe("updating the store from `split` branches", () => {
       })
       expect(yield* warningsOf(Durable.layer(bill))).toEqual({
         total: 11,
-        warnings: [
-          expect.stringMatching(/^A branch of state 'Serve' .* has read and set store key 'total'.* Use `store.update`/)
-        ]
+        warnings: []
       })
     })
   )
@@ -201,7 +199,7 @@ local.describe("updating the store from `split` branches", () => {
       })
       expect(yield* warningsOf(Durable.layer(bill))).toEqual({
         total: 1,
-        warnings: [expect.stringMatching(/cannot store its change of store key 'total', which a crash would lose/)]
+        warnings: [expect.stringMatching(/without its last changes of store key 'total'/)]
       })
     })
   )

@@ -8,6 +8,7 @@ import { TestClock } from "effect/testing"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import type { BranchContext } from "sluice/types"
 
 const Receipt = Schema.Struct({ by: Schema.Option(Schema.String) })
 
@@ -36,7 +37,7 @@ describe.each(["split", "signal", "items", "compensated"] as const)(
         log.push("card")
         return isDown ? Effect.fail("down") : Effect.succeed({ by: Option.some("card") })
       }
-      const cheque = ({ store }: Pick<Context, "store">) => {
+      const cheque = ({ store }: Pick<BranchContext<typeof Payout, "Pay">, "store">) => {
         log.push("cheque")
         return Effect.as(
           store.update("cheques", (n) => n + 1),

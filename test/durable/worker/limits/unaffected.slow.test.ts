@@ -71,11 +71,11 @@ const count = (counter: Workflow.Workflow<typeof Counter, unknown, never>, signa
     return (yield* Effect.delay(Durable.get(Counter, "n"), "10 minutes")).store
   }).pipe(Effect.provide(Durable.layer(counter)))
 
-it.live("the store can count failed attempts", () =>
+it.live("the store can record how many attempts have failed", () =>
   playFamily(function* () {
-    const Count = Counter.task("Count", ({ store }) =>
+    const Count = Counter.task("Count", ({ attempt, store }) =>
       Effect.andThen(
-        store.update("count", (n) => n + 1),
+        store.update("count", (n) => n + attempt),
         Effect.fail("down")
       )
     )

@@ -2,10 +2,10 @@
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Schema } from "effect"
 import { Join, Workflow } from "sluice"
-import type { Stay } from "sluice/types"
+import type { BranchContext, Stay } from "sluice/types"
 import { busy, done, Job, type Log, linesOf, minute, places, playJob } from "./job.ts"
 
-type Store = Workflow.Context<typeof Job, "Work">["store"]
+type Store = BranchContext<typeof Job, "Work">["store"]
 
 const pushInPlace = (store: Store, line: string) =>
   store.update("lines", (lines) => {
@@ -65,17 +65,23 @@ it.live("in a journal, each handler gets its own copy of the input and the paylo
   )
 })
 
-it.live("in a journal, a handler that ends the state runs again if a branch has stored a key that both read", () => {
-  const addSlowly = (store: Store, line: string, minutes: number) =>
-    Effect.flatMap(store.get("lines"), (lines) => Effect.delay(store.set("lines", [...lines, line]), minutes * minute))
-  const work = (log: Log) =>
-    Job.split("Work", { add: ({ store }) => addSlowly(store, "work", 3), idle: () => Effect.never })
-      .journal({ add: Schema.Void })
-      .join(Join.all, done)
-      .on({
-        Poke: (context) => Effect.andThen(addSlowly(context.store, "poke", 5), log.end("poke")(context))
-      })
-  return Effect.map(playJob("in a journal", { work, actions: { 1: "Poke" } }), ({ lines, warnings }) =>
-    expect([lines, warnings]).toEqual([["poke 6", "poke 11"], [expect.stringContaining("starts its work again")]])
-  )
-})
+it.live(
+  "in a journal, a handler that ends the state runs again if a branch has set a key without seeing its change",
+  () => {
+    const addSlowly = (store: Store, line: string, minutes: number) =>
+      Effect.flatMap(store.get("lines"), (lines) =>
+        Effect.delay(store.set("lines", [...lines, line]), minutes * minute)
+      )
+    const work = (log: Log) =>
+      Job.split("Work", { add: ({ store }) => addSlowly(store, "work", 3), idle: () => Effect.never })
+        .journal({ add: Schema.Void })
+        .join(Join.all, done)
+        .on({
+          Poke: (context) =>
+            Effect.andThen(addSlowly(context.store, "poke", 0), Effect.delay(log.end("poke")(context), 5 * minute))
+        })
+    return Effect.map(playJob("in a journal", { work, actions: { 1: "Poke" } }), ({ lines, warnings }) =>
+      expect([lines, warnings]).toEqual([["poke 6", "poke 11"], []])
+    )
+  }
+)

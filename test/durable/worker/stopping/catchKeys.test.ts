@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Schema, Struct } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import { abruptly, Bank, boot, Down, everySecond, play } from "../../../support/business.ts"
 import { keepUp } from "../../../support/processes.ts"
 
@@ -28,9 +29,9 @@ const partsOf = (bank: Bank) => {
   bank.losing.add("ada")
   bank.slow.set("voucher", 2000)
   const increment = (n: number) => n + 1
-  const pay = ({ run, store }: Omit<Context, "to">) =>
+  const pay = ({ run, store }: Pick<BranchContext<typeof Sale, "Charge">, "run" | "store">) =>
     Effect.andThen(store.update("attempts", increment), bank.pay("ada", run))
-  const voucher = ({ run, store }: Omit<Context, "to">) =>
+  const voucher = ({ run, store }: Pick<BranchContext<typeof Sale, "Charge">, "run" | "store">) =>
     Effect.andThen(store.update("catches", increment), sendVoucher(bank, run))
   const done = ({ to }: Pick<Context, "to">) => to.Done()
   const payAndEnd = (context: Context) => Effect.as(pay(context), done(context))
@@ -113,9 +114,8 @@ describe.each(Struct.keys(sales(new Bank())))(
     const expectOneVoucher = function* (bank: Bank) {
       const { status, store } = yield* saleLater
       expect([status, voucherKeys(bank), bank.timesOf("voucher").length]).toEqual(["done", 1, 2])
-      // Children do not count their attempts, and a failed signal or timer handler loses its store changes.
-      const attempts = /call|handler|wait/.test(form) ? 0 : charges
-      expect([bank.timesOf("ada").length, store]).toEqual([charges, { attempts, catches: 1 }])
+      // The attempts were undone, so only the catch counts in the store.
+      expect([bank.timesOf("ada").length, store]).toEqual([charges, { attempts: 0, catches: 1 }])
     }
 
     it.live("a crash repeats the catch, with the same key", () =>
@@ -169,7 +169,7 @@ describe.each(["no undo", "task with retries", "task with a guard", "join", "cal
         const { status, store } = yield* saleLater
         expect([status, voucherKeys(bank), bank.timesOf("ada").length]).toEqual(["done", 1, charges])
         expect(bank.timesOf("voucher")).toHaveLength(earlier + 2)
-        expect(store).toEqual({ attempts: form === "call" ? 0 : charges, catches: 1 })
+        expect(store).toEqual({ attempts: form === "no undo" ? 1 : 0, catches: 1 })
       })
     )
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema, Struct } from "effect"
 import { Join, Rejected, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import {
   abruptly,
   allOrders,
@@ -33,7 +34,7 @@ type Context = Pick<Workflow.Context<typeof Sale, "Charge">, "run" | "store" | "
 const sales = (bank: Bank) => {
   bank.losing.add("ada")
   bank.slow.set("refund", 2000)
-  const pay = ({ run, store }: Omit<Context, "to">) =>
+  const pay = ({ run, store }: Pick<BranchContext<typeof Sale, "Charge">, "run" | "store">) =>
     Effect.andThen(
       store.update("attempts", (n) => n + 1),
       bank.pay("ada", run)
@@ -99,7 +100,8 @@ describe.each(Struct.keys(sales(new Bank())))("a charge that keeps failing (chai
     )
     expect([state, store, bank.timesOf("ada").length, bank.statement]).toEqual([
       "Unpaid",
-      { attempts, catches: 1 },
+      // The last attempt counts in the store, unless it was undone.
+      { attempts: chain.includes("undo") ? 0 : 1, catches: 1 },
       attempts,
       statement
     ])

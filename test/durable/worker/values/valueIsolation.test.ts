@@ -151,8 +151,8 @@ describe.each(["10 millis", "1 minute"] as const)("values in a durable run's han
 
   // This holds even in the attempt that wrote the properties.
   it.effect("`store.get` omits properties that the schema does not declare", () => {
-    const Pay = Batch.task("Pay", function* ({ attempt, store }) {
-      if (attempt === 1) yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
+    const Pay = Batch.task("Pay", function* ({ store }) {
+      yield* store.update("rows", () => rows.map((row, id) => ({ id, ...row })))
       expect(yield* store.get("rows")).toEqual(rows)
       return yield* Effect.fail("busy")
     })

@@ -3,6 +3,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import { abruptly, type Bank, boot, playWith } from "../../../support/business.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
 
@@ -15,7 +16,7 @@ class Till extends Workflow.durable("Till", { timeout: "1 day" })
 
 const playTill = playWith(Durable.client(Till))
 
-const increment = ({ store }: Pick<Workflow.Context<typeof Till, "Pay">, "store">) =>
+const increment = ({ store }: Pick<BranchContext<typeof Till, "Pay">, "store">) =>
   store.update("count", (count) => count + 1)
 
 /** Only the item "a" and the signal change the store. */

@@ -1,4 +1,4 @@
-/** A shutdown saves the store changes of failed work. An item that succeeds afterwards must still count exactly once. */
+/** A shutdown records that an item has failed and is undone. An item that succeeds afterwards must count exactly once. */
 import { expect, it } from "@effect/vitest"
 import { Effect, Latch, Schema } from "effect"
 import { Join, Workflow } from "sluice"
@@ -45,6 +45,6 @@ it.live.each(["its undo", "its catch", "a retry's delay", "a failed join", "a jo
       yield* Effect.forkScoped(Effect.delay(answer.open, 1200))
       yield* Effect.andThen(Effect.delay(stop, 1000), boot(worker))
       const { status, store } = yield* asClient(Effect.delay(Durable.get(Billing, "b"), "5 minutes"))
-      expect([status, store.tried?.toSorted()]).toEqual(["done", ["declined", "late"]])
+      expect([status, store.tried?.toSorted()]).toEqual(["done", ["late"]])
     })
 )

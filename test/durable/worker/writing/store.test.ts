@@ -1,6 +1,6 @@
 /**
- * A store change made by a failed task or branch is applied exactly once, even if the run parks or moves to another
- * process afterwards.
+ * The store changes of a failed task or branch count once, or not at all if that work is repeated or undone, even if the run
+ * parks or moves to another process afterwards.
  */
 import { describe, expect, it } from "@effect/vitest"
 import { Effect, Layer, Logger, Schema } from "effect"
@@ -8,6 +8,7 @@ import { TestClock } from "effect/testing"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
+import type { BranchContext } from "sluice/types"
 import { beside } from "../beside.ts"
 
 class Payout extends Workflow.durable("Payout", { timeout: Infinity })
@@ -21,7 +22,7 @@ type Context = Workflow.Context<typeof Payout, "Pay">
 
 const appendLine =
   (line: string, then: Effect.Effect<void, string> = Effect.void) =>
-  ({ store }: Pick<Context, "store">) =>
+  ({ store }: Pick<BranchContext<typeof Payout, "Pay">, "store">) =>
     Effect.andThen(store.append("lines", line), then)
 
 const downAtFirst = Effect.clockWith((clock) =>
@@ -61,7 +62,7 @@ const cases = [
     split(downAtFirst)
       .policy({ card: (branch) => branch.catch(appendLine("catch", declined)).retry(retry) })
       .join(Join.allSettled, done),
-    ["card", "card", "catch", "mail"]
+    ["card", "mail"]
   ],
   [
     "a branch that has timed out",
@@ -76,12 +77,12 @@ const cases = [
       .journal({ card: Schema.Void })
       .policy({ card: (branch) => branch.retry(retry) })
       .join(Join.allSettled, done),
-    ["card", "card", "mail"]
+    ["card", "mail"]
   ],
   [
     "all branches of a state that is retried after a short delay",
     split(Effect.delay(downForAMoment, 1)).join(Join.all, done).retry(quickly),
-    ["card", "card", "mail", "mail"]
+    ["card", "mail"]
   ],
   [
     "a read-then-set branch and a join whose state is retried",
@@ -92,10 +93,19 @@ const cases = [
       .policy({ slow: (branch) => branch.retry(retry) })
       .join(Join.all, (context) => Effect.as(appendLine("join", downForAMoment)(context), done(context)))
       .retry(quickly),
-    ["join", "join", "mail", "mail"]
+    ["join", "mail"]
   ],
-  ["a failed task whose compensation waits for a retry", task(declined), ["card"]],
-  ["a timed-out task whose compensation waits for a retry", task(Effect.never), ["card"]]
+  [
+    "a branch whose failure is written before the state is retried",
+    split(downAtFirst)
+      .join(Join.allSettled, (context) =>
+        (context.attempt === 1 ? declined : Effect.void).pipe(Effect.as(done(context)))
+      )
+      .retry(quickly),
+    ["card", "mail"]
+  ],
+  ["a failed task whose compensation waits for a retry", task(declined), []],
+  ["a timed-out task whose compensation waits for a retry", task(Effect.never), []]
 ] as const
 
 const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [status, store.lines?.toSorted()])
@@ -103,9 +113,8 @@ const lines = Effect.map(Durable.get(Payout, "p"), ({ status, store }) => [statu
 describe.each(["one process", "processes that stop", "calls of work"] as const)(
   "the store after failed attempts (executor of the run: %s)",
   (executor) => {
-    // The run waits after the failure, and must not repeat the change when it continues.
     it.effect.each(cases)(
-      "a failed attempt of a step changes the run's store exactly once (source of the change: %s)",
+      "the store has the changes of the work that is in effect (source of the change: %s)",
       ([, Pay, expected]) =>
         Effect.gen(function* () {
           const layer = Durable.layer(Payout.implement({ Pay }), { shutdownTimeout: 0 })
@@ -152,20 +161,3 @@ it.effect.each([
       })
     )
 )
-
-// The overwriting branch reads and sets the key, and then fails.
-it.effect("a warning is logged if one branch overwrites another's change to the store", () => {
-  const logs: Array<unknown> = []
-  const card = ({ store }: Pick<Context, "store">) =>
-    Effect.flatMap(store.get("lines"), (lines) => Effect.andThen(store.set("lines", [...lines, "card"]), declined))
-  const Pay = Payout.split("Pay", { mail: appendLine("mail"), card, slow: () => downAtFirst })
-    .policy({ slow: (branch) => branch.retry(retry) })
-    .join(Join.allSettled, done)
-  const logger = Logger.layer([Logger.make(({ message }) => logs.push(message))])
-  return Effect.gen(function* () {
-    yield* Durable.start(Payout, undefined)
-    yield* Effect.forkChild(Durable.work(Durable.layer(Payout.implement({ Pay }))))
-    yield* TestClock.adjust("1 minute")
-    expect(logs.join()).toContain("has read and set store key 'lines'")
-  }).pipe(Effect.provide([Layer.provideMerge(Durable.client(Payout), MemoryJournal.layer), logger]))
-})

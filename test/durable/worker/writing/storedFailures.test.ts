@@ -6,6 +6,7 @@ import { expect, it } from "@effect/vitest"
 import { Effect, Layer, Schema } from "effect"
 import { CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
+import type { BranchContext } from "sluice/types"
 import { abruptly, type Bank, boot, Down, everySecond, playWith, type World } from "../../../support/business.ts"
 import { untyped } from "../../../support/loose.ts"
 import { bootUntil } from "../decisions/mishaps.ts"
@@ -30,7 +31,7 @@ class Party extends Workflow.durable("Party", { timeout: Infinity })
 
 const playParty = playWith(Layer.merge(Durable.client(Party), Durable.client(Ticket)))
 
-interface Catching extends Pick<Workflow.Context<typeof Party, "Book">, "run" | "store"> {
+interface Catching extends Pick<BranchContext<typeof Party, "Book">, "run" | "store"> {
   readonly item: string
 }
 

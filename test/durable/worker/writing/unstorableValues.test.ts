@@ -39,7 +39,7 @@ it.live(
         function* ({ item, store }) {
           yield* Effect.sleep(item * 1000)
           yield* Effect.all([
-            store.set("score", item + 0.5),
+            store.update("score", () => item + 0.5),
             store.update("answers", (n) => n + 1),
             store.remove("draft")
           ])
@@ -50,7 +50,7 @@ it.live(
       const kill = yield* bootUntil("a kill", world, workersOf(Ask))
       yield* start
       expect((yield* surveyAfter(5)).store).toEqual({ score: 0, answers: 2 })
-      expect(world.warnings).toEqual([expect.stringContaining("cannot store its change of store key 'score'")])
+      expect(world.warnings).toEqual([expect.stringContaining("without its last changes of store key 'score'")])
       yield* kill
       const { status, store } = yield* surveyAfter(20)
       expect([status, store]).toEqual(["done", { score: 7, answers: 3 }])
@@ -61,10 +61,9 @@ it.live.each(["waiting", "paused"] as const)(
   "a run that is %s warns that it has lost an invalid store value",
   (status) =>
     playSurvey(function* ({ warnings }) {
-      const Ask = Survey.task("Ask", function* ({ store, to }) {
-        yield* Effect.all([store.set("score", 0.5), store.set("answers", 1), Effect.sleep(2000)])
-        return yield* Effect.as(Effect.fail("down"), to.Done())
-      }).retry({ times: 1, delay: "1 hour", maxDelay: "1 hour" })
+      const Ask = Survey.task("Ask", ({ to }) => Effect.as(Effect.delay(Effect.fail("down"), 2000), to.Done()))
+        .undo(({ store }) => store.set("score", 0.5))
+        .retry({ times: 1, delay: "1 hour", maxDelay: "1 hour" })
       yield* Effect.all([boot(workersOf(Ask)), start, Effect.sleep(1000)])
       if (status === "paused") yield* Durable.pause(Survey, "s")
       expect(yield* surveyAfter(10)).toMatchObject({ status, store: { score: 0 } })
@@ -126,7 +125,7 @@ it.live("the results and store changes of items that end during a slow write sha
           2000 + item * 100
         )
     )
-      .journal(Schema.Int)
+      .journal(Schema.Void)
       .join(Join.all, ({ to }) => to.Done())
     yield* Effect.all([disturbJournal({ lagMillis: 1000 }, operations), boot(workersOf(Ask)), start])
     expect((yield* surveyAfter(15)).store).toMatchObject({ answers: 3 })

@@ -1,0 +1,422 @@
+/**
+ * The changes of one store key that may still be taken back, or that the journal does not have yet.
+ *
+ * Suppose a total is 0, branch A adds 40, and branch B adds 5. If A is retried, we go back to the value before its
+ * change, and apply B's again. If B's result is written first, the journal gets 5, because a restart would repeat A.
+ * Values are immutable, so remembering one costs no copy.
+ */
+import { concatRows } from "../../../graph/frozenValues.ts"
+import { pushRows, recallValue, rememberValue, unsharedLists } from "../../../graph/growingLists.ts"
+import { absent, getValue, putValue, type Values } from "../../../graph/storeValues.ts"
+
+type Rows = ReadonlyArray<unknown>
+
+/** A `set` is derived if its function had read the key, so that the new value may be based on the old one. */
+export type Operation =
+  | { readonly kind: "set" | "derivedSet"; readonly operand: unknown }
+  | { readonly kind: "update"; readonly operand: (value: unknown) => unknown }
+  | { readonly kind: "append"; readonly operand: Rows }
+
+/** Times are ticks of the log's own clock. `writtenAt` is zero until the journal has the change. */
+export type Change = Operation & { readonly use: KeyUse; at: number; writtenAt: number }
+
+/** What the logs of all keys share. */
+export interface LogHost {
+  readonly values: Values
+  readonly isJournaled: boolean
+  /** The keys whose `written` value has changed since the last write. */
+  readonly unsent: Set<KeyLog> | undefined
+  tick(): number
+  /** Receives what an `update` callback has thrown when it was applied to another value. */
+  onReplayError(error: unknown): void
+}
+
+/** Marks a value of a `KeyUse` that it does not need. */
+export const unset: unique symbol = Symbol("unset")
+
+/** What one call of a function has done with one key. */
+export class KeyUse {
+  readonly log: KeyLog
+  /** When the function last read or wrote the key, or else began. */
+  seenAt: number
+  hasRead = false
+  changes: Array<Change> | undefined = undefined
+  /** Whether the changes are in the log, and may still be taken back. */
+  isOpen = false
+  /** Whether a restart will not make these changes again, although the journal does not have them yet. */
+  isDue = false
+  /** The value before the first change, from which taking back starts. */
+  before: unknown = unset
+  /** The value that the function sees, if that is not the store's. */
+  own: unknown = unset
+  /** The journal's value from which `own` started, and when it was read. */
+  origin: { readonly value: unknown; readonly at: number } | undefined = undefined
+
+  constructor(log: KeyLog, seenAt: number) {
+    this.log = log
+    this.seenAt = seenAt
+  }
+}
+
+/** From this length, we try to merge the changes, so that a function that never ends does not fill the heap. */
+const minLengthToMerge = 1000
+
+export const isSet = ({ kind }: Operation): boolean => kind === "set" || kind === "derivedSet"
+
+const isWritten = ({ writtenAt }: Change): boolean => writtenAt > 0
+
+const isKept = ({ use }: Change): boolean => !use.isOpen
+
+export class KeyLog {
+  readonly key: string
+  private readonly host: LogHost
+  private changes: Array<Change> = []
+  /** The value before all changes. */
+  private base: unknown = unset
+  /** The open uses, and the handlers that have their own value. The log is needed for as long as there are any. */
+  private holderCount = 0
+  private unwrittenCount = 0
+  /** The journal's value, if it lacks some changes. */
+  private partlyWritten: unknown = unset
+  /** When the latest written `set`, and the latest written change of any kind, were made. */
+  private writtenSetAt = 0
+  private latestWrittenAt = 0
+  /** How many changes are written, and may still be taken back. */
+  private revocableCount = 0
+  private cachedKeptValue: unknown = unset
+  private onlyUse: KeyUse | undefined = undefined
+  private lengthToMerge = minLengthToMerge
+  private changedAt = 0
+  private changedBy: unknown = undefined
+  /** The latest change by anybody other than `changedBy`. */
+  private otherwiseChangedAt = 0
+
+  constructor(host: LogHost, key: string) {
+    this.host = host
+    this.key = key
+  }
+
+  get current(): unknown {
+    return getValue(this.host.values, this.key)
+  }
+
+  /** The value that the journal has, or gets with its next write. */
+  get written(): unknown {
+    return this.unwrittenCount === 0 ? this.current : this.partlyWritten
+  }
+
+  get hasUnwritten(): boolean {
+    return this.unwrittenCount > 0
+  }
+
+  /** The written value without the changes that may still be taken back, or `unset` if there are none. */
+  get keptValue(): unknown {
+    if (this.revocableCount === 0) return unset
+    if (this.cachedKeptValue === unset)
+      this.cachedKeptValue = this.apply(this.changes.filter(isWritten).filter(isKept), recallValue(this.base))
+    return this.cachedKeptValue
+  }
+
+  markChanged(actor: unknown, at: number): void {
+    if (actor !== this.changedBy) this.otherwiseChangedAt = this.changedAt
+    this.changedBy = actor
+    this.changedAt = at
+  }
+
+  isChangedByOthers(actor: unknown, since: number): boolean {
+    return (actor === this.changedBy ? this.otherwiseChangedAt : this.changedAt) > since
+  }
+
+  /** Whether a change has to be recorded even if it can never be taken back. */
+  get isRecording(): boolean {
+    return this.holderCount > 0 || this.host.isJournaled
+  }
+
+  /**
+   * Whether a change by `use` needs no record. If its changes are the only ones, nothing ever applies them again, so a
+   * single entry stands for all of them. That makes the usual call under a `.retry` as cheap as one without.
+   */
+  isOnlyUse(use: KeyUse): boolean {
+    return this.onlyUse === use
+  }
+
+  /** Makes `use` the only one, if the log is empty. Otherwise returns false, and its change has to be added. */
+  tryBeginAlone(use: KeyUse): boolean {
+    if (this.isRecording) return false
+    this.base = rememberValue(this.current)
+    this.open(use, this.base)
+    this.onlyUse = use
+    return true
+  }
+
+  private open(use: KeyUse, before: unknown): void {
+    use.isOpen = true
+    use.before = before
+    this.holderCount++
+  }
+
+  /** Replaces the log's changes with one that gives the current value. */
+  private summarize(use: KeyUse): void {
+    const summary = makeChange(use, { kind: "set", operand: rememberValue(this.current) }, this.changedAt)
+    this.onlyUse = undefined
+    use.changes = [summary]
+    this.changes = [summary]
+  }
+
+  /** Records a change that is about to be made. If `isOpen`, it may be taken back. */
+  add(use: KeyUse, operation: Operation, at: number, isOpen: boolean): void {
+    if (this.onlyUse !== undefined) this.summarize(this.onlyUse)
+    if (this.changes.length >= this.lengthToMerge) this.merge()
+    if (this.changes.length === 0) this.base = rememberValue(this.current)
+    if (use.changes === undefined && isOpen) this.open(use, rememberValue(this.current))
+    if (this.host.isJournaled && this.unwrittenCount++ === 0) this.partlyWritten = this.current
+    if (isSet(operation))
+      for (let last = this.changes.at(-1); last?.use === use && !isWritten(last); last = this.changes.at(-1))
+        this.dropLast(last)
+    const change = makeChange(use, operation, at)
+    this.changes.push(change)
+    if (use.isOpen || this.host.isJournaled) addChange(use, change)
+  }
+
+  private dropLast({ use }: Change): void {
+    this.changes.pop()
+    use.changes?.pop()
+    if (this.host.isJournaled) this.unwrittenCount--
+  }
+
+  /**
+   * If only one function's changes can be taken back, two values say everything: the one without them and the one with
+   * them. A journal needs each update, because a handler's `set` may still come before it.
+   */
+  private merge(): void {
+    const use = this.holderCount === 1 ? this.changes.find((change) => !isKept(change))?.use : undefined
+    if (use === undefined || this.host.isJournaled) {
+      this.lengthToMerge *= 2
+      return
+    }
+    this.base = this.apply(this.changes.filter(isKept), recallValue(this.base))
+    use.before = this.base
+    this.summarize(use)
+  }
+
+  /** Makes a function's changes permanent. */
+  keep(use: KeyUse): void {
+    if (!use.isOpen) return
+    use.isOpen = false
+    use.before = unset
+    if (this.host.isJournaled) {
+      const writtenCount = use.changes!.filter(isWritten).length
+      this.revocableCount -= writtenCount
+      if (writtenCount > 0) this.cachedKeptValue = unset
+    } else use.changes = undefined
+    this.release()
+  }
+
+  /** Like `keep`, for a poll's call. Its `set` replaces the earlier calls' changes, which would otherwise pile up. */
+  keepAsDue(use: KeyUse): void {
+    this.keep(use)
+    use.isDue = true
+    const first = use.changes?.[0]
+    if (first === undefined || !isSet(first)) return
+    const end = this.changes.lastIndexOf(first)
+    let start = end
+    for (; start > 0; start--) {
+      const earlier = this.changes[start - 1]!
+      if (!isKept(earlier) || !earlier.use.isDue || isWritten(earlier)) break
+    }
+    this.unwrittenCount -= this.changes.splice(start, end - start).length
+  }
+
+  /** Removes the changes of `uses`, and applies the later ones again. */
+  takeBack(uses: ReadonlyArray<KeyUse>): void {
+    if (this.onlyUse !== undefined) this.summarize(this.onlyUse)
+    const removed = new Set(uses)
+    let start = this.changes.length
+    for (let left = uses.reduce((sum, use) => sum + use.changes!.length, 0); left > 0; )
+      if (removed.has(this.changes[--start]!.use)) left--
+    let { before } = this.changes[start]!.use
+    if (before === unset) [start, before] = [0, this.base]
+    const tail = this.changes.splice(start)
+    const later = tail.filter(({ use }) => !removed.has(use))
+    for (const change of later) this.changes.push(change)
+    putValue(this.host.values, this.key, this.apply(later, recallValue(before), true))
+    for (const use of uses) use.isOpen = false
+    if (this.host.isJournaled) this.takeBackFromJournal(tail.filter(({ use }) => removed.has(use)))
+    for (const _ of uses) this.release()
+  }
+
+  private takeBackFromJournal(removed: ReadonlyArray<Change>): void {
+    const writtenCount = removed.filter(isWritten).length
+    this.unwrittenCount -= removed.length - writtenCount
+    if (writtenCount === 0) return
+    const written = this.changes.filter(isWritten)
+    this.revocableCount -= writtenCount
+    this.writtenSetAt = written.findLast(isSet)?.at ?? 0
+    if (this.hasUnwritten) this.partlyWritten = this.apply(written, recallValue(this.base))
+    this.host.unsent!.add(this)
+  }
+
+  /** Lets the journal's next write include the changes of the uses that `isDue` selects. */
+  writeWhere(isDue: (use: KeyUse) => boolean): void {
+    if (this.hasUnwritten) this.write(this.changes.filter(({ use }) => isDue(use)))
+  }
+
+  /** Lets the journal's next write include `candidates`, which are in the order of the log. */
+  write(candidates: ReadonlyArray<Change>): void {
+    const changes = candidates.filter((change) => !isWritten(change))
+    if (changes.length === 0) return
+    const { latestWrittenAt } = this
+    this.markWritten(changes)
+    const lastSet = changes.findLast(isSet)
+    const overwrites = lastSet !== undefined && lastSet.at > this.writtenSetAt
+    if (overwrites) this.writtenSetAt = lastSet.at
+    if (!this.hasUnwritten) {
+      this.clearIfSettled()
+      return
+    }
+    // The changes that follow a `set` may have been written before it, and must not be lost.
+    const counted =
+      overwrites && latestWrittenAt > lastSet.at
+        ? this.changes.slice(this.changes.lastIndexOf(lastSet)).filter(isWritten)
+        : changes.filter(({ at }) => at >= this.writtenSetAt)
+    this.partlyWritten = this.apply(counted, this.partlyWritten)
+  }
+
+  private markWritten(changes: ReadonlyArray<Change>): void {
+    const now = this.host.tick()
+    for (const change of changes) {
+      change.writtenAt = now
+      this.latestWrittenAt = Math.max(this.latestWrittenAt, change.at)
+      if (isKept(change)) this.cachedKeptValue = unset
+      else this.revocableCount++
+    }
+    this.unwrittenCount -= changes.length
+    this.host.unsent!.add(this)
+  }
+
+  /** Continues after a restart with a value that an earlier process has written. Taking `use` back restores `keptValue`. */
+  restore(use: KeyUse, keptValue: unknown): void {
+    this.add(use, { kind: "set", operand: this.current }, this.host.tick(), true)
+    this.base = use.before = keptValue
+    this.write(use.changes!)
+    this.host.unsent!.delete(this)
+  }
+
+  /** Gives a durable run's handler its own value. It lacks the work's unwritten changes, which a restart would repeat. */
+  beginOwnValue(use: KeyUse): void {
+    use.own = this.written
+    use.origin = { value: use.own, at: this.host.tick() }
+    this.holderCount++
+  }
+
+  endOwnValue(use: KeyUse): void {
+    if (use.origin === undefined) return
+    use.origin = undefined
+    this.release()
+  }
+
+  /**
+   * The changes of others that count as later than a handler's. A derived `set` goes before all that it could not see, so
+   * that it erases none of them.
+   */
+  private changesAfter({ changes, origin }: KeyUse): ReadonlyArray<Change> {
+    const lastSet = changes!.findLast(isSet)
+    if (lastSet === undefined) return []
+    return lastSet.kind === "derivedSet"
+      ? this.changes.filter((change) => !isWritten(change) || change.writtenAt > origin!.at)
+      : this.changes.filter(({ at }) => at > lastSet.at)
+  }
+
+  /** Whether a handler and another function have each computed a new value without seeing the other's. */
+  cannotMerge(use: KeyUse): boolean {
+    if (use.changes?.findLast(isSet)?.kind !== "derivedSet") return false
+    return this.changesAfter(use).findLast(isSet)?.kind === "derivedSet"
+  }
+
+  /** The value that the journal gets if a handler's changes are merged now. */
+  writtenWith(use: KeyUse): unknown {
+    if (use.changes!.some(isSet)) return this.apply(this.changesAfter(use).filter(isWritten), use.own)
+    const { written } = this
+    return written === use.origin!.value ? use.own : this.apply(use.changes!, written)
+  }
+
+  /** Merges a handler's changes into the store, as written and permanent. */
+  mergeChanges(use: KeyUse, written: unknown): void {
+    const overwrites = use.changes!.some(isSet)
+    const own = overwrites ? [makeChange(use, { kind: "set", operand: use.own }, 0)] : use.changes!
+    const later = this.changesAfter(use)
+    const previous = this.current
+    if (this.changes.length === 0) this.base = previous
+    if (later.length > 0) {
+      const moved = new Set(later)
+      this.changes = this.changes.filter((change) => !moved.has(change))
+    }
+    const reordered = [...own, ...later]
+    for (const change of reordered) {
+      change.at = this.host.tick()
+      this.changes.push(change)
+    }
+    this.unwrittenCount += own.length
+    this.markWritten(own)
+    this.writtenSetAt = reordered.filter(isWritten).findLast(isSet)?.at ?? this.writtenSetAt
+    this.latestWrittenAt = reordered.at(-1)!.at
+    this.partlyWritten = written
+    const needsReplay = this.hasUnwritten || later.length > 0
+    putValue(this.host.values, this.key, needsReplay ? this.apply(reordered, previous, true) : written)
+    use.changes = undefined
+  }
+
+  /** Returns `start` with `changes` applied. If the result is the store's new value, the uses' `before` must follow. */
+  apply(changes: ReadonlyArray<Change>, start: unknown, isCurrent = false): unknown {
+    let value = start
+    let ownList: Array<unknown> | undefined
+    for (const change of changes) {
+      const { use } = change
+      if (isCurrent && use.before !== unset && use.changes![0] === change) use.before = rememberValue(value)
+      if (change.kind === "update") value = this.applyUpdate(change.operand, value)
+      else if (change.kind !== "append") value = recallValue(change.operand)
+      // Only a list that this loop has created may grow, because others still need the one that we started from.
+      else if (ownList === undefined || value !== ownList || !pushRows(ownList, change.operand)) {
+        value = ownList = concatRows(Array.isArray(value) ? value : [], change.operand)
+        unsharedLists.add(ownList)
+      }
+    }
+    return value
+  }
+
+  private applyUpdate(update: (value: unknown) => unknown, value: unknown): unknown {
+    try {
+      return value === absent ? absent : update(value)
+    } catch (error) {
+      this.host.onReplayError(error)
+      return value
+    }
+  }
+
+  private release(): void {
+    this.holderCount--
+    this.clearIfSettled()
+  }
+
+  private clearIfSettled(): void {
+    if (this.holderCount === 0 && this.unwrittenCount === 0) this.clear()
+  }
+
+  /** Makes all changes permanent, and counts them as written. */
+  clear(): void {
+    if (this.changes.length > 0) this.changes = []
+    this.onlyUse = undefined
+    this.base = this.partlyWritten = this.cachedKeptValue = unset
+    this.holderCount = this.unwrittenCount = this.revocableCount = 0
+    this.lengthToMerge = minLengthToMerge
+  }
+}
+
+/** The cast is sound because `kind` and `operand` come from the same operation. */
+export const makeChange = (use: KeyUse, { kind, operand }: Operation, at: number): Change =>
+  ({ kind, operand, use, at, writtenAt: 0 }) as Change
+
+export const addChange = (use: KeyUse, change: Change): void => {
+  if (use.changes === undefined) use.changes = [change]
+  else use.changes.push(change)
+}

@@ -1,0 +1,218 @@
+/** Which store changes count, in memory. `durable/worker/store` has the same rules for a journal. */
+import { describe, expect, it } from "@effect/vitest"
+import { Cause, Effect, Exit, Fiber, Schema } from "effect"
+import { Join, StoreConflict, Workflow } from "sluice"
+import type { BranchContext, Handler } from "sluice/types"
+import { findRun } from "../../../../src/core/engine/userCode/findRun.ts"
+import { passing } from "../../../support/processes.ts"
+
+class Till extends Workflow.define("Till")
+  .store({ total: Schema.Int, lines: Schema.Array(Schema.String) }, { total: 0, lines: [] })
+  .signal("Tip")
+  .state("Work", Schema.Void, ["Done"])
+  .exit("Done")
+  .start("Work") {}
+
+type Context = Workflow.Context<typeof Till, "Work">
+type Store = BranchContext<typeof Till, "Work">["store"]
+
+const add = (store: Store, amount: number) => store.update("total", (total) => total + amount)
+const done = ({ to }: Pick<Context, "to">) => to.Done()
+const down = Effect.fail("down")
+
+const tip = {
+  Tip: ({ stay, store }: Workflow.SignalContext<typeof Till, "Work", "Tip">) => Effect.as(add(store, 5), stay())
+}
+
+/** Sends a tip at each of the times, and returns the final store, or the run's defect. */
+const storeAfter = (Work: Handler<typeof Till, "Work", "Done", unknown, never>, ...tipsAt: ReadonlyArray<number>) =>
+  passing(
+    Effect.gen(function* () {
+      const run = yield* Till.implement({ Work }).fork()
+      for (const at of tipsAt) yield* Effect.forkChild(Effect.delay(run.signal("Tip"), at))
+      const exit = yield* Fiber.await(run.fiber)
+      return Exit.isSuccess(exit) ? (yield* run.snapshot).store : Cause.squash(exit.cause)
+    })
+  )
+
+describe("changes that are taken back", () => {
+  it.effect("a retry keeps what a signal has appended between the attempt's rows", () =>
+    Effect.gen(function* () {
+      const Work = Till.task("Work", function* ({ attempt, store, to }) {
+        yield* Effect.all([
+          store.append("lines", `a${attempt}`),
+          Effect.sleep(10),
+          store.append("lines", `b${attempt}`)
+        ])
+        return attempt === 1 ? yield* down : to.Done()
+      })
+        .retry({ times: 1 })
+        .on({ Tip: ({ stay, store }) => Effect.as(store.append("lines", "tip"), stay()) })
+      expect(yield* storeAfter(Work, 5)).toMatchObject({ lines: ["tip", "a2", "b2"] })
+    })
+  )
+
+  it.effect("a signal that ends the state during a retry's delay finds the attempt taken back", () =>
+    Effect.gen(function* () {
+      const Work = Till.task("Work", ({ store }) => Effect.andThen(add(store, 40), down))
+        .retry({ times: 1, delay: 1000 })
+        .on({ Tip: done })
+      expect(yield* storeAfter(Work, 500)).toMatchObject({ total: 0 })
+    })
+  )
+
+  it.effect("a poll loses its tolerated failures, and keeps its pending calls even through a retry", () =>
+    Effect.gen(function* () {
+      const script = ["pending", "tolerated", "pending", "tolerated", "retried", "done"]
+      const Work = Till.poll(
+        "Work",
+        function* ({ pending, store, to }) {
+          const next = script.shift()!
+          yield* store.append("lines", next)
+          return next === "pending" ? pending : next === "done" ? to.Done() : yield* down
+        },
+        { schedule: 10, failures: 1 }
+      ).retry({ times: 1 })
+      expect(yield* storeAfter(Work)).toMatchObject({ lines: ["pending", "pending", "done"] })
+    })
+  )
+
+  it.effect("both attempts of a hedge may set a key, and the winner's value stays", () =>
+    Effect.gen(function* () {
+      const [setsAfter, endsAfter] = [
+        [20, 20],
+        [100, 10]
+      ]
+      const Work = Till.task("Work", function* ({ store, to }) {
+        const [before, after] = [setsAfter.shift()!, endsAfter.shift()!]
+        yield* Effect.andThen(Effect.delay(store.set("total", after), before), Effect.sleep(after))
+        return to.Done()
+      }).guard((work) => Effect.race(work, Effect.delay(work, 5)))
+      expect(yield* storeAfter(Work)).toMatchObject({ total: 10 })
+    })
+  )
+
+  it.effect("an undo that is retried counts once", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Work = Till.task("Work", (context) => Effect.as(down, done(context)))
+        .undo(({ store }) => Effect.andThen(add(store, 1), calls++ < 2 ? down : Effect.void), { retry: { times: 2 } })
+        .catch(done)
+      expect(yield* storeAfter(Work)).toMatchObject({ total: 1 })
+    })
+  )
+
+  it.effect("a long attempt is taken back exactly, and does not hold on to each of its updates", () =>
+    Effect.gen(function* () {
+      let length = 0
+      const Work = Till.task("Work", function* (context) {
+        const { attempt, store, to } = context
+        for (let n = 0; n < 5000; n++)
+          yield* Effect.all([add(store, 1), n % 1000 === 0 ? Effect.sleep(10) : Effect.void])
+        length = Reflect.get(findRun(context).storeLog.keyLog("total"), "changes").length
+        return attempt === 1 ? yield* down : to.Done()
+      })
+        .retry({ times: 1 })
+        .on(tip)
+      expect(yield* storeAfter(Work, 5, 25, 45)).toMatchObject({ total: 5015 })
+      expect(length).toBeLessThanOrEqual(1000)
+    })
+  )
+
+  it.effect("the step dies if an update throws without the change that was taken back", () =>
+    Effect.gen(function* () {
+      const shout = (lines: ReadonlyArray<string>) => [lines[0]!.toUpperCase()]
+      const Work = Till.split("Work", {
+        first: ({ attempt, store }) =>
+          attempt === 1 ? Effect.andThen(store.append("lines", "a"), Effect.delay(down, 10)) : Effect.void,
+        second: ({ store }) => Effect.delay(store.update("lines", shout), 5)
+      })
+        .policy({ first: (branch) => branch.retry({ times: 1 }) })
+        .join(Join.all, done)
+      expect(yield* storeAfter(Work)).toBeInstanceOf(TypeError)
+    })
+  )
+})
+
+describe("an undo that subtracts a result", () => {
+  const subtract = ({ result, store }: { readonly result: unknown; readonly store: Store }) =>
+    result === undefined ? Effect.void : add(store, -40)
+  const charge =
+    (millis: number) =>
+    ({ store }: { readonly store: Store }) =>
+      Effect.as(Effect.andThen(add(store, 40), Effect.sleep(millis)), "receipt")
+
+  it.effect("a loser that finishes late is not subtracted twice", () =>
+    Effect.gen(function* () {
+      const Work = Till.split("Work", { near: charge(10), far: charge(20) })
+        .undo({ near: subtract, far: subtract })
+        .join(Join.any, done)
+        .on(tip)
+      expect(yield* storeAfter(Work, 5)).toMatchObject({ total: 45 })
+    })
+  )
+
+  it.effect.each([subtract, () => Effect.void])("a retry after the join counts each branch once (undo %#)", (undo) =>
+    Effect.gen(function* () {
+      const Work = Till.split("Work", { near: charge(10), far: charge(20) })
+        .undo({ near: undo, far: undo })
+        .join(Join.all, ({ attempt, to }) => (attempt === 1 ? down : Effect.succeed(to.Done())))
+        .retry({ times: 1 })
+      expect(yield* storeAfter(Work)).toMatchObject({ total: 80 })
+    })
+  )
+})
+
+describe("conflicts", () => {
+  const conflict = new StoreConflict({ key: "total", method: "set" })
+
+  it.effect.each([
+    ["it has read before the change", (store: Store) => store.get("total"), () => Effect.void, conflict],
+    ["it has begun before the change", () => Effect.void, () => Effect.void, conflict],
+    ["it has read after the change", () => Effect.void, (store: Store) => store.get("total"), { total: 1, lines: [] }]
+  ] as const)("a task sets a key that a signal has changed, and %s", ([, before, after, expected]) =>
+    Effect.gen(function* () {
+      const Work = Till.task("Work", function* ({ store, to }) {
+        yield* before(store)
+        yield* Effect.sleep(10)
+        yield* after(store)
+        return yield* Effect.as(store.set("total", 1), to.Done())
+      }).on(tip)
+      expect(yield* storeAfter(Work, 5)).toEqual(expected)
+    })
+  )
+
+  it.effect("a conflict in an async function is a defect, which no catch handles", () =>
+    Effect.gen(function* () {
+      const Work = Till.forEach(
+        "Work",
+        () => [1, 2],
+        async ({ item, store }) => {
+          await Promise.resolve()
+          await store.set("total", item)
+        }
+      )
+        .join(Join.all, done)
+        .catch(done)
+      const exit = yield* Effect.exit(Till.implement({ Work }).run())
+      expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toEqual(conflict)
+    })
+  )
+
+  it.effect("in a branch, `update` returns nothing and `modify` is a defect", () =>
+    Effect.gen(function* () {
+      const results: Array<unknown> = []
+      const Work = Till.split("Work", {
+        *number({ store }) {
+          results.push(yield* add(store, 1))
+          // @ts-expect-error JavaScript can still call it.
+          yield* store.modify("total", (total) => [total, total + 1])
+        }
+      }).join(Join.all, done)
+      expect([yield* storeAfter(Work), results]).toEqual([
+        new StoreConflict({ key: "total", method: "modify" }),
+        [undefined]
+      ])
+    })
+  )
+})
