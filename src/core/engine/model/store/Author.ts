@@ -179,7 +179,12 @@ export class Author implements StoreAccess {
     if (this.status === "draft") this.merge(this.draftValues)
     if (this.status !== "open") return
     this.status = "kept"
-    for (const use of uses) use.log.keep(use)
+    // A handler's call holds its signal and the sender.
+    const call = this.frame?.call
+    for (const use of uses) {
+      use.log.keep(use)
+      if (call !== undefined) use.log.forgetActor(call)
+    }
   }
 
   /** Merges a draft into the store. `written` comes from `draftValues`. */

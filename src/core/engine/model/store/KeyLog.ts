@@ -123,6 +123,11 @@ export class KeyLog {
     this.changedAt = at
   }
 
+  /** From now on the actor's changes count as somebody else's, so that the log does not keep the actor alive. */
+  forgetActor(actor: unknown): void {
+    if (actor === this.changedBy) this.markChanged(unset, this.changedAt)
+  }
+
   isChangedByOthers(actor: unknown, since: number): boolean {
     return (actor === this.changedBy ? this.otherwiseChangedAt : this.changedAt) > since
   }
