@@ -34,11 +34,9 @@ const order = Order.implement({
       throw new Error("The airline answered 503")
     },
     sea: ({ abortSignal: signal }) => setTimeout(5000, 300, { signal })
-  })
-    .policy({ air: (branch) => branch.retry({ times: 2 }) })
-    .join(Join.allSettled({ within: "250 millis" }), ({ payload, results, to }) =>
-      to.Charge({ ...payload, cents: payload.cents + Math.min(...results.successes.map(({ value }) => value)) })
-    ),
+  }).join(Join.allSettled({ within: "250 millis" }), ({ payload, results, to }) =>
+    to.Charge({ ...payload, cents: payload.cents + Math.min(...results.successes.map(({ value }) => value)) })
+  ),
   Charge: Order.task("Charge", ({ payload, to }) => setTimeout(120, to.Approve(payload))).undo(
     async ({ payload }) => {
       if (payload.item === "piano") throw new Error("The bank answered 503")
@@ -62,8 +60,8 @@ const carts = [
 
 const views = [
   { name: "runs", path: "/runs", height: 580 },
-  { name: "waiting", path: "/runs/Order/o-7", height: 554 },
-  { name: "rollback", path: "/runs/Order/o-3", height: 520 }
+  { name: "waiting", path: "/runs/Order/o-7", height: 660 },
+  { name: "rollback", path: "/runs/Order/o-3", height: 536 }
 ]
 
 export const takeScreenshots = async (folder: string): Promise<void> => {
