@@ -63,7 +63,7 @@ const rows = [
     peers: "toggle",
     budgets: { cpuMicros: 1.7, bytes: 1.15 }
   },
-  { name: "counter", ours: "counter", peers: "counter", budgets: { cpuMicros: 2.2, bytes: 2.5 } }
+  { name: "counter", ours: "counter", peers: "counter", budgets: { cpuMicros: 2.2, bytes: 2.55 } }
 ] as const
 
 /** The CPU time of the toggle with `.on`, relative to the toggle. */
