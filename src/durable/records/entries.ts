@@ -54,8 +54,10 @@ export const readLastFinalVisit = (run: LoadedRun): number =>
   runEntries.finalVisit.name in run.cells ? tryOr(() => runEntries.finalVisit.read(run)[0] ?? 0, 0) : 0
 
 /** Returns `undefined` if the run is no fork, if an earlier release forked it, or if this process lacks the codec. */
-export const readForkOrigin = ({ cells }: LoadedRun): ReturnType<typeof runEntries.forkedFrom.read> =>
-  tryOr(() => runEntries.forkedFrom.read(cells), undefined)
+export const readForkOrigin = ({ cells }: LoadedRun): ReturnType<typeof runEntries.forkedFrom.read> => {
+  const origin = tryOr(() => runEntries.forkedFrom.read(cells), undefined)
+  return origin?.startedAt === undefined ? undefined : origin
+}
 
 /** Whether an operator or a migration moved the run out of step `seq`. */
 export const wasMovedFrom = ({ cells, key }: LoadedRun, seq: number): boolean =>
