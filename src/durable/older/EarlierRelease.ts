@@ -1,7 +1,8 @@
 /** Answers the worker's questions about what an earlier release did in a run. See `OlderRun`. */
 
 import { Effect } from "effect"
-import type { EarlierWork } from "../journal/entryValues.ts"
+import type { AnyStore } from "../../core/types/Store.ts"
+import type { EarlierWork, RecordedResult } from "../journal/entryValues.ts"
 import type { Change, LoadedRun, Over, PartKey } from "../journal/Journal.ts"
 import { usedPartCountName } from "../journal/storedNames.ts"
 import { readMetadata } from "../records/metadata.ts"
@@ -10,6 +11,7 @@ import type { WorkerHost } from "../worker/host/WorkerHost.ts"
 import type { OlderRun } from "../worker/owned/OlderRun.ts"
 import { inheritKeys } from "./inheritedKeys.ts"
 import { wasUndoingInMemory } from "./inMemoryCalls.ts"
+import { takeBackOnceChanges } from "./onceChanges.ts"
 import type { EarlierVisits } from "./stored/earlierVisits.ts"
 import { findOlderRollback, olderRollbackOf } from "./stored/olderRollbacks.ts"
 
@@ -61,6 +63,10 @@ export class EarlierRelease implements OlderRun {
 
   undoRecordFields(seq: number): Pick<Over, "older"> {
     return this.hasBegunStep(seq) ? { older: olderRollbackOf(this.run) } : {}
+  }
+
+  takeBackOnceChanges(result: RecordedResult, store: AnyStore): Effect.Effect<void> {
+    return takeBackOnceChanges(result, store, this.host.code.codecs)
   }
 
   get readNumberedKeys(): OlderRun["readNumberedKeys"] {

@@ -2,8 +2,10 @@
  * What the worker must ask about a run that an earlier release stored. `older/convertRun.ts` turns most old data into
  * today's shapes. This interface has the rest, which those releases never stored, or which depends on steps yet to come.
  */
+
 import type { Effect } from "effect"
-import type { EarlierWork } from "../../journal/entryValues.ts"
+import type { AnyStore } from "../../../core/types/Store.ts"
+import type { EarlierWork, RecordedResult } from "../../journal/entryValues.ts"
 import type { Change, Over, PartKey, Step } from "../../journal/Journal.ts"
 
 export interface OlderRun {
@@ -23,6 +25,8 @@ export interface OlderRun {
   beforeWrite(seq: number, next: Change["next"]): void
   /** Returns what an undo record of step `seq` must remember about the undos that the earlier release had begun. */
   undoRecordFields(seq: number): Pick<Over, "older">
+  /** Takes back the store changes that the function of `Durable.once` made under the earlier release. */
+  takeBackOnceChanges(result: RecordedResult, store: AnyStore): Effect.Effect<void>
   /** Reads which of the run's completed steps keep a numbered key for their undo. */
   readonly readNumberedKeys: Effect.Effect<((step: Step, branch: string | undefined) => boolean) | undefined>
 }

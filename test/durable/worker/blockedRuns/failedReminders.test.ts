@@ -28,7 +28,7 @@ type Context = Workflow.Context<typeof Approval, "Ask"> & {
   readonly stay: (() => unknown) & { after(limit: unknown): unknown }
 }
 
-const play = playWith(Layer.merge(Durable.client(Approval), Durable.client(Request)))
+const playApproval = playWith(Layer.merge(Durable.client(Approval), Durable.client(Request)))
 const dateAt = (seconds: number) => () => new Date(seconds * 1000)
 const until = (seconds: number) => Effect.flatMap(Clock.currentTimeMillis, (now) => Effect.sleep(seconds * 1000 - now))
 const runAt = (seconds: number) => Effect.andThen(until(seconds), Durable.get(Approval, "a"))
@@ -101,7 +101,7 @@ describe.each(["wait", "task"] as const)("a %s whose reminder has failed", (kind
   }
 
   it.live.each(Object.entries(workflows))("is blocked until %s, and does no more work", ([, workflowOf]) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.andThen(boot(Durable.layer(workflowOf(desk))), start)
       const { status, wakeAt } = yield* runAt(99)
@@ -112,7 +112,7 @@ describe.each(["wait", "task"] as const)("a %s whose reminder has failed", (kind
   )
 
   it.live("expires although the reminder came before its work", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* workerOf(desk[kind].after("100 seconds", desk.expire).remind("nudge", dateAt(-5), desk.nudge))
       yield* Effect.andThen(start, until(110))
@@ -128,7 +128,7 @@ describe("a run that a reminder has blocked", () => {
     ["a worker that is late for the deadline", 50, 200, ["nudge 30", "expire 200"]],
     ["a worker that is late for both timers", 10, 200, ["nudge 200", "expire 200"]]
   ] as const)("expires after %s", ([, stopsAt, startsAt, log]) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.ask)
       yield* Effect.all([start, until(stopsAt), stop, until(startsAt), workerOf(desk.ask)])
@@ -138,7 +138,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("handles the signals that were sent in time before its deadline, in their order", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.all([workerOf(desk.ask), start, sendAt(40, "Note"), sendAt(50, "Approve")])
       expect(yield* runAt(110)).toMatchObject({ status: "done", state: "Approved" })
@@ -147,7 +147,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("does not let a signal overtake its deadline when the worker is late", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.ask)
       yield* Effect.all([start, sendAt(40, "Note"), stop, sendAt(150, "Approve"), workerOf(desk.ask)])
@@ -157,7 +157,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("repeats the reminder with its key after a retry, and keeps its deadline", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.all([workerOf(desk.ask), start, until(50), Durable.retry(Approval, "a"), until(80)])
       desk.isMailDown = false
@@ -169,7 +169,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live.each([50, 150])("is cancelled at second %s, if no worker has handled its deadline", (at) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.ask)
       yield* Effect.all([start, until(40), stop, until(at), Durable.cancel(Approval, "a"), workerOf(desk.ask)])
@@ -179,7 +179,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("pauses at its deadline if an operator has asked, and expires when it is resumed", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.all([workerOf(desk.ask), start, until(50), Durable.pause(Approval, "a")])
       expect(yield* runAt(150)).toMatchObject({ status: "paused" })
@@ -189,7 +189,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("stays blocked until it times out, if its state has no deadline", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* workerOf(desk.reminding(desk.wait).remind("other", "60 seconds", desk.note))
       yield* Effect.andThen(start, sendAt(50, "Approve"))
@@ -200,7 +200,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("expires although a second reminder fails too", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.all([workerOf(desk.ask.remind("again", "60 seconds", desk.nudge)), start, until(300)])
       expect(desk.log).toEqual(["nudge 30", "nudge 100", "expire 100"])
@@ -213,7 +213,7 @@ describe("a run that a reminder has blocked", () => {
     ["has a catch that fails", (ask) => ask.remind("nudge", 30_000, () => down).catch(() => down)],
     ["asks for an invalid time", (ask) => ask.remind("nudge", 30_000, ({ stay }: Context) => stay.after("soon"))]
   ] satisfies Array<[string, (ask: LooseHandler) => LooseHandler]>)("expires if the reminder %s", ([, reminding]) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.andThen(workerOf(reminding(desk.wait.after("100 seconds", desk.expire))), start)
       expect(yield* runAt(99)).toMatchObject({ status: "blocked" })
@@ -223,7 +223,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("undoes its interrupted work only when the deadline leaves the state", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const Ask = desk.reminding(desk.task.undo(() => desk.record("undo"), { grace: 0 }).after(100_000, desk.expire))
       yield* Effect.all([workerOf(Ask), start, until(300)])
@@ -232,7 +232,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("does not restart the unfinished branch of a join", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const split = Approval.split("Ask", {
         quick: () => desk.record("quick"),
@@ -245,7 +245,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("takes a signal that a branch waits for, if it was sent in time", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const split = Approval.split("Ask", { approval: Workflow.signal("Approve") }).join(Join.all, ({ to }) =>
         to.Approved()
@@ -257,7 +257,7 @@ describe("a run that a reminder has blocked", () => {
   )
 
   it.live("waits for an operator once the deadline's handler has failed, and does not call the reminder again", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const expire = (context: Context) => Effect.tap(desk.expire(context), desk.isMailDown ? down : Effect.void)
       yield* Effect.andThen(workerOf(desk.reminding(desk.wait.after("100 seconds", expire))), start)
@@ -271,7 +271,7 @@ describe("a run that a reminder has blocked", () => {
 
   it.live("says in its log that the deadline will end the block", () => {
     const desk = new Desk()
-    return play(function* () {
+    return playApproval(function* () {
       const errors: Array<string> = []
       const logger = Logger.layer([Logger.make(({ message }) => void errors.push(String(message)))])
       yield* Effect.all([Effect.provide(workerOf(desk.ask), logger), start, until(50)])
@@ -280,7 +280,7 @@ describe("a run that a reminder has blocked", () => {
   })
 
   it.live("is not reported by `unlessBlocked` once its deadline has passed", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.ask)
       const wait = Durable.wait(Approval, "a", { unlessBlocked: true })
@@ -294,7 +294,7 @@ describe("a run that a reminder has blocked", () => {
 })
 
 it.live("a run that a signal's handler has blocked does not wake at its deadline", () =>
-  play(function* () {
+  playApproval(function* () {
     const desk = new Desk()
     desk.isMailDown = false
     yield* workerOf(desk.reminding(desk.wait.after("100 seconds", desk.expire)).on({ Note: () => down }))
@@ -332,7 +332,7 @@ describe("after a deploy during the block", () => {
       { ...expired, log: ["work 0", "nudge 30", "expire 200"] }
     ]
   ] satisfies Array<[string, (desk: Desk) => LooseHandler, object]>)("a run %s", ([, deployed, expected]) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.reminding(desk.task.after(100_000, desk.expire)))
       yield* Effect.all([start, until(50), stop, workerOf(deployed(desk))])
@@ -352,7 +352,7 @@ describe.each([
   const work = kind === "task" ? ["work 0"] : []
 
   it.live.each([50, 150])("expires if a deploy adds it at second %s", (at) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const stop = yield* workerOf(desk.reminding(desk[kind]))
       yield* Effect.all([start, until(at), stop, workerOf(desk.reminding(desk[kind].after(limit, desk.expire)))])
@@ -362,7 +362,7 @@ describe.each([
   )
 
   it.live("expires after the delay in which the reminder has failed, and does no more work", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const looping = desk[kind].after(limit, desk.expire).on({ Note: ({ to }: Context) => to.Ask.after(60_000) })
       yield* Effect.andThen(workerOf(looping.remind("nudge", 30_000, desk.nudge, { since: "first" })), start)
@@ -389,7 +389,7 @@ describe.each([60, 500])("a reminder that fails during a delay of %s seconds", (
       (desk) => approvalOf(looping(desk, Approval).after(100_000, desk.expire, first))
     ]
   ] satisfies Array<[string, (desk: Desk) => Implemented]>)("does not stop %s", ([, workflowOf]) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* Effect.all([boot(Durable.layer(workflowOf(desk))), start, sendAt(10, "Note")])
       expect(yield* runAt(99)).toMatchObject({ status: "blocked" })
@@ -422,14 +422,14 @@ describe("with a child", () => {
       .remind("nudge", "30 seconds", () => down)
 
   it.live("a child's deadline ends its block, and its parent gets the exit", () =>
-    play(function* () {
+    playApproval(function* () {
       yield* startWith(untyped(call), new Desk().ask)
       expect(yield* requestAt(110)).toMatchObject({ status: "done", payload: "expired" })
     })
   )
 
   it.live("a blocked parent takes the exit of a child that ended in time", () =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       yield* startWith(remindingParent(desk), desk.wait.after("60 seconds", desk.expire))
       expect(yield* requestAt(99)).toMatchObject({ status: "blocked" })
@@ -439,7 +439,7 @@ describe("with a child", () => {
   )
 
   it.live.each([50, 200])("a blocked parent gives its child up at the deadline, with a worker from second %s", (at) =>
-    play(function* () {
+    playApproval(function* () {
       const desk = new Desk()
       const { stop, workers } = yield* startWith(remindingParent(desk), desk.wait.after("150 seconds", desk.expire))
       yield* Effect.all([until(40), stop, until(at), workers])

@@ -137,7 +137,7 @@ describe.each(places)("a wait's own handler that fails, %s", (place) => {
 })
 
 describe("after a restart", () => {
-  const play = (trial: Trial) => playJob("in a journal", trial)
+  const playInJournal = (trial: Trial) => playJob("in a journal", trial)
 
   describe.each([{ 50: "crash" }, { 50: "down", 55: "up" }] as const)("by %o", (restart) => {
     const retry = { times: 3, ...every(40) }
@@ -168,7 +168,7 @@ describe("after a restart", () => {
 
     it.live("a wait's catch still consumes the signal whose handler has failed", () =>
       Effect.map(
-        play({
+        playInJournal({
           work: (log) =>
             Job.wait("Work", { Go: failing(log, "go") }).catch(({ to }) =>
               Effect.as(Effect.sleep(60 * minute), to.Work([]))
