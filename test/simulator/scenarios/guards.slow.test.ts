@@ -35,6 +35,13 @@ it.each<[string, Life, number]>([
 })
 
 itHoldsWithoutLimits({
+  "a hedge's second attempt starts no item while the list is being written": {
+    steps: [{ id: "S0", kind: "forEach", guard: "hedge" }],
+    events: [
+      { act: "kill", step: "S0", on: "pay" },
+      { act: "overload", step: "", on: "write" }
+    ]
+  },
   "a hedged forEach pays no more often because calls of `work` cut it off": {
     steps: [{ ...hedged, kind: "forEach", catch: "next", voucher: true, concurrency: 2 }],
     work: 2000,

@@ -186,10 +186,17 @@ export class ListAttempt {
     }
   }
 
-  /** Writes the rows that are waiting for the run's next write. `undefined` if there are none. */
+  /** Waits until the journal has the list's rows. `undefined` if it is known to have them. */
   get write(): Effect.Effect<void> | undefined {
     const { owned, writer } = this.host
-    return owned.pending.listRows === undefined ? undefined : Effect.suspend(() => writer.write({}))
+    const { stored } = this
+    if (stored.isWritten) return undefined
+    return Effect.suspend(() => {
+      const { rowCount } = stored
+      // Another attempt of a hedge may have sent the rows, and may still be waiting for the answer.
+      const writing = owned.pending.listRows === undefined ? writer.writeLazily(() => undefined) : writer.write({})
+      return Effect.map(writing, () => stored.markWritten(rowCount))
+    })
   }
 
   /**

@@ -7,7 +7,8 @@ export class VisitList {
   private readonly seq: number
   /** A list can be large, and a process that only handles a timer or rolls back never reads it. */
   private unparsed: ReadonlyArray<Part>
-  private rowCount: number
+  rowCount: number
+  private writtenRowCount: number
   private readonly positions = new Map<string, number>()
   private readonly allEntries: Array<ListEntry> = []
   private hasEnded = false
@@ -19,6 +20,7 @@ export class VisitList {
     this.seq = seq
     this.unparsed = rows.filter((row) => !isRefreshRequest(row)).sort((a, b) => a.n - b.n)
     this.rowCount = this.unparsed.length
+    this.writtenRowCount = this.rowCount
     this.isRefreshRequested = rows.some(isRefreshRequest)
   }
 
@@ -30,6 +32,14 @@ export class VisitList {
 
   get isEmpty(): boolean {
     return this.rowCount === 0
+  }
+
+  get isWritten(): boolean {
+    return this.writtenRowCount === this.rowCount
+  }
+
+  markWritten(rowCount: number): void {
+    this.writtenRowCount = Math.max(this.writtenRowCount, rowCount)
   }
 
   get isComplete(): boolean {
