@@ -80,12 +80,16 @@ export class Recorder {
   }
 }
 
+const cutShort: ReadonlyArray<unknown> = ["timedOut", "superseded", "cancelled", "suspended"]
+
 /** An event's fields as plain data. */
 const toldFields = (fields: object, begin: number): object =>
   Object.fromEntries(
     // `by` is omitted, because the payload already shows which function chose the transition.
     Object.entries(Struct.omit(fields as { readonly by?: string }, ["by"])).map(([key, value]: [string, unknown]) => {
       if (key === "until") return [key, Number(value) - begin]
+      // The model knows when a join is cut short, but not by what. interruptReasons.test.ts tells those reasons apart.
+      if (key === "reason" && cutShort.includes(value)) return [key, "cut short"]
       if (Exit.isExit(value)) return [key, describeExit(value)]
       // Only the tag of a `CompensationFailed` is compared, because its list of failures may still grow.
       return [key, Cause.isCause(value) ? describeCause(value, tagOf) : plain(value)]

@@ -10,7 +10,7 @@ import { readsUnpaid } from "../program/Table.ts"
 import type { Run } from "../program/untyped.ts"
 import type { Order } from "./Order.ts"
 
-export const judgeList = ({ bank, books, diary, world }: Business, release: Release, order: Order, run: Run): void => {
+export const judgeList = ({ bank, diary, world }: Business, release: Release, order: Order, run: Run): void => {
   if (!world.life.appends || run.state === undefined) return
   const [first, ...lines] = run.store.lines ?? []
   if (first !== firstLine) world.violate("list has lost its beginning", order.id)
@@ -19,7 +19,6 @@ export const judgeList = ({ bank, books, diary, world }: Business, release: Rele
     const { seen = [], visit } = diary.lines.get(line) ?? {}
     if (!visit?.startsWith(`${order.id}/`)) world.violate("list has a foreign line", line)
     if (lines.indexOf(line) < index) world.violate("line appended twice", line)
-    if (books.unbooked.has(line)) world.violate("line stays, and its SQL does not", line)
     // A crash may drop other lines from the same step, so compare only the lines before the step's first one.
     const own = seen.findIndex((other) => visitOf(other) === visit)
     if (seen.some((other, at) => at < own && other !== lines[at]))

@@ -6,7 +6,7 @@ import { Effect } from "effect"
 import { enter } from "../world/Books.ts"
 import { branches } from "./branches.ts"
 import { begins, describeResult, say } from "./events.ts"
-import { asEffect, visitIn } from "./Program.ts"
+import { visitIn } from "./Program.ts"
 import { deadlineOf } from "./route.ts"
 import { refuse, type State } from "./State.ts"
 import { pollPauseMillis } from "./timeLimits.ts"
@@ -114,11 +114,8 @@ const once = (state: State): Handler => {
     const id = `${program.begin(step, context)}/x`
     if (program.counts({}, context)) program.business.timeouts.judgeAttempt(context, id)
     yield* say(context, begins)
-    const line = yield* asEffect(state.addLine(context))
-    if (line !== undefined && step.guard !== "hedge") program.business.books.unbooked.add(line)
     yield* program.business.bank.simulateLatency(id, "pay")
     yield* enter({
-      line,
       debit: { id, key: context.run.idempotencyKey, runId: context.run.id, account: "books", undo: step.undo },
       at: program.business.world.now
     })

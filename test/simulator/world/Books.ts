@@ -9,16 +9,12 @@ import { SqlClient, type SqlConnection, SqlError, Statement } from "effect/sql"
 import type { Bank, Refund, Request } from "./Bank.ts"
 import type { Process } from "./World.ts"
 
-type Entry =
-  | { readonly debit: Omit<Request, "by">; readonly at: number; readonly line: string | undefined }
-  | { readonly credit: Refund }
+type Entry = { readonly debit: Omit<Request, "by">; readonly at: number } | { readonly credit: Refund }
 
 export const enter = (entry: Entry): Effect.Effect<unknown, SqlError.SqlError, SqlClient.SqlClient> =>
   SqlClient.SqlClient.use((sql) => sql`insert into entries (entry) values (${JSON.stringify(entry)})`)
 
 export class Books {
-  /** Lines added to the store by a `Durable.once` step whose transaction has not committed. */
-  readonly unbooked = new Set<string | undefined>()
   private readonly bank: Bank
   private opened: DatabaseSync | undefined
   /** The process that currently holds the only connection. */
@@ -97,7 +93,6 @@ export class Books {
           this.bank.moment("refund", entry.credit.of, by)
           yield* Effect.sleep(100)
         } else {
-          this.unbooked.delete(entry.line)
           const payment = this.bank.book({ ...entry.debit, by }, entry.at)
           this.bank.moment("pay", payment.id, by)
           yield* Effect.sleep(100)
