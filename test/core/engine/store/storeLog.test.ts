@@ -182,6 +182,60 @@ describe("conflicts", () => {
     })
   )
 
+  const message = {
+    Tip: ({ stay, store }: Workflow.SignalContext<typeof Till, "Work", "Tip">) =>
+      Effect.as(store.append("lines", "message"), stay())
+  }
+
+  it.effect.each([
+    ["append", (store: Store) => store.append("lines", "answer")],
+    ["has", (store: Store) => store.has("lines")]
+  ] as const)("`%s` does not show a task a signal's change, so a later `set` still conflicts", ([, call]) =>
+    Effect.gen(function* () {
+      const Work = Till.task("Work", function* ({ store, to }) {
+        const lines = yield* store.get("lines")
+        yield* Effect.sleep(10)
+        yield* call(store)
+        return yield* Effect.as(store.set("lines", [...lines, "answer"]), to.Done())
+      }).on(message)
+      expect(yield* storeAfter(Work, 5)).toEqual(new StoreConflict({ key: "lines", method: "set" }))
+    })
+  )
+
+  it.effect("a task that has read a signal's change can append, and then set the list", () =>
+    Effect.gen(function* () {
+      const Work = Till.task("Work", function* ({ store, to }) {
+        yield* Effect.sleep(10)
+        const lines = yield* store.get("lines")
+        yield* store.append("lines", "typing")
+        return yield* Effect.as(store.set("lines", [...lines, "answer"]), to.Done())
+      }).on(message)
+      expect(yield* storeAfter(Work, 5)).toEqual({ total: 0, lines: ["message", "answer"] })
+    })
+  )
+
+  it.effect("a branch can set a key that `has` has found empty, although another branch has changed it", () =>
+    Effect.gen(function* () {
+      class Lock extends Workflow.define("Lock")
+        .store({ owner: Schema.Int })
+        .state("Take", Schema.Void, ["Done"])
+        .exit("Done", Schema.Array(Schema.Boolean))
+        .start("Take") {}
+      const Take = Lock.forEach(
+        "Take",
+        () => [1, 2],
+        function* ({ item, store }) {
+          yield* Effect.sleep(item * 10)
+          if (yield* store.has("owner")) return false
+          yield* store.set("owner", item)
+          yield* Effect.sleep(5)
+          return yield* Effect.as(store.remove("owner"), true)
+        }
+      ).join(Join.all, ({ results, to }) => to.Done(results))
+      expect((yield* passing(Lock.implement({ Take }).run())).payload).toEqual([true, true])
+    })
+  )
+
   it.effect("a conflict in an async function is a defect, which no catch handles", () =>
     Effect.gen(function* () {
       const Work = Till.forEach(

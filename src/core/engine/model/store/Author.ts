@@ -131,7 +131,8 @@ export class Author implements StoreAccess {
     const { log } = use
     const now = host.tick()
     const isShared = status === "open" || status === "kept"
-    use.seenAt = now
+    // An `append` shows the function nothing of the list, so a later `set` could still erase another function's rows.
+    if (kind !== "append") use.seenAt = now
     if (!isShared || (status === "open" ? !log.isOnlyUse(use) : log.isRecording)) this.record(use, kind, operand, now)
     // The cast is sound because `append` passes its rows.
     const rows = operand as ReadonlyArray<unknown>

@@ -37,7 +37,7 @@ export const unset: unique symbol = Symbol("unset")
 /** What one call of a function has done with one key. */
 export class KeyUse {
   readonly log: KeyLog
-  /** When the function last read or wrote the key, or else began. */
+  /** When the function last read or replaced the key's value, or else began. */
   seenAt: number
   hasRead = false
   changes: Array<Change> | undefined = undefined
