@@ -32,7 +32,7 @@ export abstract class WorkAndHandlers extends Listening {
   protected abstract nextTurn(sleeper: Listening): Step
 
   /** Holds the work's result back while a handler is running. Returns `undefined` if none is. */
-  protected abstract awaitHandlers(): AnyEffect | undefined
+  protected abstract awaitHandlers(exit: AnyExit): AnyEffect | undefined
 
   /** Called before the work is interrupted, if that is because the handlers have ended with `exit`. */
   protected abstract onHandlersEnded(exit: AnyExit): void
@@ -114,7 +114,7 @@ export abstract class WorkAndHandlers extends Listening {
   }
 
   private holdResult(exit: AnyExit): AnyEffect {
-    const handlersIdle = this.awaitHandlers()
+    const handlersIdle = this.awaitHandlers(exit)
     return handlersIdle === undefined ? exit : Effect.flatMap(handlersIdle, () => exit)
   }
 

@@ -7,7 +7,8 @@
 import { Cause, Clock, Duration, Effect, Pull, Record, Schedule } from "effect"
 import { isExit } from "../../base/effectInternals.ts"
 import type { LimitInput } from "../../base/numericValidation.ts"
-import type { AnyEffect, PerRun, RetryOptions } from "../../graph/HandlerSpec.ts"
+import type { AnyEffect, HandlerSpec, PerRun, Policy, RetryOptions } from "../../graph/HandlerSpec.ts"
+import { hasTrait } from "../../graph/policyTraits.ts"
 import { scheduleWithConditions } from "../../graph/retryConditions.ts"
 import { withEndlessRetryWarning } from "../mistakes/endlessRetries.ts"
 import { type CallFrame, type CallTries, enclosingUnfinishedWork, type Frame } from "../model/frame.ts"
@@ -22,6 +23,17 @@ import { timeoutOrElse } from "./inMemoryTiming.ts"
 import { type BoundPolicy, recoverable, undoBeforeHandling, withPolicies } from "./policies.ts"
 
 export const coversHandlers = ({ policy }: BoundPolicy): boolean => policy._tag !== "guard"
+
+/**
+ * In `wait(…).after("7 days", expire).remind(…).timeout("10 seconds")`, the deadline limits the wait, and the timeout is
+ * meant for the calls. If it also limited the time between them, the deadline could never fire.
+ */
+export const limitsOnlyCalls = ({ policies, work }: HandlerSpec, { layer, policy }: BoundPolicy): boolean => {
+  if (work._tag !== "wait" || policy._tag !== "timeout") return false
+  const isDeadline = (other: Policy): boolean => other._tag === "after" && !other.isReminder
+  const followsHandler = policies.slice(0, layer).some((other) => hasTrait(other, "listens") && !isDeadline(other))
+  return followsHandler && (work.limit !== undefined || policies.some(isDeadline))
+}
 
 /** A call that succeeds without waiting starts no timer, and builds no schedule. */
 export const withCallPolicies = (handler: EffectfulWork, policies: ReadonlyArray<BoundPolicy>): EffectfulWork =>
@@ -63,14 +75,11 @@ const retryCall = (inner: EffectfulWork, visit: Visit, options: RetryOptions, la
   const until = stored !== undefined && stored.name === storedNameOf(call) ? stored.tries[layer]?.until : undefined
   if (until === undefined) return attemptWithRetries(inner, visit, options, layer)
   call.tries = stored!.tries
-  const pause = Effect.suspend(() => sleepUntilMillis(Math.min(until, call.givesWayAt)))
+  const pause = Effect.suspend(() => call.awaitNextAttempt(until))
   return Effect.flatMap(pause, () => attemptWithRetries(inner, visit, options, layer))
 }
 
 const storedNameOf = ({ name }: CallFrame): string => name ?? waitDeadlineName
-
-const sleepUntilMillis = (at: number): Effect.Effect<void> =>
-  Effect.flatMap(Clock.currentTimeMillis, (now) => (at > now ? Effect.sleep(at - now) : Effect.void))
 
 const setTries = ({ frame, runtime: { journal } }: Visit, tries: CallTries): void => {
   const call = frame!.call!
@@ -116,11 +125,9 @@ const retryAfter = Effect.fnUntraced(function* (
     const [, delay] = yield* Pull.catchDone(step(yield* Clock.currentTimeMillis, error), giveUp(error))
     yield* undoBeforeHandling(visit, layer, error) ?? Effect.void
     const now = yield* Clock.currentTimeMillis
-    const [retryAt, givesWayAt] = [now + Duration.toMillis(delay), call.givesWayAt]
+    const retryAt = now + Duration.toMillis(delay)
     setTries(visit, { ...call.tries, [layer]: { count, since, ...(!call.isReminder && { until: retryAt }) } })
-    if (run.journal !== undefined && !call.isReminder) yield* run.journal.inbox.write
-    yield* sleepUntilMillis(Math.min(retryAt, givesWayAt))
-    if (givesWayAt <= retryAt) {
+    if (!(yield* call.awaitNextAttempt(retryAt))) {
       // The state is about to end, so the call will never finish.
       const unfinished = call.isReminder ? undefined : enclosingUnfinishedWork(visit.frame)?.frame
       yield* (unfinished && run.discard(unfinished, Cause.fail(error))) ?? Effect.void

@@ -30,13 +30,16 @@ const keyNamer = () => {
 describe.each(places)("%s", (place) => {
   const next = (log: Log) => Job.wait("Next", { Poke: ({ to }) => Effect.as(log.add("next"), to.Done()) })
 
-  it.live("a queued signal goes to the next state if the work ended during an earlier signal's handler", () => {
-    const work = (log: Log) =>
-      Job.task("Work", (context) => Effect.as(Effect.sleep(3 * minute), toNext(context))).on({
-        Poke: (context) => Effect.delay(log.stay("poke")(context), 5 * minute)
-      })
-    return expectLines(place, { work, next, actions: { 1: "Poke", 2: "Poke" } }, ["poke 6", "next 6"])
-  })
+  it.live(
+    "a queued signal goes to the next state if the work ended before it, during an earlier signal's handler",
+    () => {
+      const work = (log: Log) =>
+        Job.task("Work", (context) => Effect.as(Effect.sleep(3 * minute), toNext(context))).on({
+          Poke: (context) => Effect.delay(log.stay("poke")(context), 5 * minute)
+        })
+      return expectLines(place, { work, next, actions: { 1: "Poke", 4: "Poke" } }, ["poke 6", "next 6"])
+    }
+  )
 
   it.live("a signal goes to the next state if it is queued behind the one that decides a join", () => {
     const work = (log: Log) =>
