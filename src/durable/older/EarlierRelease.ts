@@ -21,6 +21,7 @@ export class EarlierRelease implements OlderRun {
   /** The steps that the run or its parent executed before a retry, and whose keys the run may inherit. */
   readonly earlier: EarlierVisits | undefined
   readonly hasUnknownTimers: boolean
+  readonly addedRows: OlderRun["addedRows"]
   readonly outdatedRows: ReadonlyArray<PartKey>
   readonly usedRowCount: number
   readonly interruptedUndos: ReadonlySet<number>
@@ -29,12 +30,13 @@ export class EarlierRelease implements OlderRun {
     host: WorkerHost,
     run: LoadedRun,
     earlier: EarlierVisits | undefined,
-    { hasUnknownTimers, outdatedRows }: Pick<OlderRun, "hasUnknownTimers" | "outdatedRows">
+    { addedRows, hasUnknownTimers, outdatedRows }: Pick<OlderRun, "addedRows" | "hasUnknownTimers" | "outdatedRows">
   ) {
     this.host = host
     this.run = run
     this.earlier = earlier
     this.hasUnknownTimers = hasUnknownTimers
+    this.addedRows = addedRows
     this.outdatedRows = outdatedRows
     const usedByChildren = readMetadata(run.cells)[usedPartCountName(run.visit.seq)] ?? 0
     this.usedRowCount = outdatedRows.reduce((count, { n }) => Math.max(count, n + 1), usedByChildren)

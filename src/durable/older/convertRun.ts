@@ -15,9 +15,9 @@ import type { ReadableRun } from "../versions/CompatibilityCheck.ts"
 import type { WorkerHost } from "../worker/host/WorkerHost.ts"
 import { EarlierRelease } from "./EarlierRelease.ts"
 import { isWait } from "./inheritedKeys.ts"
-import { convertReasons } from "./olderReasons.ts"
 import { convertTimers } from "./olderTimers.ts"
 import { readEarlierVisits } from "./stored/earlierVisits.ts"
+import { withWorkRecords } from "./stored/olderRecords.ts"
 
 interface ConvertedRun {
   readonly read: ReadableRun
@@ -27,20 +27,23 @@ interface ConvertedRun {
 
 export const convertRun = (host: WorkerHost, read: ReadableRun): ConvertedRun => {
   if (read.isNew) return { read, older: undefined }
-  const { run, cells } = read
+  const { cells } = read
+  const { added, outdated, run } = withWorkRecords(read.run)
   const stored = parseCheckpoint(run.notes)
   const timers = convertTimers(stored, run, host)
   const checkpoint = convertKeyHolder(timers.checkpoint)
-  const { outdatedRows, parts } = convertReasons(run.parts, checkpoint)
   const earlier = readEarlierVisits(run, cells, (visit) => isWait(host.code, visit))
   const hasOldKeys = run.isInOldStep === true || run.origin === undefined || earlier !== undefined
   if (run.cells[metadataEntryName]?.includes("graceEnd")) convertLateWork(cells.metadata, host.now())
-  if (!hasOldKeys && !timers.areUnknown && checkpoint === stored && parts === run.parts)
-    return { read, older: undefined }
-  const converted = { ...run, parts, notes: checkpoint === stored ? run.notes : JSON.stringify(checkpoint) }
+  if (!hasOldKeys && !timers.areUnknown && checkpoint === stored && run === read.run) return { read, older: undefined }
+  const converted = { ...run, notes: checkpoint === stored ? run.notes : JSON.stringify(checkpoint) }
   return {
     read: { ...read, run: converted },
-    older: new EarlierRelease(host, converted, earlier, { hasUnknownTimers: timers.areUnknown, outdatedRows })
+    older: new EarlierRelease(host, converted, earlier, {
+      hasUnknownTimers: timers.areUnknown,
+      addedRows: added,
+      outdatedRows: outdated
+    })
   }
 }
 

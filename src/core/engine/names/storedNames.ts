@@ -148,7 +148,7 @@ export const childFactKinds = {
   item: "item"
 } as const
 
-// Names of the records in a checkpoint's `positions` and `failures`, which let branches and compensations resume when a
+// Names of the entries of a work record, which let branches and compensations resume when a
 // run is reloaded.
 
 /**
@@ -172,8 +172,6 @@ const branchOfRecord = (name: string, kind: string): string | undefined =>
 /** Returns the branch whose timeout a record holds, or `undefined` for any other record. */
 export const branchOfTimeoutRecord = (name: string): string | undefined =>
   branchOfRecord(name, branchRecordKinds.timeout)
-
-export const branchOfRetryRecord = (name: string): string | undefined => branchOfRecord(name, branchRecordKinds.retry)
 
 /** Names the record for a branch that lost its join and is being undone. */
 export const losingBranchRecord = (branch: string): string => `loser ${branch}`
@@ -214,11 +212,8 @@ export const parseHandlerCatchRecord = (
 
 export const isStateWorkRecord = (name: string): boolean => name.startsWith("state ")
 
-/** Names the record which says that a `.guard` policy has picked a winning attempt and is undoing the others. */
-export const guardRecord = (branch: string | undefined): string => (branch === undefined ? "guard" : `guard ${branch}`)
-
 export const guardAttemptRecord = (branch: string | undefined, frameDepth: number, n: number): string =>
-  `start ${n} ${frameDepth} ${guardRecord(branch)}`
+  `start ${n} ${frameDepth} guard${branch === undefined ? "" : ` ${branch}`}`
 
 /**
  * Names the record which says that a state's work is being undone, because a signal or timer handler ended the state.

@@ -1,11 +1,10 @@
 /** Tells the children of a run that this process is executing what the run has yet to handle (see `parentFirst.ts`). */
 import { isRace, needsAllBranches } from "../../../core/graph/joinTraits.ts"
 import { isDurableChildCall } from "../../encoding/childSteps.ts"
-import { parseCheckpoint } from "../../journal/checkpointData.ts"
 import type { OwnedRun } from "../owned/OwnedRun.ts"
 import type { DurableWaits } from "../parking/DurableWaits.ts"
 import type { PendingEvents } from "../stopping/parentFirst.ts"
-import { BranchDeadlines, limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
+import { limitTimes, timerTimes } from "../stopping/storedDeadlines.ts"
 
 /** A restarted join has counted its finished branches once it is idle, or after this long if a branch keeps working. */
 const maxRecountMillis = 1000
@@ -61,8 +60,8 @@ export class LoadedPendingEvents implements PendingEvents {
   }
 }
 
-const readStoredTimes = ({ host, loaded, run }: OwnedRun): StoredTimes => {
-  const branches = new BranchDeadlines(parseCheckpoint(loaded.notes))
+const readStoredTimes = ({ host, loaded, records, run }: OwnedRun): StoredTimes => {
+  const branches = records.loadedDeadlines
   const children = new Map(loaded.parts.filter(isDurableChildCall).map(({ name }) => [name, branches.ofChild(name)]))
   const work = host.code.graph.places.find(({ name }) => name === run.state)?.work
   if (needsAllBranches(work)) return { children, decidingEnd: branches.earliest() }

@@ -93,11 +93,12 @@ export class TimeoutBlocks {
     const timeout = Duration.format(Duration.millis(Math.round(timeoutMillisOf(loaded)!)))
     const reason = wasBlocked ? loaded.reason! : `it has timed out after ${timeout} ${obstacle}`
     // As after a failure, final work gets fresh attempts and time limits. The old limits would expire during the block.
-    const notes = visit.isInFinalWork && !wasBlocked ? visit.checkpointForFailure(false) : loaded.notes
+    const startsAfresh = visit.isInFinalWork && !wasBlocked
+    const notes = startsAfresh ? visit.checkpointForFailure(false) : loaded.notes
     const resumeStatus = { ...owned.buildStatus("running", { notes }), ...(wasBlocked && { since: loaded.since }) }
     const standing = blockedStatus(graph, loaded, resumeStatus, { kind: "timeout", reason, failsCall })
     // A blocked run would ignore a cancellation that has already arrived. With `isFinal`, the journal rejects the write.
-    return Effect.flatMap(this.writer.write({ standing, isFinal: true }), () => {
+    return Effect.flatMap(this.writer.write({ standing, isFinal: true, startsAfresh }), () => {
       // If the parent cannot go on without this child, the parent reports its own block.
       if (wasBlocked || failsCall) return Effect.void
       run.hooks?.blocked(reason)

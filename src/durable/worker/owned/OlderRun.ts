@@ -6,14 +6,15 @@
 import type { Effect } from "effect"
 import type { AnyStore } from "../../../core/types/Store.ts"
 import type { EarlierWork, RecordedResult } from "../../journal/entryValues.ts"
-import type { Change, Over, PartKey, Step } from "../../journal/Journal.ts"
+import type { Change, Over, Part, PartKey, Step } from "../../journal/Journal.ts"
 
 export interface OlderRun {
   /** Whether it is unknown which of the state's timers has been called. The checkpoint then keeps its timers as they are. */
   readonly hasUnknownTimers: boolean
   /** How many row numbers the loaded step has used. They appear in idempotency keys, so they must not be used again. */
   readonly usedRowCount: number
-  /** The rows that mean nothing any more, and that the next write deletes. */
+  /** The converted rows, which the next write adds, and the rows that it deletes. */
+  readonly addedRows: ReadonlyArray<Part>
   readonly outdatedRows: ReadonlyArray<PartKey>
   /** The numbers of the loaded step's rows whose undo had begun, although no undo record lists them. */
   readonly interruptedUndos: ReadonlySet<number>

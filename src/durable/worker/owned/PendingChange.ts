@@ -10,6 +10,8 @@ export type PartialChange = Pick<Change, "next" | "standing" | "taken" | "parts"
   /** Whether something other than the state's main handler chose the transition. */
   readonly isChosenAside?: boolean
   readonly finalized?: FinalizedSteps | undefined
+  /** For a block: whether an operator's retry gives the work all its attempts and time again. */
+  readonly startsAfresh?: boolean
   /**
    * If true, a store value that cannot be serialized fails the run, as it would at a transition, instead of being
    * dropped.
@@ -49,8 +51,8 @@ export class PendingChange {
   settled: ReadonlyArray<PartKey> | undefined
   /** Items of the current `forEach` that the journal does not have yet. */
   listRows: Array<Part> | undefined
-  /** The rows that record failed undos, which have no write of their own. */
-  failedUndos: Array<Part> | undefined
+  /** Rows that have no write of their own: the work records that have changed, and the results of failed undos. */
+  rows: Array<Part> | undefined
   /** Set if the stored checkpoint has a time limit of an attempt that is over. */
   needsCheckpoint = false
   /**
@@ -79,14 +81,14 @@ export class PendingChange {
     this.settled = concatOptional(this.settled, keys)
   }
 
+  addRow(row: Part): void {
+    this.rows ??= []
+    this.rows.push(row)
+  }
+
   addListRow(row: Part): void {
     this.listRows ??= []
     this.listRows.push(row)
-  }
-
-  addFailedUndo(row: Part): void {
-    this.failedUndos ??= []
-    this.failedUndos.push(row)
   }
 
   /** Forgets the handlers' results, so that their signals stay in the journal. */
@@ -118,7 +120,7 @@ export class PendingChange {
     if (later.handled !== undefined) this.addHandled(later.handled)
     this.settled = concatOptional(this.settled, later.settled)
     for (const row of later.listRows ?? []) this.addListRow(row)
-    for (const row of later.failedUndos ?? []) this.addFailedUndo(row)
+    for (const row of later.rows ?? []) this.addRow(row)
     this.needsCheckpoint ||= later.needsCheckpoint
     this.finalCalls = later.finalCalls
     return this

@@ -57,7 +57,7 @@ it.live("items that time out together do not each write the checkpoint", () =>
     const { commit } = journal
     let checkpoints = 0
     const counting: typeof commit = (change) => {
-      if (change.standing?.notes?.includes("timeout")) checkpoints++
+      if (change.standing?.notes?.includes("wasIdle")) checkpoints++
       return commit(change)
     }
     Object.assign(journal, { commit: counting })

@@ -182,10 +182,10 @@ it.live.each<[keyof typeof blockingJoins, string, string]>([
     yield* startShop()
     const stop = yield* boot(release === "this release" ? shops : Layer.provide(shops, keepingAsides()))
     expect(yield* outcomeOf(bank)).toMatch(/^blocked/)
-    expect((yield* rowsOf("Shop", "s")).includes("aside")).toBe(release !== "this release")
+    expect(/aside|work/.test(yield* rowsOf("Shop", "s"))).toBe(release !== "this release")
     for (const accounts of [bank.losing, bank.down]) accounts.clear()
     yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops), Effect.sleep(500)])
-    expect(yield* rowsOf("Shop", "s")).not.toContain("aside")
+    expect(yield* rowsOf("Shop", "s")).not.toMatch(/aside|work/)
     expect(yield* outcomeOf(bank)).toBe(outcome)
   })
 )
@@ -244,7 +244,7 @@ it.live.each<[keyof typeof undoingJoins, string, string, string, boolean]>([
     yield* startShop()
     const stop = yield* boot(release === "this release" ? shops : Layer.provide(shops, keepingAsides()))
     yield* Effect.sleep(60_000)
-    expect((yield* rowsOf("Shop", "s")).includes("aside")).toBe(keepsReasons)
+    expect(/aside|work/.test(yield* rowsOf("Shop", "s"))).toBe(keepsReasons)
     for (const accounts of [bank.losing, bank.down]) accounts.clear()
     yield* Effect.all([stop, Durable.retry(Shop, "s"), boot(shops)])
     expect([yield* outcomeOf(bank), requestsOf(bank)]).toEqual([outcome, requests])
@@ -252,9 +252,9 @@ it.live.each<[keyof typeof undoingJoins, string, string, string, boolean]>([
 )
 
 it.live.each<[keyof typeof undoingJoins, string, string, string]>([
-  ["a race", "2 aside, 1 item, 1 list, 1 over, 2 unfinished", "Done +b", "bcd"],
-  ["a race with an item's catch", "1 aside, 1 list, 1 over, 3 unfinished", "Done +a +b -a", "abcbc"],
-  ["a join with `within`", "1 aside, 1 item, 1 list, 1 over, 1 unfinished", "Done +b", "bc"]
+  ["a race", "1 item, 1 list, 1 over, 2 unfinished, 2 work", "Done +b", "bcd"],
+  ["a race with an item's catch", "1 list, 1 over, 3 unfinished, 1 work", "Done +a +b -a", "abcbc"],
+  ["a join with `within`", "1 item, 1 list, 1 over, 1 unfinished, 1 work", "Done +b", "bc"]
 ])("%s that is killed during its refunds starts no undone item again", ([form, ...expected]) =>
   playShop(function* (world) {
     const { bank } = world
@@ -297,7 +297,7 @@ it.live("a failure that exceeds `payloadLimit` is stored too", () =>
       .catch(giveUp)
     yield* Effect.all([boot(shopsOf(Pay, { payloadLimit: 4000 })), startShop(), Effect.sleep(3000)])
     expect([yield* rowsOf("Shop", "s"), yield* outcomeOf(bank)]).toEqual([
-      "1 aside, 1 over, 1 unfinished",
+      "1 over, 1 unfinished, 1 work",
       "GaveUp +a -a"
     ])
   })

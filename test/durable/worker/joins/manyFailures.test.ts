@@ -54,7 +54,7 @@ describe("items that are undone, and whose catch sends a letter and fails", () =
       const real = yield* Durable.Journal
       const written: Array<string> = []
       const commit: typeof real.commit = (change) => {
-        const rows = change.parts?.flatMap(({ kind, value }) => (kind === "aside" ? value : [])) ?? []
+        const rows = change.parts?.flatMap(({ kind, value }) => (kind === "work" ? value : [])) ?? []
         written.push(...rows, change.standing?.notes ?? "")
         return real.commit(change)
       }

@@ -97,7 +97,7 @@ describe.each([1400, 20_000])("`Durable.work` ends while catches wait for the jo
   )
 })
 
-const isFailureRow = ({ kind }: { readonly kind: string }): boolean => kind === "aside"
+const isFailureRow = ({ kind }: { readonly kind: string }): boolean => kind === "work"
 
 it.live("the value of a child's catch is reused after a crash", () =>
   play(function* ({ bank, memory }) {
@@ -122,7 +122,7 @@ it.live("a journal's codec encodes the rows of failures, and a restart reads the
     yield* Effect.forkScoped(Effect.all([untilLetter(bank, 22), Effect.sync(inspect), Effect.sync(kill)]))
     const { status } = yield* Effect.provideService(bill(24), Durable.Journal, encodedJournal(make(memory), codec))
     expect([status, letterKeyCounts(bank, 24)]).toEqual(["done", Array.replicate(1, 24)])
-    expect([stored[0]!.includes('"aside"'), stored[0]!.includes("Declined")]).toEqual([true, false])
+    expect([stored[0]!.includes('"work"'), stored[0]!.includes("Declined")]).toEqual([true, false])
   })
 )
 

@@ -88,7 +88,7 @@ it.live.each<[keyof typeof forms, string, string, string, number]>([
     "retried task",
     "nothing",
     "8 BEGIN, 2 delete, 3 insert, 9 select",
-    "4 commit, 1 deletion, 3 entry, 3 find, 1 inbox, 2 row",
+    "5 commit, 1 deletion, 3 entry, 3 find, 1 inbox, 2 row",
     1
   ],
   [

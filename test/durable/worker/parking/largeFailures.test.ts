@@ -17,7 +17,8 @@ class Quotes extends Workflow.durable("Quotes", { timeout: "7 days" })
 
 it.live.each([
   { length: 100, during: "waiting" },
-  { length: 3000, during: "running" }
+  { length: 3000, during: "waiting" },
+  { length: 6000, during: "running" }
 ])("a split whose two failures have $length characters each is $during, and repeats neither", ({ during, length }) =>
   playWithCarriers(function* () {
     const calls: Array<string> = []

@@ -469,7 +469,8 @@ local.describe("failed branches and crashed children", () => {
         ({ results, to }) => to.Ship(results.failures.map(({ error }) => error).join())
       )
       const layer = Layer.provide(Durable.layer(Order.implement({ Pay, Ship }), { keep }), diary().parcels)
-      const peek = (id: string) => Effect.map(stored.find("Order", id), (run) => notes.push(run?.notes))
+      const peek = (id: string) =>
+        Effect.map(stored.find("Order", id), (run) => notes.push(JSON.stringify([run?.notes, run?.parts])))
       const journal = encodedJournal(stored, { encode: reversed, decode: reversed })
       const { end } = yield* Effect.provideService(workWhenDue(layer, { 1: peek }), Journal, journal)
       expect(end).toBe("card 4242")

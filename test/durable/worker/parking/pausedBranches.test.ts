@@ -61,7 +61,15 @@ describe("pausing a run that pays the two oldest invoices, while one waits for a
         .journal({ a: Schema.String, b: Schema.String })
         .policy({ b: (branch) => branch.retry(slowly) })
         .join(Join.all, done),
-      "task inside a rate": task.retry(slowly).guard(rate)
+      "task inside a rate": task.retry(slowly).guard(rate),
+      "a timeout": retried.join(Join.all, done).timeout("30 seconds"),
+      "`within`": retried.join(Join.allSettled({ within: "30 seconds" }), done),
+      "a timeout over all attempts": items
+        .policy((item) => item.retry(slowly).timeout("30 seconds"))
+        .join(Join.all, done),
+      "task inside a guard": task.retry(slowly).guard((work) => work),
+      "items inside a guard": items.policy((item) => item.retry(slowly).guard((work) => work)).join(Join.all, done),
+      "short delays": items.policy((item) => item.retry(everySecond(1))).join(Join.all, done)
     }
   }
   it.live.each(Struct.keys(pausable(new Bank())))(
@@ -77,28 +85,27 @@ describe("pausing a run that pays the two oldest invoices, while one waits for a
       })
   )
 
-  const unpausable = (bank: Bank) => {
-    const { each, items, retried, task } = partsOf(bank)
-    return {
-      "`.journal`": each()
+  it.live("the run finishes its state, and warns once, if a finished item has no `.journal`", () =>
+    play(function* ({ bank, warnings }) {
+      bank.down.add("b")
+      const All = partsOf(bank)
+        .each()
         .policy((item) => item.retry(slowly))
-        .join(Join.all, done),
-      "a timeout": retried.join(Join.all, done).timeout("30 seconds"),
-      "`within`": retried.join(Join.allSettled({ within: "30 seconds" }), done),
-      "would expire": items.policy((item) => item.retry(slowly).timeout("30 seconds")).join(Join.all, done),
-      "`.guard`": task.retry(slowly).guard((work) => work),
-      "start over": items.policy((item) => item.retry(slowly).guard((work) => work)).join(Join.all, done),
-      "still executing": items.policy((item) => item.retry(everySecond(1))).join(Join.all, done)
-    }
-  }
-  it.live.each(Struct.keys(unpausable(new Bank())))(
-    "the run finishes its state, and warns once (reason: %s)",
-    (reason) =>
-      play(function* ({ bank, warnings }) {
-        bank.down.add("b")
-        const status = yield* pauseSoon(bank, Batch.implement({ All: unpausable(bank)[reason] }))
-        expect([status, bank.statement, warnings]).toEqual(["done", ["+a", "+b"], [because(reason)]])
-      })
+        .join(Join.all, done)
+      const status = yield* pauseSoon(bank, Batch.implement({ All }))
+      expect([status, bank.statement, warnings]).toEqual(["done", ["+a", "+b"], [because("`.journal`")]])
+    })
+  )
+
+  it.live("a timeout that is a date passes during the pause, and no further attempt is made", () =>
+    play(function* ({ bank }) {
+      bank.down.add("b")
+      const All = partsOf(bank)
+        .retried.join(Join.all, done)
+        .timeout(() => new Date(30_000))
+      const statuses = [yield* pauseSoon(bank, Batch.implement({ All })), yield* resume]
+      expect([statuses, bank.statement]).toEqual([["paused", "blocked"], ["+a"]])
+    })
   )
 
   it.live("a retry that becomes due is held back until a slow request has ended", () =>

@@ -41,7 +41,7 @@ const pause = (count: number, errorOf: (item: number) => unknown, status: string
 
 it.live("a pause looks for obstacles no more often if ten times the items wait to retry", () =>
   Effect.gen(function* () {
-    const searches = vi.spyOn(WaitSet.prototype, "restartObstacle")
+    const searches = vi.spyOn(WaitSet.prototype, "isPinned", "get")
     yield* pause(12, () => new Down(), "paused")
     const few = searches.mock.calls.splice(0).length
     yield* pause(120, () => new Down(), "paused")

@@ -89,7 +89,7 @@ it.live("a resumed `forEach` gets the payload's own items, so that it can compar
   })
 )
 
-it.live("a pause waits for attempts that have a timeout around them, so that it cannot expire meanwhile", () =>
+it.live("a timeout around the attempts does not expire during a pause", () =>
   play(function* ({ bank }) {
     const Charge = chargeOf(bank)
       .retry(everySecond(3))
@@ -146,7 +146,7 @@ describe("pausing a `forEach` that pays the four oldest invoices", () => {
     })
   )
 
-  it.live("items that are retrying finish their list despite the pause", () =>
+  it.live("items with short retry delays pause too, and then finish their list", () =>
     play(function* ({ bank }) {
       const Ship = paying(bank, (ids) => ids)
         .policy((item) => item.retry(everySecond(3)))
@@ -156,6 +156,8 @@ describe("pausing a `forEach` that pays the four oldest invoices", () => {
       yield* Durable.start(Order, "ada", { id: "o" })
       yield* Effect.delay(Durable.pause(Order, "o"), 500)
       bank.down.clear()
+      expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual(["paused", ["+a"]])
+      yield* Durable.resume(Order, "o")
       expect([(yield* orderAfter("1 minute")).status, bank.statement]).toEqual(["done", ["+a", "+b", "+c", "+d"]])
     })
   )

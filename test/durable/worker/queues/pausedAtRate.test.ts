@@ -119,8 +119,6 @@ describe("pause requests during rate-limit waits", () => {
   type Reading = ReturnType<typeof reading>
   const stored = ({ pages }: Reading) => pages.policy((page) => page.guard(everySecond)).journal(Schema.Int)
   const cases = {
-    "results that are not journaled": ({ pages }: Reading) =>
-      pages.policy((page) => page.guard(everySecond)).join(Join.all, toFile),
     "a timeout": (parts: Reading) => stored(parts).join(Join.all, toFile).timeout("1 minute"),
     "a timer": (parts: Reading) =>
       stored(parts)
@@ -131,42 +129,52 @@ describe("pause requests during rate-limit waits", () => {
       pages
         .policy((page) => page.guard(everySecond).timeout("6 seconds"))
         .journal(Schema.Int)
-        .join(Join.all, toFile),
-    "another guard around the state": (parts: Reading) =>
+        .join(Join.all, toFile)
+  }
+  for (const [what, handlerOf] of Object.entries(cases))
+    it.live(`a rate-limited \`forEach\` pauses midway, and ends after \`resume\`, although it has ${what}`, () => {
+      const parts = reading()
+      return playWithWorker(Document.implement({ Read: handlerOf(parts), File }), function* () {
+        expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in Read", [1, 2, 3]])
+        yield* resume
+        expect(parts.calls).toEqual(Array.range(1, 8))
+      })
+    })
+
+  const obstacles = {
+    "its results are not stored": ({ pages }: Reading) =>
+      pages.policy((page) => page.guard(everySecond)).join(Join.all, toFile),
+    "a guard around the state may be making a second attempt": (parts: Reading) =>
       stored(parts)
         .join(Join.all, toFile)
         .guard((work) => work)
   }
-  for (const [what, handlerOf] of Object.entries(cases))
-    it.live(
-      `a run finishes a rate-limited \`forEach\` before pausing if the \`forEach\` could not be resumed midway (obstacle: ${what})`,
-      () => {
-        const parts = reading()
-        return playWithWorker(Document.implement({ Read: handlerOf(parts), File }), function* () {
-          expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
-        })
-      }
-    )
+  for (const [what, handlerOf] of Object.entries(obstacles))
+    it.live(`a run finishes a rate-limited \`forEach\` before pausing if ${what}`, () => {
+      const parts = reading()
+      return playWithWorker(Document.implement({ Read: handlerOf(parts), File }), function* () {
+        expect([yield* pauseSoon(8), parts.calls]).toEqual(["paused in File", Array.range(1, 8)])
+      })
+    })
 
   const everyTenSeconds = Guard.sharedRate("model", () => ({ limits: { calls: { limit: 1, window: "10 seconds" } } }))
 
-  it.live(
-    "a run finishes a rate-limited `split` before pausing if one of the branches is executing a child workflow",
-    () => {
-      const { call, calls } = reading()
-      const Read = Document.split("Read", {
-        cover: Workflow.call(Cover, () => undefined),
-        a: () => call(1),
-        b: () => call(2)
-      })
-        .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
-        .journal({ a: Schema.Int, b: Schema.Int })
-        .join(Join.all, toFile)
-      return playWithWorker(Document.implement({ Read, File }), function* () {
-        expect([yield* pauseSoon(1), calls]).toEqual(["paused in File", [1, 2]])
-      })
-    }
-  )
+  it.live("a rate-limited `split` pauses midway, although one of the branches waits for a child workflow", () => {
+    const { call, calls } = reading()
+    const Read = Document.split("Read", {
+      cover: Workflow.call(Cover, () => undefined),
+      a: () => call(1),
+      b: () => call(2)
+    })
+      .policy({ a: (page) => page.guard(everyTenSeconds), b: (page) => page.guard(everyTenSeconds) })
+      .journal({ a: Schema.Int, b: Schema.Int })
+      .join(Join.all, toFile)
+    return playWithWorker(Document.implement({ Read, File }), function* () {
+      expect([yield* pauseSoon(1), calls]).toEqual(["paused in Read", [1]])
+      yield* resume
+      expect(calls).toEqual([1, 2])
+    })
+  })
 
   // The `index` branch waits for a `Deferred` that the rate-limited branch `b` completes.
   it.live(

@@ -86,7 +86,7 @@ it.live.each<[keyof typeof carts, keyof typeof acts, boolean, string, string]>([
     "nothing",
     false,
     "Done, a, parcel a",
-    "26 commit, 14 deletion, 3 entry, 17 find, 4 inbox, 24 row, 4 toUndo, 2 visits"
+    "26 commit, 17 deletion, 3 entry, 17 find, 4 inbox, 27 row, 4 toUndo, 2 visits"
   ],
   [
     "handles a signal",

@@ -71,7 +71,7 @@ for (const mishap of ["a kill", "the end of `work`"] as const)
 
       bank.slow.set("voucher b", 30_000)
       yield* Effect.andThen(untilRequest(world, "voucher b", 2), Effect.sleep(5000))
-      expect(yield* rowsOf("Party", "p"), "each branch has one stored failure").toContain("2 aside")
+      expect(yield* rowsOf("Party", "p"), "each branch has one stored failure").toContain("2 work")
       yield* strike
       const { status, store } = yield* Effect.delay(Durable.get(Party, "p"), "2 minutes")
       expect(bank.timesOf("voucher b"), "the second catch was cut off and repeated").toHaveLength(3)

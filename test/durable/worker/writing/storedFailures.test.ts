@@ -132,33 +132,33 @@ it.live.each<[Form, keyof typeof hosts, string, string, string]>([
     "a child's catch",
     "a kill",
     once,
-    "2 aside, 2 called, 1 list, 1 over",
+    "2 called, 1 list, 1 over, 2 work",
     "19 commit, 10 deletion, 2 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "a shutdown",
     once,
-    "2 aside, 2 called, 1 list, 1 over",
+    "2 called, 1 list, 1 over, 2 work",
     "20 commit, 10 deletion, 3 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's catch",
     "the end of `work`",
     once,
-    "2 aside, 2 called, 1 list, 1 over",
+    "2 called, 1 list, 1 over, 2 work",
     "20 commit, 10 deletion, 3 entry, 8 find, 19 row, 4 toUndo, 2 visits"
   ],
   [
     "a child's stored catch",
     "a kill",
     once,
-    "2 aside, 2 called, 1 item, 1 list, 1 over",
+    "2 called, 1 item, 1 list, 1 over, 2 work",
     "21 commit, 10 deletion, 3 entry, 8 find, 21 row, 4 toUndo, 2 visits"
   ],
 
-  ["an item's catch", "a kill", once, "2 aside, 1 item, 1 list, 1 over", "9 commit, 6 deletion, 3 entry, 11 row"],
-  ["an item's catch", "a shutdown", once, "2 aside, 1 item, 1 list, 1 over", "10 commit, 6 deletion, 4 entry, 11 row"]
+  ["an item's catch", "a kill", once, "1 item, 1 list, 1 over, 2 work", "9 commit, 6 deletion, 3 entry, 11 row"],
+  ["an item's catch", "a shutdown", once, "1 item, 1 list, 1 over, 1 work", "10 commit, 6 deletion, 4 entry, 11 row"]
 ])("%s that meets %s repeats no payment, and needs a fixed number of rows and calls", ([form, mishap, ...expected]) =>
   playParty(function* (world) {
     const calls = new Tally()
@@ -175,13 +175,13 @@ it.live.each<[Form, string, string, string]>([
   [
     "a child's catch",
     "done 1 +b -b +voucher b",
-    "1 aside, 2 called, 1 list, 1 over, 1 run",
+    "2 called, 1 list, 1 over, 1 run, 1 work",
     "15 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 14 row, 2 toUndo, 1 visits"
   ],
   [
     "a child's stored catch",
     "done 1 +b -b +voucher b",
-    "1 aside, 2 called, 1 item, 1 list, 1 over, 1 run",
+    "2 called, 1 item, 1 list, 1 over, 1 run",
     "17 commit, 6 deletion, 3 entry, 6 find, 1 inbox, 16 row, 2 toUndo, 1 visits"
   ]
 ])("a run that parks after %s, and wakes up for a sibling, calls no failed child again", ([form, ...expected]) =>
@@ -201,11 +201,16 @@ it.live.each<[Form, string, string, string]>([
 it.live.each<Form>(["a child's catch", "an item's catch"])("a run that is cancelled in %s keeps no failure", (form) =>
   playParty(function* (world) {
     yield* Effect.all([start(world), boot(partiesOf(world.bank, form)), untilSecond(2)])
-    expect(yield* rowsOf("Party", "p")).toContain("2 aside")
+    expect(yield* rowsOf("Party", "p")).toContain("2 work")
     yield* Durable.cancel(Party, "p")
     expect(yield* outcomeOf(world.bank)).toBe("cancelled 0 +b -b")
-    expect(yield* rowsOf("Party", "p")).not.toContain("aside")
+    expect(yield* rowsOf("Party", "p")).not.toMatch(/aside|work/)
   })
+)
+
+const storedRecords = Effect.map(
+  Effect.flatMap(Durable.Journal, (journal) => journal.find("Party", "p")),
+  (run) => run!.parts.flatMap(({ kind, value }) => (kind === "work" ? value : [])).join()
 )
 
 for (const release of ["this release", "an older release"])
@@ -223,7 +228,7 @@ for (const release of ["this release", "an older release"])
       bank.down.clear()
       bank.slow.set("ticket a", 10_000).set("ticket b", 10_000)
       yield* untilSecond(8)
-      if (release === "this release") expect(yield* rowsOf("Party", "p")).not.toContain("aside")
+      if (release === "this release") expect(yield* storedRecords).not.toContain("handledAt")
       yield* kill
       expect(yield* outcomeOf(bank)).toBe("done 0 +b -b +b +ticket b")
     })

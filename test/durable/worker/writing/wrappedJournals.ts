@@ -2,6 +2,7 @@
 import { Effect, Layer } from "effect"
 import * as Durable from "sluice/durable"
 import { metadataEntryName } from "../../../../src/durable/journal/storedNames.ts"
+import { addressOf, branchAt, readWorkEntries } from "../../../../src/durable/records/workRecords.ts"
 
 export type Change = Parameters<Durable.Journal["commit"]>[0]
 
@@ -63,21 +64,26 @@ export const counting = (tally: Tally) =>
   })
 
 /**
- * Writes as an older release does. It never deletes the rows of caught failures and of the reasons for an undo, but stores
- * in them the first row number that was unused.
+ * Writes as an older release does. It gives each caught failure and each reason for an undo a row of kind `aside`, with the
+ * first row number that was unused, and never deletes that row.
  */
 export const keepingAsides = () => {
-  const asides = new Set<number>()
+  const numbers = new Map<string, number>()
   const nextNumbers = new Map<number, number>()
   return rewriting((change) => {
     const after = Math.max(nextNumbers.get(change.run) ?? 0, ...(change.parts ?? []).map(({ n }) => n + 1))
     nextNumbers.set(change.run, after)
-    const parts = change.parts?.map((part) => {
-      if (part.kind !== "aside") return part
-      asides.add(part.n)
-      return { ...part, value: JSON.stringify({ after, ...JSON.parse(part.value) }) }
+    const parts = change.parts?.flatMap((part) => {
+      if (part.kind !== "work") return part
+      return readWorkEntries({ parts: [part] }).flatMap(([name, { handledAt: at, position, ...entry }]) => {
+        if (at === undefined || numbers.has(`${name} ${at}`)) return []
+        const n = -999_000_000 + numbers.size
+        numbers.set(`${name} ${at}`, n)
+        const reason = { ...entry, name, branch: branchAt(addressOf(name)), at, after, timeout: position }
+        return { ...part, n, kind: "aside" as const, value: JSON.stringify(reason) }
+      })
     })
-    return { ...change, parts, settled: change.settled?.filter(({ n }) => !asides.has(n)) }
+    return { ...change, parts, settled: change.settled?.filter(({ n }) => ![...numbers.values()].includes(n)) }
   })
 }
 

@@ -1,19 +1,57 @@
-/** Decides whether a failure would look the same to a `.catch` after it has been read back from the journal. */
-import { Cause, Equal, Predicate } from "effect"
+/** Encodes the failures of work records, and decides whether one would look the same after it has been read back. */
+
+import { Cause, Equal, Function, Predicate } from "effect"
 import { localPrototypeOf } from "../../../core/base/realms.ts"
 import type { CauseCodec } from "../../encoding/causeCodec.ts"
+import type { WorkerHost } from "../host/WorkerHost.ts"
+
+/** Remembers each answer, because a record is serialized again whenever one of its entries changes. */
+export class StoredFailures {
+  private readonly codec: CauseCodec
+  private readonly maxLength: number
+  private readonly known = new WeakMap<Cause.Cause<unknown>, { readonly json: string; survives?: boolean }>()
+
+  constructor({ code, options }: WorkerHost) {
+    this.codec = code.codecs.cause
+    this.maxLength = options.payloadLimit / 2
+  }
+
+  /** Decoding may lose something, so the failure is later written again as it was. */
+  decode(json: string): Cause.Cause<unknown> {
+    const cause = this.codec.decodeWhole(json)
+    this.known.set(cause, { json, survives: true })
+    return cause
+  }
+
+  encode(cause: Cause.Cause<unknown>): string {
+    if (!this.known.has(cause)) {
+      const json = this.codec.encodeWhole(cause)
+      // A truncated error is better than repeated work.
+      this.known.set(
+        cause,
+        json.length > this.maxLength ? { json: this.codec.encode(cause), survives: false } : { json }
+      )
+    }
+    return this.known.get(cause)!.json
+  }
+
+  survives(cause: Cause.Cause<unknown>): boolean {
+    const json = this.encode(cause)
+    const known = this.known.get(cause)!
+    known.survives ??= isStoredFaithfully(this.codec, cause, json)
+    return known.survives
+  }
+}
+
+export const storedFailuresOf: (host: WorkerHost) => StoredFailures = Function.memoize(
+  (host: WorkerHost) => new StoredFailures(host)
+)
 
 /**
  * `json` is the encoded `cause`. A `Rejected` must keep the class of what was thrown, because a catch may test for it.
- * With `trustsSchema`, a declared error only has to survive its schema.
+ *
  */
-export const isStoredFaithfully = (
-  codec: CauseCodec,
-  cause: Cause.Cause<unknown>,
-  json: string,
-  trustsSchema: boolean
-): boolean => {
-  if (trustsSchema && isSameCause(cause, codec.decode(json))) return true
+const isStoredFaithfully = (codec: CauseCodec, cause: Cause.Cause<unknown>, json: string): boolean => {
   const replayed = codec.decodeWhole(json)
   return isSameCause(cause, replayed) && thrownClassOf(cause) === thrownClassOf(replayed)
 }
