@@ -82,11 +82,13 @@ describe.each([...new Set(programs.map(({ page }) => page))])("the user guide (p
   const own = programs.filter((program) => program.page === page)
   const { blocks } = own[0]!
 
-  // The README counts as Effect-specific.
-  it("the example is written with Effect and, unless the page is Effect-specific, also with async functions", () => {
-    const forms = ["README.md", "docs/guide/effect.md", "docs/production/requests.md"].includes(page)
-      ? ["Effect"]
-      : ["Effect", "async functions"]
+  it("the example is written both with Effect and with async functions, unless the page has only one style", () => {
+    const onlyStyle: Readonly<Record<string, ReadonlyArray<Program["form"]>>> = {
+      "README.md": ["async functions"],
+      "docs/guide/effect.md": ["Effect"],
+      "docs/production/requests.md": ["Effect"]
+    }
+    const forms = onlyStyle[page] ?? ["Effect", "async functions"]
     expect(own.map(({ form }) => form).sort()).toEqual(forms)
   })
 

@@ -10,8 +10,8 @@ import { foldsToTabs } from "../../docs/site/tabs.ts"
 const pagesOf = (title: string) => chapters.find((chapter) => chapter.title === title)!.pages
 
 describe("the order of pages", () => {
-  it("the README gives every guide and production page its place, with Effect second", () => {
-    const listed = linksOf("README.md", "## Documentation")
+  it("the contents page gives every guide and production page its place, with Effect second", () => {
+    const listed = linksOf("docs/README.md")
     expect(findFiles("docs/{guide,production}/*.md").filter((page) => !listed.includes(page))).toEqual([])
     expect(pagesOf("Read first")[1]).toBe("docs/guide/effect.md")
   })
@@ -33,6 +33,9 @@ describe("the order of pages", () => {
       "docs/guide/effect.md",
       "docs/guide/sagas.md",
       "docs/guide/parallel.md",
+      "docs/guide/money.md",
+      "docs/guide/child-workflows.md",
+      "docs/production/queues.md",
       "docs/production/databases.md"
     ]
     const text = pagesOf("Read first")
@@ -60,7 +63,7 @@ describe("links to the source", () => {
 
   it("a link to a declaration or an entry point leads to its API page", () => {
     expect(onSite("docs/reference/runs.md")).toContain("](/docs/reference/api/promise.md#open)")
-    expect(onSite("README.md")).toContain("](/docs/reference/api/README.md)")
+    expect(onSite("docs/README.md")).toContain("](/docs/reference/api/README.md)")
   })
 
   it("every link to a declaration names the file and the API heading of that declaration", () => {
