@@ -9,7 +9,7 @@ import { blocksOf, nameOf } from "../support/blocks.ts"
 import { execute } from "../support/children.ts"
 
 const readPage = (path: string) => readFileSync(join(import.meta.dirname, "../../docs", path), "utf8")
-const blocks = blocksOf("", readPage("production/databases.md"))
+const blocks = blocksOf("", readPage("production/databases.md") + readPage("reference/databases.md"))
 const fileInManual = (name: string) => blocks.find((block) => nameOf(block) === name)!.code.join("\n")
 const transactionInManual = (tool: string) =>
   new RegExp(`^\\| ${tool} \\| \`(.*?)\``, "m").exec(readPage("reference/transactions.md"))![1]

@@ -15,7 +15,7 @@ import { offline, wrangler } from "../support/wrangler.ts"
 
 const root = join(import.meta.dirname, "../..")
 const read = (path: string) => readFileSync(join(root, path), "utf8")
-const pages = read("docs/production/serverless.md") + read("docs/reference/platforms.md")
+const pages = read("docs/production/serverless.md") + read("docs/reference/testing.md")
 const blocks = blocksOf("page", pages).map(({ code }) => code.join("\n"))
 const blockWith = (text: string) => blocks.find((code) => code.includes(text))!
 const eventually = { timeout: 240_000, interval: 200 }

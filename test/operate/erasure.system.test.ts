@@ -18,7 +18,7 @@ import { blocksOf } from "../support/blocks.ts"
 import { deleteListed } from "../support/dashboardDeletion.ts"
 import { runHere } from "./cli/project.ts"
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/production/databases.md"), "utf8")
+const page = readFileSync(join(import.meta.dirname, "../../docs/reference/databases.md"), "utf8")
 const [command, deleteOnceRows, vacuum] = blocksOf("", page.split("## Erase a customer")[1]!).map(({ code }) =>
   code.join("\n")
 )

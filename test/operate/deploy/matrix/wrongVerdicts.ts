@@ -1,5 +1,5 @@
 /**
- * The deploys of the matrix that the check judges wrongly, by cause. docs/reference/deploy-checks.md lists each kind of
+ * The deploys of the matrix that the check judges wrongly, by cause. docs/reference/versions.md lists each kind of
  * miss under "What it can and cannot find".
  */
 type Causes = Readonly<Record<string, ReadonlyArray<string>>>
