@@ -20,6 +20,11 @@ export interface StoreAccess {
   reset(key: string, value: unknown): void
   /** `replay` applies the same update to another value. */
   update(key: string, next: unknown, replay: (value: unknown) => unknown): void
+  /**
+   * Like `update`, for a caller that gets no result, so that the exact value need not be worked out first. Changes nothing
+   * and returns false if the key is missing or `update` throws, because only the exact value can confirm that.
+   */
+  tryUpdateUnseen(key: string, update: (value: unknown) => unknown): boolean
   append(key: string, rows: ReadonlyArray<unknown>): void
 }
 

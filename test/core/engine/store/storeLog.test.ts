@@ -1,6 +1,6 @@
 /** Which store changes count, in memory. `durable/worker/store` has the same rules for a journal. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Effect, Exit, Fiber, Schema } from "effect"
+import { Cause, Effect, Exit, Fiber, Schema, Stream } from "effect"
 import { Join, StoreConflict, Workflow } from "sluice"
 import type { BranchContext, Handler } from "sluice/types"
 import { findRun } from "../../../../src/core/engine/userCode/findRun.ts"
@@ -131,6 +131,69 @@ describe("changes that are taken back", () => {
         .join(Join.all, done)
       expect(yield* storeAfter(Work)).toBeInstanceOf(TypeError)
     })
+  )
+})
+
+describe("a batch whose items are retried", () => {
+  const items = Array.from({ length: 1000 }, (_, index) => index)
+
+  it.effect("the failures share one replay of the other items' callbacks", () =>
+    Effect.gen(function* () {
+      let calls = 0
+      const Work = Till.forEach(
+        "Work",
+        () => items,
+        function* ({ attempt, item, store }) {
+          yield* store.update("total", (total) => total + Math.sign(++calls))
+          yield* Effect.sleep(1 + item)
+          if (attempt === 1 && item % 10 === 0) yield* down
+        }
+      )
+        .policy((item) => item.retry({ times: 1 }))
+        .join(Join.all, done)
+      expect(yield* storeAfter(Work)).toMatchObject({ total: 1000 })
+      expect(calls).toBeLessThanOrEqual(1100 + 1000)
+    })
+  )
+
+  it.effect("an update that rejects a duplicate does not find the row of its failed attempt", () =>
+    Effect.gen(function* () {
+      const claim = (lines: ReadonlyArray<string>) => {
+        if (lines.includes("seat")) throw new Error("taken")
+        return [...lines, "seat"]
+      }
+      const Work = Till.forEach(
+        "Work",
+        () => ["other", "seat"],
+        function* ({ attempt, item, store }) {
+          yield* item === "seat" ? store.update("lines", claim) : store.append("lines", item)
+          yield* item === "seat" && attempt === 1 ? down : Effect.sleep(10)
+        }
+      )
+        .policy((item) => item.retry({ times: 1 }))
+        .join(Join.all, done)
+      expect(yield* storeAfter(Work)).toMatchObject({ lines: ["other", "seat"] })
+    })
+  )
+
+  it.effect("a watcher sees the total without the failed attempt during the retry's delay", () =>
+    passing(
+      Effect.gen(function* () {
+        const Work = Till.forEach(
+          "Work",
+          () => [40, 5],
+          function* ({ attempt, item, store }) {
+            yield* add(store, item)
+            yield* item === 40 && attempt === 1 ? Effect.delay(down, 10) : Effect.sleep(1000)
+          }
+        )
+          .policy((item) => item.retry({ times: 1, delay: 100 }))
+          .join(Join.all, done)
+        const run = yield* Till.implement({ Work }).fork()
+        const totals = yield* Stream.runCollect(Stream.changes(Stream.map(run.changes, ({ store }) => store.total)))
+        expect(totals.slice(-3)).toEqual([45, 5, 45])
+      })
+    )
   )
 })
 

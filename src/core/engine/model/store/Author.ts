@@ -4,9 +4,10 @@
  */
 import { asCallDefect } from "../../../base/callDefects.ts"
 import { StoreConflict } from "../../../base/Errors.ts"
+import { tryOr } from "../../../base/tryOr.ts"
 import { concatRows } from "../../../graph/frozenValues.ts"
 import { appendRows } from "../../../graph/growingLists.ts"
-import { getValue, putValue, type StoreAccess } from "../../../graph/storeValues.ts"
+import { absent, putValue, type StoreAccess } from "../../../graph/storeValues.ts"
 import type { Named } from "../../names/idempotencyKeys.ts"
 import type { Frame } from "../frame.ts"
 import { addChange, isSet, type KeyLog, KeyUse, type LogHost, makeChange, type Operation, unset } from "./KeyLog.ts"
@@ -95,15 +96,18 @@ export class Author implements StoreAccess {
   }
 
   peek(key: string): unknown {
-    const { own } = this.useOf(key)
-    return own === unset ? getValue(this.host.values, key) : own
+    return this.valueFor(this.useOf(key))
   }
 
   read(key: string): unknown {
     const use = this.useOf(key)
     use.hasRead = true
     use.seenAt = this.host.tick()
-    return use.own === unset ? getValue(this.host.values, key) : use.own
+    return this.valueFor(use)
+  }
+
+  private valueFor({ log, own }: KeyUse): unknown {
+    return own === unset ? log.current : own
   }
 
   set(key: string, value: unknown): void {
@@ -119,6 +123,15 @@ export class Author implements StoreAccess {
 
   update(key: string, next: unknown, replay: (value: unknown) => unknown): void {
     this.change(this.useOf(key), "update", replay, next)
+  }
+
+  tryUpdateUnseen(key: string, update: (value: unknown) => unknown): boolean {
+    const use = this.useOf(key)
+    const { unsettled } = use.log
+    if (this.status !== "open" || unsettled === absent) return false
+    const next = tryOr(() => update(unsettled), unset)
+    if (next !== unset) this.change(use, "update", update, next)
+    return next !== unset
   }
 
   append(key: string, rows: ReadonlyArray<unknown>): void {
@@ -142,7 +155,7 @@ export class Author implements StoreAccess {
     }
     log.markChanged(this.actor, now)
     // A journal compares a list with the one that it has written, so that list must not grow in place.
-    const value = kind !== "append" ? next : (host.isJournaled ? withRows : appendRows)(log.current, rows)
+    const value = kind !== "append" ? next : (host.isJournaled ? withRows : appendRows)(log.unsettled, rows)
     putValue(host.values, log.key, value)
   }
 

@@ -4,6 +4,9 @@
  * Suppose a total is 0, branch A adds 40, and branch B adds 5. If A is retried, we go back to the value before its
  * change, and apply B's again. If B's result is written first, the journal gets 5, because a restart would repeat A.
  * Values are immutable, so remembering one costs no copy.
+ *
+ * B's change is applied again only when somebody needs the value. Otherwise each failure in a batch would repeat the
+ * callbacks of all later items.
  */
 import { concatRows } from "../../../graph/frozenValues.ts"
 import { pushRows, recallValue, rememberValue, unsharedLists } from "../../../graph/growingLists.ts"
@@ -85,6 +88,8 @@ export class KeyLog {
   private revocableCount = 0
   private cachedKeptValue: unknown = unset
   private onlyUse: KeyUse | undefined = undefined
+  /** The uses that have been taken back, but whose changes `settle` has yet to remove. */
+  private removed: { readonly uses: Set<KeyUse>; changeCount: number } | undefined = undefined
   private lengthToMerge = minLengthToMerge
   private changedAt = 0
   private changedBy: unknown = undefined
@@ -97,6 +102,16 @@ export class KeyLog {
   }
 
   get current(): unknown {
+    this.settle()
+    return this.unsettled
+  }
+
+  /**
+   * Like `current`, but may still include changes that have been taken back. A change can be computed from this value,
+   * because the `add` that follows never settles it.
+   */
+  get unsettled(): unknown {
+    if (this.host.isJournaled && !this.hasUnwritten) this.settle()
     return getValue(this.host.values, this.key)
   }
 
@@ -171,9 +186,9 @@ export class KeyLog {
   /** Records a change that is about to be made. If `isOpen`, it may be taken back. */
   add(use: KeyUse, operation: Operation, at: number, isOpen: boolean): void {
     if (this.onlyUse !== undefined) this.summarize(this.onlyUse)
-    if (this.changes.length >= this.lengthToMerge) this.merge()
+    if (this.changes.length >= this.lengthToMerge && this.removed === undefined) this.merge()
     if (this.changes.length === 0) this.base = rememberValue(this.current)
-    if (use.changes === undefined && isOpen) this.open(use, rememberValue(this.current))
+    if (use.changes === undefined && isOpen) this.open(use, rememberValue(this.unsettled))
     if (this.host.isJournaled && this.unwrittenCount++ === 0) this.partlyWritten = this.current
     if (isSet(operation))
       for (let last = this.changes.at(-1); last?.use === use && !isWritten(last); last = this.changes.at(-1))
@@ -223,6 +238,7 @@ export class KeyLog {
     use.isDue = true
     const first = use.changes?.[0]
     if (first === undefined || !isSet(first)) return
+    this.settle()
     const end = this.changes.lastIndexOf(first)
     let start = end
     for (; start > 0; start--) {
@@ -232,28 +248,51 @@ export class KeyLog {
     this.unwrittenCount -= this.changes.splice(start, end - start).length
   }
 
-  /** Removes the changes of `uses`, and applies the later ones again. */
+  /** Stops the changes of `uses` from counting. */
   takeBack(uses: ReadonlyArray<KeyUse>): void {
     if (this.onlyUse !== undefined) this.summarize(this.onlyUse)
-    const removed = new Set(uses)
+    const changes = uses.flatMap((use) => use.changes!)
+    this.removed ??= { uses: new Set(), changeCount: 0 }
+    this.removed.changeCount += changes.length
+    for (const use of uses) {
+      this.removed.uses.add(use)
+      use.isOpen = false
+    }
+    // An `update` has to fail if the key is missing without these changes.
+    const mayBeMissing = changes.some((change) => isSet(change) || change.use.before === absent)
+    // The second condition keeps endless retries from filling the log.
+    if (mayBeMissing || 2 * this.removed.changeCount > this.changes.length) this.settle()
+    // Writing the same value tells the run's watchers to look again.
+    else putValue(this.host.values, this.key, this.unsettled)
+    if (this.host.isJournaled) this.takeBackFromJournal(changes)
+    for (const _ of uses) this.release()
+  }
+
+  /** Removes the changes that have been taken back, and applies the later ones again. */
+  settle(): void {
+    if (this.removed === undefined) return
+    const { changeCount, uses } = this.removed
+    this.removed = undefined
+    const { before, later, start } = this.splitAt(uses, changeCount)
+    this.changes.length = start
+    for (const change of later) this.changes.push(change)
+    putValue(this.host.values, this.key, this.apply(later, before, true))
+  }
+
+  /** Finds the first of the `changeCount` changes of `uses`, the value before it, and the later changes of others. */
+  private splitAt(uses: ReadonlySet<KeyUse>, changeCount: number) {
     let start = this.changes.length
-    for (let left = uses.reduce((sum, use) => sum + use.changes!.length, 0); left > 0; )
-      if (removed.has(this.changes[--start]!.use)) left--
+    for (let left = changeCount; left > 0; ) if (uses.has(this.changes[--start]!.use)) left--
     let { before } = this.changes[start]!.use
     if (before === unset) [start, before] = [0, this.base]
-    const tail = this.changes.splice(start)
-    const later = tail.filter(({ use }) => !removed.has(use))
-    for (const change of later) this.changes.push(change)
-    putValue(this.host.values, this.key, this.apply(later, recallValue(before), true))
-    for (const use of uses) use.isOpen = false
-    if (this.host.isJournaled) this.takeBackFromJournal(tail.filter(({ use }) => removed.has(use)))
-    for (const _ of uses) this.release()
+    return { start, before: recallValue(before), later: this.changes.slice(start).filter(({ use }) => !uses.has(use)) }
   }
 
   private takeBackFromJournal(removed: ReadonlyArray<Change>): void {
     const writtenCount = removed.filter(isWritten).length
     this.unwrittenCount -= removed.length - writtenCount
     if (writtenCount === 0) return
+    this.settle()
     const written = this.changes.filter(isWritten)
     this.revocableCount -= writtenCount
     this.writtenSetAt = written.findLast(isSet)?.at ?? 0
@@ -263,7 +302,8 @@ export class KeyLog {
 
   /** Lets the journal's next write include the changes of the uses that `isDue` selects. */
   writeWhere(isDue: (use: KeyUse) => boolean): void {
-    if (this.hasUnwritten) this.write(this.changes.filter(({ use }) => isDue(use)))
+    if (!this.hasUnwritten) return
+    this.write(this.changes.filter(({ use }) => !this.removed?.uses.has(use) && isDue(use)))
   }
 
   /** Lets the journal's next write include `candidates`, which are in the order of the log. */
@@ -327,6 +367,7 @@ export class KeyLog {
   private changesAfter({ changes, origin }: KeyUse): ReadonlyArray<Change> {
     const lastSet = changes!.findLast(isSet)
     if (lastSet === undefined) return []
+    this.settle()
     return lastSet.kind === "derivedSet"
       ? this.changes.filter((change) => !isWritten(change) || change.writtenAt > origin!.at)
       : this.changes.filter(({ at }) => at > lastSet.at)
@@ -409,6 +450,7 @@ export class KeyLog {
 
   /** Makes all changes permanent, and counts them as written. */
   clear(): void {
+    this.settle()
     if (this.changes.length > 0) this.changes = []
     this.onlyUse = undefined
     this.base = this.partlyWritten = this.cachedKeptValue = unset

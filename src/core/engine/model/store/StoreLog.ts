@@ -44,6 +44,7 @@ export class StoreLog implements AuthorHost {
   private undoneIfAny: UndoneChanges | undefined = undefined
   private restoredWorks: ReadonlyArray<WorkName> | undefined = undefined
   private hasDue = false
+  private mayBeUnsettled = false
   private replayError: { readonly error: unknown } | undefined = undefined
 
   constructor(values: Values, isJournaled: boolean) {
@@ -143,6 +144,14 @@ export class StoreLog implements AuthorHost {
         if (use.isOpen) (usesByKey.get(use.log) ?? usesByKey.set(use.log, []).get(use.log)!).push(use)
       }
     for (const [log, uses] of usesByKey) log.takeBack(uses)
+    this.mayBeUnsettled = true
+  }
+
+  /** Call this before reading `values`, which may still include changes that have been taken back. */
+  settle(): void {
+    if (!this.mayBeUnsettled) return
+    this.mayBeUnsettled = false
+    for (const log of this.keyLogs) log.settle()
   }
 
   /** The work of the state, or of one branch, is going to be repeated. `frame` holds the attempt that has ended. */
@@ -254,6 +263,7 @@ export class StoreLog implements AuthorHost {
 
   /** If an `update` callback has thrown when it was applied again, the store lacks its change, so the step must fail. */
   throwReplayError(): void {
+    this.settle()
     const { replayError } = this
     this.replayError = undefined
     if (replayError !== undefined) throw replayError.error
@@ -293,6 +303,7 @@ class SharedAccess implements StoreAccess {
   }
 
   peek(key: string): unknown {
+    this.log.settle()
     return getValue(this.log.values, key)
   }
 
@@ -312,6 +323,10 @@ class SharedAccess implements StoreAccess {
   update(key: string, next: unknown, replay: (value: unknown) => unknown): void {
     if (this.log.isRecording(key)) this.author.update(key, next, replay)
     else this.log.values.set(key, next)
+  }
+
+  tryUpdateUnseen(): boolean {
+    return false
   }
 
   append(key: string, rows: ReadonlyArray<unknown>): void {
