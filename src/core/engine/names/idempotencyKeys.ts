@@ -161,6 +161,8 @@ export interface GuardAttempt {
    */
   readonly branch?: { readonly state: number | undefined } | undefined
   hasCalledChild: boolean
+  /** How many attempts have begun and have not been discarded. The result of any of them may still count. */
+  liveCount: number
 }
 
 /**

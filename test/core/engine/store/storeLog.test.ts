@@ -134,6 +134,75 @@ describe("changes that are taken back", () => {
   )
 })
 
+describe("a guard's attempts do not see each other's changes", () => {
+  const hedge = <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.race(work, Effect.delay(work, 10))
+  const getAndSet = (store: Store) => Effect.flatMap(store.get("total"), (total) => store.set("total", total + 40))
+  const record = (store: Store, total: number) => store.append("lines", `${total}`)
+
+  describe.each([
+    ["the first attempt of a hedge wins", hedge, [50, 500]],
+    ["the second attempt of a hedge wins", hedge, [500, 50]],
+    ["a guard repeats a success", <A, E, R>(work: Effect.Effect<A, E, R>) => Effect.andThen(work, work), [20, 20]]
+  ] as const)("%s", (_, guard, durations) => {
+    const makePause = () => {
+      const left = [...durations]
+      return Effect.suspend(() => Effect.sleep(left.shift()!))
+    }
+
+    it.effect("a task's `get` and `set` count once, beside a signal's changes", () =>
+      Effect.gen(function* () {
+        const pause = makePause()
+        const Work = Till.task("Work", ({ store, to }) => Effect.as(Effect.andThen(getAndSet(store), pause), to.Done()))
+          .guard(guard)
+          .on(tip)
+        expect(yield* storeAfter(Work, 5, 20)).toMatchObject({ total: 50 })
+      })
+    )
+
+    it.effect("`update` and `modify` return the total of one attempt", () =>
+      Effect.gen(function* () {
+        const pause = makePause()
+        const Work = Till.task("Work", function* ({ store, to }) {
+          yield* record(store, yield* store.update("total", (total) => total + 40))
+          yield* record(store, yield* store.modify("total", (total) => [total, total + 1]))
+          return yield* Effect.as(pause, to.Done())
+        }).guard(guard)
+        expect(yield* storeAfter(Work)).toEqual({ total: 41, lines: ["40", "40"] })
+      })
+    )
+
+    it.effect("a branch's `get` and `set` count once", () =>
+      Effect.gen(function* () {
+        const pause = makePause()
+        const Work = Till.split("Work", {
+          other: ({ store }) => add(store, 1),
+          charge: ({ store }) => Effect.andThen(getAndSet(store), pause)
+        })
+          .policy({ charge: (branch) => branch.guard(guard) })
+          .join(Join.all, done)
+        expect(yield* storeAfter(Work)).toMatchObject({ total: 41 })
+      })
+    )
+
+    it.effect("a join function reads the total of its own items", () =>
+      Effect.gen(function* () {
+        const pause = makePause()
+        const Work = Till.forEach(
+          "Work",
+          () => [10, 30],
+          ({ item, store }) => add(store, item)
+        )
+          .join(Join.all, function* ({ store, to }) {
+            yield* pause
+            return yield* Effect.as(record(store, yield* store.get("total")), to.Done())
+          })
+          .guard(guard)
+        expect(yield* storeAfter(Work)).toEqual({ total: 40, lines: ["40"] })
+      })
+    )
+  })
+})
+
 describe("a batch whose items are retried", () => {
   const items = Array.from({ length: 1000 }, (_, index) => index)
 

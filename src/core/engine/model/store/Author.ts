@@ -20,6 +20,7 @@ export interface AuthorHost extends LogHost {
   /** Called before an open author's first change. */
   onOpen(author: Author): void
   takeBack(authors: ReadonlyArray<Author>): void
+  rivalsOf(role: Role, log: KeyLog): ReadonlyArray<KeyUse> | undefined
 }
 
 /**
@@ -106,8 +107,11 @@ export class Author implements StoreAccess {
     return this.valueFor(use)
   }
 
+  /** A guard's attempt does not see its other attempts. Otherwise a hedge's `get` and `set` would add a charge twice. */
   private valueFor({ log, own }: KeyUse): unknown {
-    return own === unset ? log.current : own
+    if (own !== unset) return own
+    const rivals = this.host.rivalsOf(this, log)
+    return rivals === undefined ? log.current : log.valueWithout(rivals)
   }
 
   set(key: string, value: unknown): void {
@@ -122,7 +126,16 @@ export class Author implements StoreAccess {
   }
 
   update(key: string, next: unknown, replay: (value: unknown) => unknown): void {
-    this.change(this.useOf(key), "update", replay, next)
+    const use = this.useOf(key)
+    const { log } = use
+    // `next` lacks the changes of other attempts. If the update rejects those, it is applied once they are taken back.
+    const hasRivals = use.own === unset && this.host.rivalsOf(this, log) !== undefined
+    this.change(
+      use,
+      "update",
+      replay,
+      hasRivals && log.current !== absent ? tryOr(() => replay(log.current), log.current) : next
+    )
   }
 
   tryUpdateUnseen(key: string, update: (value: unknown) => unknown): boolean {

@@ -279,6 +279,15 @@ export class KeyLog {
     putValue(this.host.values, this.key, this.apply(later, before, true))
   }
 
+  /** The value that the key would have if the open `uses` were taken back. */
+  valueWithout(uses: ReadonlyArray<KeyUse>): unknown {
+    if (this.onlyUse !== undefined) this.summarize(this.onlyUse)
+    this.settle()
+    const changeCount = uses.reduce((sum, use) => sum + use.changes!.length, 0)
+    const { before, later } = this.splitAt(new Set(uses), changeCount)
+    return this.apply(later, before)
+  }
+
   /** Finds the first of the `changeCount` changes of `uses`, the value before it, and the later changes of others. */
   private splitAt(uses: ReadonlySet<KeyUse>, changeCount: number) {
     let start = this.changes.length

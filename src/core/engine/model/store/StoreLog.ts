@@ -118,6 +118,21 @@ export class StoreLog implements AuthorHost {
     return frame === undefined ? authors : authors.filter((author) => isWithin(author, frame))
   }
 
+  /** The open uses of a key by a guard's other attempts at the same work, or `undefined` if there are none. */
+  rivalsOf({ frame, named }: Role, log: KeyLog): ReadonlyArray<KeyUse> | undefined {
+    let rivals: Array<KeyUse> | undefined
+    for (let attempt = frame; attempt !== undefined; attempt = attempt.outer) {
+      if (attempt.start === undefined || attempt.start.liveCount < 2) continue
+      for (const author of attempt.start.branch ? this.authorsOf(named) : [...(this.open?.values() ?? [])].flat()) {
+        const use = author.uses.find((use) => use.log === log && use.isOpen)
+        if (use === undefined || !isWithin(author, attempt.outer, attempt)) continue
+        rivals ??= []
+        rivals.push(use)
+      }
+    }
+    return rivals
+  }
+
   /** Removes the selected functions from the open ones. Without a branch, `isDeep` also looks in all branches. */
   private take(branch: Named | undefined, isDeep: boolean, selects: (author: Author) => boolean): Array<Author> {
     const { open } = this
