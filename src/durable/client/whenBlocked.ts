@@ -27,7 +27,8 @@ export const whenBlocked = (
   const { graph, journal } = client
   const find = client.sameRun(id, true)
   const watching = Effect.gen(function* () {
-    const changed = yield* client.watch(id, undefined, find)
+    // Reading a run includes its stored results, so a read after each item of a batch would take quadratic time.
+    const changed = yield* client.watch(id, undefined, find, ({ next, standing }) => (next ?? standing) !== undefined)
     while (true) {
       changed.closeUnsafe()
       const run = yield* find

@@ -21,7 +21,7 @@ interface Host extends WorkerHost {
   readonly active: ActiveRuns
   readonly shutdown: Shutdown
   readonly oldVisits: OldVisits | undefined
-  readonly followers: Listeners<number, () => void>
+  readonly followers: Listeners<number, (change: Change) => void>
   clearSuspicion(run: number): void
 }
 
@@ -103,7 +103,7 @@ export class Commits implements RunCommits {
       const status = change.standing?.status
       if (status !== undefined && isEnded(status) && committed !== "Lost" && committed !== "Told")
         this.endedCounts[status]++
-      for (const follower of worker.followers.forRun(change.run) ?? []) follower()
+      for (const follower of worker.followers.forRun(change.run) ?? []) follower(change)
       worker.ancestors.notifyChanged(change.run)
       return Effect.succeed(committed)
     }
