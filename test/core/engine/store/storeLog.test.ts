@@ -221,7 +221,8 @@ describe("a batch whose items are retried", () => {
         .policy((item) => item.retry({ times: 1 }))
         .join(Join.all, done)
       expect(yield* storeAfter(Work)).toMatchObject({ total: 1000 })
-      expect(calls).toBeLessThanOrEqual(1100 + 1000)
+      // The first item was alone in the log, and is taken back immediately. The other 99 failures share a second replay.
+      expect(calls).toBeLessThanOrEqual(1100 + 2 * 1000)
     })
   )
 
@@ -281,6 +282,29 @@ describe("an undo that subtracts a result", () => {
         .join(Join.any, done)
         .on(tip)
       expect(yield* storeAfter(Work, 5)).toMatchObject({ total: 45 })
+    })
+  )
+
+  const raceWith = (...amounts: ReadonlyArray<number>) =>
+    Till.split("Work", { near: charge(10), far: charge(20) })
+      .undo({ far: ({ store }) => Effect.forEach(amounts, (amount) => add(store, amount)) })
+      .join(Join.any, done)
+
+  it.effect.each([[-40, 2], [2, -40], [-38]])("a loser's undo may keep a fee (%#)", (amounts) =>
+    Effect.gen(function* () {
+      expect(yield* storeAfter(raceWith(...amounts))).toMatchObject({ total: 42 })
+    })
+  )
+
+  it.effect("a loser's undo may keep a fee that exceeds its refund, in one update", () =>
+    Effect.gen(function* () {
+      expect(yield* storeAfter(raceWith(-40 + 50))).toMatchObject({ total: 90 })
+    })
+  )
+
+  it.effect("a loser and its undo may each count their calls under one key", () =>
+    Effect.gen(function* () {
+      expect(yield* storeAfter(raceWith(40))).toMatchObject({ total: 120 })
     })
   )
 

@@ -4,6 +4,9 @@
  * An undo that gets a `result` may subtract what its work has added. It cannot tell a completed step, whose changes stay,
  * from a late one, whose changes were taken back. So if it updates a key, its work's changes of that key count after all.
  * Otherwise a refund of 40 would leave a total of -40.
+ *
+ * That includes an undo that only adds a fee, because `total + 1` may also be a refund of 1 with a fee of 2, or a count of
+ * calls to which the work has rightly added too.
  */
 import { tryOr } from "../../../base/tryOr.ts"
 import { absent } from "../../../graph/storeValues.ts"
