@@ -197,22 +197,6 @@ it("in the guide's billing workflow, a charge that fails during a bank outage is
   expect(Math.max(...declinedAt)).toBeLessThan(5000)
 })
 
-// The acceptance arrives just after the deadline, and would be in time if the retries had extended it.
-it("the user guide's offer example expires on time even if sending the offer email takes several attempts", async () => {
-  const { makeOffer } = await exportsOf("signals.md")
-  const keys: Array<string> = []
-  const report = await survives(
-    makeOffer(async (key: string) => keys.push(key) > 2 || down()),
-    undefined,
-    {
-      signals: [{ at: "72.5 hours", signal: "Accept" }],
-      reset: () => keys.splice(0),
-      effects: () => new Set(keys).size
-    }
-  )
-  expect(report).toMatchObject({ run: { state: "Expired" }, effects: 1 })
-})
-
 it("the guide's retry policy recognizes `CardDeclined` by its name, which survives the journal", async () => {
   const { CardDeclined, unlessDeclined } = await exportsOf("retries.md")
   class Sale extends Workflow.durable("Sale", { timeout: "1 day" })

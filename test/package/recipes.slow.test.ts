@@ -296,16 +296,32 @@ test("in the per-customer schedule recipe, a schedule works even if created whil
   expect(mails).toBe(1)
 })
 
-describe("the recipe for adding a state", () => {
+// The manual says that an undo also covers the steps that went to a former target.
+describe("a deploy that adds a state after a charge", () => {
+  class Order extends Workflow.durable("Order", { timeout: "7 days" })
+    .signal("Approval")
+    .state("Charge", Schema.Int, ["Screen"])
+    .state("Screen", Schema.Void, ["Approve", "Refused"])
+    .state("Approve", Schema.Void, ["Accepted"])
+    .exit("Accepted")
+    .exit("Refused", Schema.Void, { rollback: true })
+    .start("Charge") {}
+
   const withBank = (ledger: Map<string, number>) =>
-    recipe("A new state after a charge", {
-      charge: (cents: number, key: string) => Effect.sync(() => ledger.set(key, cents)),
-      payBack: (charge: string, key: string) => Effect.sync(() => ledger.set(key, -ledger.get(charge)!))
+    Order.implement({
+      Charge: Order.task("Charge", ({ payload, run, to }) => {
+        ledger.set(run.idempotencyKey, payload)
+        return to.Screen()
+      })
+        .timeout("10 seconds")
+        .undo(({ run }) => Effect.sync(() => ledger.set(run.idempotencyKey, -ledger.get(run.workKey)!))),
+      Screen: ({ input, to }) => (input > 100_000 ? to.Refused() : to.Approve()),
+      Approve: Order.wait("Approve", { Approval: ({ to }) => to.Accepted() })
     })
 
   test("the new definition can undo a step that the old definition completed", function* () {
     const ledger = new Map<string, number>()
-    const { live, Order } = yield* withBank(ledger)
+    const live = durable.layer(withBank(ledger))
     class Older extends Workflow.durable("Order", { timeout: Infinity })
       .signal("Approval")
       .state("Charge", Schema.Int, ["Approve"])
@@ -335,7 +351,7 @@ describe("the recipe for adding a state", () => {
   // The run starts on the version that has the added state, and is rolled back.
   test("a new run refunds its charge exactly once, whenever the process crashes", function* () {
     const ledger = new Map<string, number>()
-    const { order } = yield* withBank(ledger)
+    const order = withBank(ledger)
     const report = yield* testing.crashes(order, 200_000, {
       reset: () => ledger.clear(),
       effects: () => [...ledger.values()]

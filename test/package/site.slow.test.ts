@@ -28,6 +28,20 @@ describe("the order of pages", () => {
     }
   )
 
+  /** Counts the words of the pages' async versions, with code and diagrams. */
+  const countWords = (pages: ReadonlyArray<string>) =>
+    pages.flatMap(
+      (page) =>
+        read(page)
+          .replace(/^<details>.*?^<\/details>/gms, "")
+          .match(/\S+/g)!
+    ).length
+
+  it("a service with children, money and limits takes at most 15,000 words of reading, with the README", () => {
+    const pages = pagesOf("Read first").filter((page) => page !== "docs/guide/effect.md")
+    expect(countWords(["README.md", ...pages])).toBeLessThan(15_000)
+  })
+
   it("someone with async functions has about 8,000 words to read first, counting code and diagrams", () => {
     const optional = [
       "docs/guide/effect.md",
@@ -38,10 +52,7 @@ describe("the order of pages", () => {
       "docs/production/queues.md",
       "docs/production/databases.md"
     ]
-    const text = pagesOf("Read first")
-      .filter((page) => !optional.includes(page))
-      .map((page) => read(page).replace(/^<details>.*?^<\/details>/gms, ""))
-    expect(text.join("").match(/\S+/g)!.length).toBeLessThan(8000)
+    expect(countWords(pagesOf("Read first").filter((page) => !optional.includes(page)))).toBeLessThan(8000)
   })
 
   it.each(findFiles("docs/guide/*.md"))("a guide page's Effect version follows everything else (page: %s)", (page) => {
