@@ -5,6 +5,7 @@
 import { Array, Clock, Effect } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { isEnded } from "../../core/base/status.ts"
+import { tryOr } from "../../core/base/tryOr.ts"
 import { findByKey } from "../journal/findByKey.ts"
 import { rejectOpenTransaction } from "../journal/foreignTransactions.ts"
 import { elsewhere, type Journal } from "../journal/Journal.ts"
@@ -15,8 +16,8 @@ import { forgetFormResults } from "../records/formReceipts.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
-import { hasStoredStepsToUndo } from "./pendingCompensations.ts"
-import { findRunsWithSteps } from "./runsWithSteps.ts"
+import { hasStoredStepsToUndo, readLateSteps } from "./pendingCompensations.ts"
+import { filterMayHaveMetadata, findRunsWithSteps } from "./runsWithSteps.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -83,14 +84,24 @@ const withLeftSteps = (journal: Journal, runs: ReadonlyArray<RunHeader>): Journa
   Effect.gen(function* () {
     const stopped = runs.filter(({ status }) => status === "failed" || status === "cancelled")
     const withSteps = yield* findRunsWithSteps(journal, stopped)
-    return yield* Effect.filter(
+    const withStoredSteps = yield* Effect.filter(
       stopped.filter(({ key }) => withSteps.has(key)),
       (run) =>
         run.status === "failed" || withSteps.get(run.key)!.hasOwnStep
           ? Effect.succeed(true)
           : hasStoredStepsToUndo(journal, run)
     )
+    const found = new Set(withStoredSteps)
+    const others = yield* filterMayHaveMetadata(
+      journal,
+      stopped.filter((run) => !found.has(run))
+    )
+    return [...found, ...(yield* Effect.filter(others, (run) => hasLateSteps(journal, run)))]
   })
+
+/** Late work is recorded in the run's metadata, which cannot be read without the journal's codec. */
+const hasLateSteps = (journal: Journal, { key }: RunHeader): JournalEffect<boolean> =>
+  Effect.map(findByKey(journal, key), (run) => run !== undefined && tryOr(() => readLateSteps(run).length > 0, false))
 
 /** Tracks, by run key, what one operation has deleted and what it has left. */
 class Deletion {

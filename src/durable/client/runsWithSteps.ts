@@ -23,3 +23,18 @@ export const findRunsWithSteps = (
       : Effect.forEach(Array.chunksOf(keys, keysPerQuery), journal.shortcuts.runsWithSteps)
   return Effect.map(reading, (found) => new Map(found.flat().map((run) => [run.key, run])))
 }
+
+/** Rules out the runs that cannot have late work, so that only the others need to be loaded. */
+export const filterMayHaveMetadata = <Run extends { readonly key: number }>(
+  { shortcuts }: Journal,
+  runs: ReadonlyArray<Run>
+): JournalEffect<ReadonlyArray<Run>> =>
+  Effect.gen(function* () {
+    if (shortcuts === undefined) return runs
+    const chunks = Array.chunksOf(
+      runs.map(({ key }) => key),
+      keysPerQuery
+    )
+    const found = new Set((yield* Effect.forEach(chunks, shortcuts.runsWithMetadata)).flat())
+    return runs.filter(({ key }) => found.has(key))
+  })
