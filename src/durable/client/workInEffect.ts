@@ -1,13 +1,13 @@
 /** Lists a run's work that has an undo, and has not been undone. `toUndo`, `history` and `resolve` must agree on it. */
 import { Array, Clock, Effect } from "effect"
 import type { RunStatus } from "../../core/base/status.ts"
+import { describeWork, type UndoableWork, workOfStoredStep } from "../encoding/undoRecords.ts"
 import { parseCheckpoint, startLayer } from "../journal/checkpointData.ts"
 import { findEncodedValue } from "../journal/encodedText.ts"
 import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
 import { rollbackOf } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
-import { currentUndoRecord, lateWorkNumber } from "../records/parts.ts"
-import { describeWork, type UndoableWork, workOfStoredStep } from "../encoding/undoRecords.ts"
+import { currentUndoRecord, lateWorkNumber, readUnsettled } from "../records/parts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { workIdName } from "../worker/steps/RecoveredParts.ts"
 import type { Client } from "./Client.ts"
@@ -70,11 +70,17 @@ const toCompletedStep = ({ kind, name, seq, state }: Step): CompletedStep => ({ 
 
 const isWithin = ({ seq }: Pick<Step, "seq">, { from, to }: VisitRange): boolean => from <= seq && seq <= to
 
-/** A result that is recovered after a crash is stored beside its step's unfinished row, but the step is undone only once. */
+/**
+ * Keeps one row for each step. A result that is recovered after a crash is stored beside its step's unfinished row, and so
+ * is the record that the step's Promise was still pending when the run was terminated.
+ */
 const withoutSuperseded = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> => {
   const nameOf = (step: Step) => `${step.seq} ${workIdName(readGeneration(step))}`
   const finished = new Set(steps.filter(({ kind }) => kind === "target").map(nameOf))
-  return steps.filter((step) => step.kind !== "unfinished" || !finished.has(nameOf(step)))
+  const isUnsettled = (step: Step) => readUnsettled(step) !== undefined
+  const begun = new Set(steps.filter((step) => step.kind === "unfinished" && !isUnsettled(step)).map(nameOf))
+  const isSuperseded = (step: Step) => finished.has(nameOf(step)) || (isUnsettled(step) && begun.has(nameOf(step)))
+  return steps.filter((step) => step.kind !== "unfinished" || !isSuperseded(step))
 }
 
 const readStoredSteps = (journal: Journal, { key }: LoadedRun, { from, to }: VisitRange) =>
