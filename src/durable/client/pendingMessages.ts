@@ -8,6 +8,7 @@ import { isRetryNowRequest } from "../journal/retryNowRequest.ts"
 import { runEntries } from "../journal/runEntries.ts"
 import { isSignal } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
+import { readHandlers } from "../records/journalNotes.ts"
 import { asLeftOver, toRedactedSignal } from "./unconsumedSignals.ts"
 
 export interface PendingCancellation {
@@ -31,13 +32,24 @@ export const readPendingMessages = (journal: Journal, graph: Graph, run: LoadedR
     // They are redacted as they would be if the run ended now.
     const signals = yield* asLeftOver(journal, run, messages, "ended")
     const pendingSignals = signals.map((signal) => toRedactedSignal(graph, signal, signal.isSecret))
-    const pendingCancellation = findPendingCancellation(run, inbox)
+    const pendingCancellation = findPendingCancellation(run, inbox, yield* isExecutingFinalWork(journal, graph, run))
     return { ...(pendingCancellation && { pendingCancellation }), ...(signals.length > 0 && { pendingSignals }) }
+  })
+
+/** Applies the rule of `hasFinalWork` to the stored handler, because the CLI may not have the workflow's code. */
+export const isExecutingFinalWork = (journal: Journal, graph: Graph, run: LoadedRun): JournalEffect<boolean> =>
+  Effect.gen(function* () {
+    const { place } = run.visit
+    if (run.status !== "running" || !graph.places.some(({ final, name }) => final && name === place)) return false
+    const work = (yield* readHandlers(journal, run.workflow))(place)
+    if (work?.kind !== "task" && work?.kind !== "split" && work?.kind !== "forEach") return false
+    return (work.callee ?? work.signals ?? work.branchCallees ?? work.branchSignals) === undefined
   })
 
 export const findPendingCancellation = (
   run: LoadedRun,
-  inbox: ReadonlyArray<Message>
+  inbox: ReadonlyArray<Message>,
+  isInFinalWork: boolean
 ): PendingCancellation | undefined => {
   const termination = inbox.find(({ kind }) => kind === "terminate")
   if (termination !== undefined)
@@ -48,7 +60,9 @@ export const findPendingCancellation = (
   const [deferredAt, hasTakenEffect] = tryOr(() => runEntries.cancellation.read(run), [] as const)
   const at = deferredAt ?? inbox.find(({ kind }) => kind === "cancel")?.at
   if (at === undefined) return undefined
-  return { at: DateTime.makeUnsafe(at), compensate: true, waitsForFinalWork: hasTakenEffect === false }
+  // A worker records that it has deferred a cancellation only with its next write, which may follow the final work.
+  const waitsForFinalWork = hasTakenEffect === undefined ? isInFinalWork : !hasTakenEffect
+  return { at: DateTime.makeUnsafe(at), compensate: true, waitsForFinalWork }
 }
 
 export const describePendingCancellation = ({ compensate, waitsForFinalWork }: PendingCancellation): string => {
