@@ -88,3 +88,13 @@ it("a terminated parent is kept for its child's charge, and resolving it resolve
   await untilPayments("undone")
   expect((await purge("o")).stdout).toBe("2 runs deleted\n")
 })
+
+it("two commands get rid of all runs that were terminated on purpose", async () => {
+  const { cli, payments, untilPayments } = await setUp()
+  for (const id of ["a", "b"]) await payments.start(undefined, { id })
+  await untilPayments("waiting", "waiting")
+  await cli("terminate", "--status", "waiting")
+  await untilPayments("cancelled", "cancelled")
+  expect((await cli("resolve", "--status", "cancelled", "--why", "Test orders")).stdout).toBe("2 runs changed\n")
+  expect((await cli("purge", "--status", "undone", "--keep", "0 seconds")).stdout).toBe("2 runs deleted\n")
+})

@@ -1,6 +1,6 @@
 /** An operator stops a run while its request is at the bank. The dashboard must neither forget nor misreport that work. */
 import { randomUUID } from "node:crypto"
-import { mkdtempSync, rmSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { Schema } from "effect"
@@ -17,9 +17,12 @@ import { patiently } from "./outage.ts"
 
 const server = serverOfTests()
 
+const starts = ["Charge", "TryCharge", "ChargeAll", "Ship", "Keep"] as const
+
 class Order extends Workflow.durable("Order", { timeout: "1 day" })
   .signal("Close")
-  .state("Choose", Schema.Literals(["Charge", "ChargeAll", "Ship", "Keep"]), ["Charge", "ChargeAll", "Ship", "Keep"])
+  .state("Choose", Schema.Literals(starts), starts)
+  .state("TryCharge", Schema.Void, ["Done"])
   .state("Charge", Schema.Void, ["Done"])
   .state("ChargeAll", Schema.Void, ["Done"])
   .state("Ship", Schema.Void, ["Done"], { final: true })
@@ -27,14 +30,24 @@ class Order extends Workflow.durable("Order", { timeout: "1 day" })
   .exit("Done")
   .start("Choose") {}
 
+const reverse = (text: string) => [...text].reverse().join("")
+
 describe.each(["SQLite", "PostgreSQL"])("%s", (database) => {
-  const setUp = () => {
+  const setUp = (isEncoded = false) => {
     const folder = mkdtempSync(join(tmpdir(), "sluice-in-flight-"))
     const schema = `s${randomUUID().slice(0, 8)}`
+    const codec = isEncoded ? { encode: reverse, decode: reverse } : undefined
+    writeFileSync(
+      join(folder, "codec.mjs"),
+      `const reverse = ${reverse}\nexport const codec = { encode: reverse, decode: reverse }`
+    )
     const [journal, location] =
       database === "SQLite"
-        ? [SqliteJournal.layer({ filename: join(folder, "runs.db") }), ["--db", "runs.db"]]
-        : [PostgresJournal.layer({ url: server().url, schema }), ["--url", `${server().url}?sluice_schema=${schema}`]]
+        ? [SqliteJournal.layer({ filename: join(folder, "runs.db"), codec }), ["--db", "runs.db"]]
+        : [
+            PostgresJournal.layer({ url: server().url, schema, codec }),
+            ["--url", `${server().url}?sluice_schema=${schema}`]
+          ]
     let answer = () => {}
     const answered = new Promise<void>((resolve) => (answer = resolve))
     let requestCount = 0
@@ -46,6 +59,12 @@ describe.each(["SQLite", "PostgreSQL"])("%s", (database) => {
     const order = Order.implement({
       Choose: ({ payload, to }) => to[payload](),
       Charge: Order.task("Charge", ({ to }) => request().then(() => to.Done())).undo(refund, { grace: 0 }),
+      // The bank answers only the first request, and too late.
+      TryCharge: Order.task("TryCharge", ({ to }) =>
+        (requestCount === 0 ? request() : Promise.reject(new Error("Down"))).then(() => to.Done())
+      )
+        .undo(refund, { grace: 0 })
+        .catch(({ to }) => to.Done()),
       ChargeAll: Order.forEach("ChargeAll", () => ["ada", "bob"], request, { concurrency: 2 })
         .journal(Schema.Void)
         .undo(refund, { grace: 0 })
@@ -61,8 +80,9 @@ describe.each(["SQLite", "PostgreSQL"])("%s", (database) => {
       answer,
       cli: (...line: ReadonlyArray<string>) => runHere(folder, ["runs", ...line, ...location]),
       untilRequests: (count: number) => expect.poll(() => requestCount, patiently).toBe(count),
-      boot: async () => {
-        const orders = await open(order, { journal, logger: false, shutdownTimeout: 0 })
+      boot: async (period: "30 days" | 0 = "30 days") => {
+        const keep = { done: period, cancelled: period }
+        const orders = await open(order, { journal, keep, logger: false, shutdownTimeout: 0 })
         const dashboard = orders.handler({ page: "/runs", authorize: () => true })
         return {
           orders,
@@ -97,6 +117,53 @@ describe.each(["SQLite", "PostgreSQL"])("%s", (database) => {
 
     await app.orders.resolve("late", "checked at the bank")
     expect((await cli("purge", "late")).stdout).toBe("1 run deleted\n")
+  })
+
+  const finishWithLateWork = async ({ boot, untilRequests }: ReturnType<typeof setUp>) => {
+    {
+      await using app = await boot()
+      await app.orders.start("TryCharge", { id: "late" })
+      await untilRequests(1)
+    }
+    await using app = await boot()
+    await app.until("late", "done")
+    expect(await app.orders.toUndo("late")).toMatchObject([{ kind: "unfinished", state: "TryCharge" }])
+  }
+
+  it("a run that is done with late work outlives its retention, and keeps its outcome when it is resolved", async () => {
+    const shop = setUp()
+    const { answer, boot, cli } = shop
+    await finishWithLateWork(shop)
+    {
+      await using app = await boot()
+      answer()
+      await app.orders.wait(await app.orders.start("Charge", { id: "charged" }))
+    }
+    await using app = await boot(0)
+    await expect.poll(() => app.orders.list(), patiently).toMatchObject([{ id: "late" }])
+    expect(await cli("purge", "--workflow", "Order", "--status", "done", "--keep", "0 seconds")).toMatchObject({
+      stderr: "Run 'late' of workflow 'Order' remains: it has steps to undo\n"
+    })
+    await deleteListed(app.dashboard, "http://localhost/runs?status=done")
+    expect(await app.page("late")).toContain("Mark as checked")
+
+    const before = await app.orders.wait("late")
+    await app.orders.resolve("late", "checked at the bank")
+    expect([await app.orders.wait("late"), await app.orders.toUndo("late")]).toEqual([before, []])
+    expect(await app.page("late")).toContain("checked at the bank")
+    await expect(app.orders.resolve("late", "again")).rejects.toThrow("steps to undo")
+    expect((await cli("purge", "late")).stdout).toBe("1 run deleted\n")
+  })
+
+  it("a CLI without the codec keeps a run that may have late work, and asks for the codec", async () => {
+    const shop = setUp(true)
+    const { cli } = shop
+    await finishWithLateWork(shop)
+    expect(await cli("purge", "late")).toMatchObject({ code: 1, stderr: expect.stringContaining("--codec") })
+    expect((await cli("purge", "--status", "done", "--keep", "0 seconds")).stdout).toContain("0 runs deleted")
+    expect((await cli("purge", "late", "--codec", "codec.mjs")).stderr).toContain("`resolve` first")
+    await cli("resolve", "late", "--why", "checked", "--codec", "codec.mjs")
+    expect((await cli("purge", "late", "--codec", "codec.mjs")).stdout).toBe("1 run deleted\n")
   })
 
   it.each([

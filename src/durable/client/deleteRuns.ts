@@ -5,7 +5,6 @@
 import { Array, Clock, Effect } from "effect"
 import { count } from "../../core/base/displayText.ts"
 import { isEnded } from "../../core/base/status.ts"
-import { tryOr } from "../../core/base/tryOr.ts"
 import { findByKey } from "../journal/findByKey.ts"
 import { rejectOpenTransaction } from "../journal/foreignTransactions.ts"
 import { elsewhere, type Journal } from "../journal/Journal.ts"
@@ -16,8 +15,7 @@ import { forgetFormResults } from "../records/formReceipts.ts"
 import { relativesNote } from "../records/journalNotes.ts"
 import { batchSize, type SkippedRun } from "./bulkOperations.ts"
 import { descendsFromAny, findAllDescendants, type RunHeader } from "./descendants.ts"
-import { hasStoredStepsToUndo, readLateSteps } from "./pendingCompensations.ts"
-import { filterMayHaveMetadata, findRunsWithSteps } from "./runsWithSteps.ts"
+import { findLeftWork } from "../worker/maintenance/leftWork.ts"
 
 interface DeletionOptions {
   /** Only predicts the result. */
@@ -77,32 +75,6 @@ export const findKeptRuns = (
 
 const parentExists = "its parent still exists"
 
-export const hasStepsToUndo = "it has steps to undo"
-
-/** The steps of a run that is done are meant to stay in effect. Those of a cancelled run were left by `terminate`. */
-const withLeftSteps = (journal: Journal, runs: ReadonlyArray<RunHeader>): JournalEffect<ReadonlyArray<RunHeader>> =>
-  Effect.gen(function* () {
-    const stopped = runs.filter(({ status }) => status === "failed" || status === "cancelled")
-    const withSteps = yield* findRunsWithSteps(journal, stopped)
-    const withStoredSteps = yield* Effect.filter(
-      stopped.filter(({ key }) => withSteps.has(key)),
-      (run) =>
-        run.status === "failed" || withSteps.get(run.key)!.hasOwnStep
-          ? Effect.succeed(true)
-          : hasStoredStepsToUndo(journal, run)
-    )
-    const found = new Set(withStoredSteps)
-    const others = yield* filterMayHaveMetadata(
-      journal,
-      stopped.filter((run) => !found.has(run))
-    )
-    return [...found, ...(yield* Effect.filter(others, (run) => hasLateSteps(journal, run)))]
-  })
-
-/** Late work is recorded in the run's metadata, which cannot be read without the journal's codec. */
-const hasLateSteps = (journal: Journal, { key }: RunHeader): JournalEffect<boolean> =>
-  Effect.map(findByKey(journal, key), (run) => run !== undefined && tryOr(() => readLateSteps(run).length > 0, false))
-
 /** Tracks, by run key, what one operation has deleted and what it has left. */
 class Deletion {
   readonly deleted = new Map<number, RunHeader>()
@@ -124,16 +96,16 @@ class Deletion {
 
   findDeletable(runs: ReadonlyArray<RunHeader>, ignoresRate: boolean): JournalEffect<ReadonlyArray<RunHeader>> {
     return Effect.gen({ self: this }, function* () {
-      yield* this.keepUnfinishedRollbacks(runs)
+      yield* this.keepLeftWork(runs)
       if (!ignoresRate) yield* this.keepRateLimited(runs)
       return runs.filter(({ key }) => !this.remaining.has(key))
     })
   }
 
-  /** Keeps the runs that are the only record of steps to undo. */
-  keepUnfinishedRollbacks(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
-    return Effect.map(withLeftSteps(this.journal, runs), (needed) => {
-      for (const run of needed) this.keep(run, hasStepsToUndo)
+  keepLeftWork(runs: ReadonlyArray<RunHeader>): JournalEffect<void> {
+    const ended = runs.filter(({ status }) => isEnded(status))
+    return Effect.map(findLeftWork(this.journal, ended), (reasons) => {
+      for (const run of ended) if (reasons.has(run.key)) this.keep(run, reasons.get(run.key)!)
     })
   }
 
@@ -169,7 +141,7 @@ class Deletion {
         if (!isEnded(run.status)) this.keep(run, `it is ${run.status}`)
         else if (run.since >= endedBefore) this.keep(run, "it ended too recently")
       }
-      yield* this.keepUnfinishedRollbacks(runs)
+      yield* this.keepLeftWork(runs)
       yield* this.keepRateLimited(runs)
       // The journal protects only called children. But a run that remains may repeat a step, which would then start a
       // deleted run a second time.

@@ -10,9 +10,10 @@ import type { JournalEffect } from "../records/declareRecord.ts"
 import { currentUndoRecord, lateWorkNumber, readUnsettled } from "../records/parts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
 import { workIdName } from "../worker/steps/RecoveredParts.ts"
+import { readLateSteps } from "../worker/undo/storedSteps.ts"
 import type { Client } from "./Client.ts"
 import type { CompletedStep } from "./DurableRun.ts"
-import { filterNeedingUndo, readLateSteps, readNewlyUndoableSteps } from "./pendingCompensations.ts"
+import { filterNeedingUndo, readNewlyUndoableSteps } from "./pendingCompensations.ts"
 
 /** The numbers of the first and the last visit. */
 export interface VisitRange {

@@ -404,6 +404,34 @@ describe("running out of browser storage", () => {
       })
   )
 
+  it.effect("a full storage never evicts a terminated run whose step is still in effect", () =>
+    Effect.gen(function* () {
+      class Booking extends Workflow.durable("Booking", { timeout: Infinity })
+        .state("Book", Schema.String, ["Hold"])
+        .state("Hold", Schema.Void, ["Held"])
+        .exit("Held")
+        .start("Book") {}
+      const browser = new Browser()
+      browser.room = 30_000
+      const booking = Booking.implement({
+        Book: Booking.task("Book", ({ to }) => to.Hold()).undo(() => {}),
+        Hold: ({ to }) => Effect.as(Effect.never, to.Held())
+      })
+      const live = Layer.provide(Durable.layer(booking), browser.journal())
+      const services = yield* Layer.buildWithScope(live, yield* Scope.make())
+      yield* Effect.gen(function* () {
+        yield* Durable.start(Booking, "", { id: "b" })
+        yield* TestClock.adjust("1 second")
+        yield* Durable.cancel(Booking, "b", { compensate: false })
+        yield* TestClock.adjust("3 seconds")
+        // Each start is a little smaller than the last, so one of them would fit in place of the cancelled run.
+        for (let length = 15_000; length > 0; length -= 100)
+          yield* Effect.exit(Durable.start(Booking, "x".repeat(length)))
+        assert.lengthOf(yield* Durable.toUndo(Booking, "b"), 1)
+      }).pipe(Effect.provideContext(services))
+    })
+  )
+
   it.effect("a run can still be cancelled when the storage is too full to accept even a small signal", () =>
     Effect.gen(function* () {
       const shared = new Shared()

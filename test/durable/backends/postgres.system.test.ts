@@ -464,7 +464,7 @@ describe("tables upgraded by a newer release", () => {
         journal.addTags([{ run: key, tags: { region: "eu" } }]),
         journal.requeue([{ run: key, queue: "q", hasBegun: true }]),
         journal.withdraw(key, 1),
-        journal.purge("Order", "done", 9000, 9),
+        journal.purge({ workflow: "Order", status: "done", endedBefore: 9000, withParent: true }, [key]),
         journal.trim(key, 1, 9),
         journal.remove([key]),
         journal.note("name", "text"),

@@ -8,6 +8,7 @@ import { deleteRuns } from "../../../src/durable/client/deleteRuns.ts"
 import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { closeLater, eventually, go, makeTree, openClient, openWorker, range, Tree } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
+import { purgeBatch } from "../../support/purge.ts"
 
 const newDatabase = databasesOfTests()
 
@@ -168,7 +169,7 @@ it("retention does not read the kept children again for each batch, and deletes 
   await db.sql("analyze")
   const purging = Effect.gen(function* () {
     const journal = yield* Journal
-    const purge = (limit: number) => Effect.runPromise(journal.purge("W0", "done", 9999, limit))
+    const purge = (limit: number) => Effect.runPromise(purgeBatch(journal, "W0", "done", 9999, limit))
     const buffers = () => Effect.promise(async () => (await db.cost(() => purge(1))).buffers)
     const [first, second] = [yield* buffers(), yield* buffers()]
     expect(second).toBeLessThan(first / 2)

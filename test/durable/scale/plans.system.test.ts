@@ -5,6 +5,7 @@ import { Journal } from "../../../src/durable/journal/Journal.ts"
 import { eventually } from "./application.ts"
 import { databasesOfTests } from "./databases.ts"
 import { type Database, fill, openWorker, statistics } from "./skewed.ts"
+import { purgeBatch } from "../../support/purge.ts"
 
 const newDatabase = databasesOfTests()
 
@@ -56,7 +57,7 @@ const useJournal = (db: Database) =>
     expect(yield* journal.backlog("Order", Date.now())).toMatchObject({ length: 0 })
     expect(yield* journal.firstEnd("Order", "failed", 0)).toBeUndefined()
     yield* journal.wakeWaiting({ workflow: "Order", signals: ["Confirm"], states: ["Pay"] }, 0, 0, 100)
-    expect(yield* journal.purge("Order", "done", Date.now(), 2)).toBe(2)
+    expect(yield* purgeBatch(journal, "Order", "done", Date.now(), 2)).toBe(2)
     yield* journal.remove([500])
   }).pipe(Effect.provide(db.journal()), Effect.runPromise)
 

@@ -1,7 +1,10 @@
 /** Decides which data to delete when the browser storage is full. */
+import { isEncoded } from "../../journal/encodedText.ts"
 import { signalIdRetentionMillis } from "../../journal/messageIds.ts"
 import { mayBeTrimmed } from "../../journal/runStatus.ts"
+import { lateWorkPrefix, metadataEntryName } from "../../journal/storedNames.ts"
 import type { MemoryDatabase } from "./MemoryDatabase.ts"
+import type { MemoryRun } from "./MemoryRun.ts"
 import { deleteRuns, isDeletable, trimHistory } from "./retention.ts"
 
 export const hasPendingCancellation = ({ runs }: MemoryDatabase, key: number): boolean =>
@@ -26,5 +29,12 @@ export const trimHistories = (memory: MemoryDatabase, visitLimits: ReadonlyMap<s
 export const removeCancelled = (memory: MemoryDatabase): void => {
   // A child run can only be deleted after its parent. Parents come first in the map, so one pass is enough.
   for (const run of memory.runs.values())
-    if (run.standing.status === "cancelled" && isDeletable(memory, run)) deleteRuns(memory, [run])
+    if (run.standing.status === "cancelled" && isDeletable(memory, run) && !mayHaveLeftWork(run))
+      deleteRuns(memory, [run])
+}
+
+/** A stricter form of `findLeftWork`, which needs the journal's codec and so cannot be called in the middle of a write. */
+const mayHaveLeftWork = (run: MemoryRun): boolean => {
+  const metadata = run.writes.valuesAt(Number.POSITIVE_INFINITY, true)[metadataEntryName] ?? ""
+  return run.parts.visitsToUndo.size > 0 || isEncoded(metadata) || metadata.includes(`"${lateWorkPrefix}`)
 }

@@ -53,6 +53,37 @@ describe.each([
     })
   )
 
+  it.effect("a terminated run expires only once it is resolved, unlike a refunded or a completed one", () =>
+    Effect.gen(function* () {
+      const shop = yield* openShop(journal)
+      // They are more than retention deletes in one batch, and must not hide the runs that end after them.
+      const terminated = Array.from({ length: 110 }, (_, n) => `t-${n}`)
+      const Pay = Order.task("Pay", ({ to }) => to.Approve(receipt)).undo(() => {}, promptly)
+      const order = Order.implement({
+        Pay,
+        Approve: ({ input, to }) => (input > 0 ? Effect.as(Effect.never, to.Done()) : to.Done())
+      })
+      const operating = Effect.gen(function* () {
+        for (const id of [...terminated, "refunded"]) {
+          yield* Durable.start(Order, 1, { id })
+          yield* Durable.wait(Order, id, { until: "Approve" })
+          yield* Durable.cancel(Order, id, { compensate: id === "refunded" })
+        }
+        yield* Durable.wait(Order, yield* Durable.start(Order, 0, { id: "done" }))
+        assert.lengthOf(yield* Durable.toUndo(Order, "done"), 1)
+        yield* advanceFiveHours
+        const remaining = yield* Durable.list(Order, { limit: 200 })
+        assert.sameMembers(
+          remaining.map(({ id }) => id),
+          terminated
+        )
+        for (const id of terminated) yield* Durable.resolve(Order, id, "test orders")
+        assert.deepStrictEqual(yield* Effect.andThen(advanceFiveHours, ids), [])
+      })
+      yield* shop.process(Durable.layer(order, { keep: { ...options.keep, undone: "1 hour" } }), operating)
+    })
+  )
+
   it.effect("a child with a step left to undo is kept after its parent is deleted", () =>
     Effect.gen(function* () {
       const shop = yield* openShop(journal)

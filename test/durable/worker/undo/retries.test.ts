@@ -4,6 +4,7 @@ import { Effect, Latch, Layer, Schedule, Schema } from "effect"
 import { CompensationFailed, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import { Approve, blockAndCancel, Down, Order, openShop, promptly, Receipt, type Shop, start } from "./shop.ts"
+import { purgeBatch } from "../../../support/purge.ts"
 
 class Child extends Workflow.durable("Child", { timeout: Infinity })
   .state("Pay", Schema.Int, ["Approve"])
@@ -78,7 +79,7 @@ it.live(
         const journal = yield* Durable.Journal
         yield* blockAndCancel
         yield* Durable.resolve(Order, "o", "refunded by hand")
-        const purged = (workflow: string) => journal.purge(workflow, "undone", Number.MAX_SAFE_INTEGER, 10)
+        const purged = (workflow: string) => purgeBatch(journal, workflow, "undone", Number.MAX_SAFE_INTEGER, 10)
         assert.deepStrictEqual([yield* purged("Order"), yield* purged("Child")], [1, 1])
       })
       yield* shop.process(Layer.provide(Durable.layer(calling()), Durable.layer(child(shop))), operating)

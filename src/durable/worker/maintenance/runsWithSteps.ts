@@ -1,10 +1,11 @@
 /** Finds which of many runs have stored steps to undo. Asking for each run would take a round trip for each. */
 import { Array, Effect } from "effect"
-import type { Journal, RunWithSteps } from "../journal/Journal.ts"
-import type { JournalEffect } from "../records/declareRecord.ts"
-import { batchSize } from "./bulkOperations.ts"
+import type { Journal, RunWithSteps } from "../../journal/Journal.ts"
+import type { JournalEffect } from "../../records/declareRecord.ts"
 
 const keysPerQuery = 1000
+
+const maxConcurrentReads = 100
 
 /** Returns them by key. Without the journal's shortcuts, `hasOwnStep` looks only at a run's newest step. */
 export const findRunsWithSteps = (
@@ -19,13 +20,13 @@ export const findRunsWithSteps = (
     )
   const reading =
     journal.shortcuts === undefined
-      ? Effect.forEach(keys, readOne, { concurrency: batchSize })
+      ? Effect.forEach(keys, readOne, { concurrency: maxConcurrentReads })
       : Effect.forEach(Array.chunksOf(keys, keysPerQuery), journal.shortcuts.runsWithSteps)
   return Effect.map(reading, (found) => new Map(found.flat().map((run) => [run.key, run])))
 }
 
 /** Rules out the runs that cannot have late work, so that only the others need to be loaded. */
-export const filterMayHaveMetadata = <Run extends { readonly key: number }>(
+export const filterMayHaveLateWork = <Run extends { readonly key: number }>(
   { shortcuts }: Journal,
   runs: ReadonlyArray<Run>
 ): JournalEffect<ReadonlyArray<Run>> =>
@@ -35,6 +36,6 @@ export const filterMayHaveMetadata = <Run extends { readonly key: number }>(
       runs.map(({ key }) => key),
       keysPerQuery
     )
-    const found = new Set((yield* Effect.forEach(chunks, shortcuts.runsWithMetadata)).flat())
+    const found = new Set((yield* Effect.forEach(chunks, shortcuts.runsWithPossibleLateWork)).flat())
     return runs.filter(({ key }) => found.has(key))
   })
