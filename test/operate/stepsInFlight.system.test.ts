@@ -155,16 +155,18 @@ describe.each(["SQLite", "PostgreSQL"])("%s", (database) => {
     expect((await cli("purge", "late")).stdout).toBe("1 run deleted\n")
   })
 
-  it("a CLI without the codec keeps a run that may have late work, and asks for the codec", async () => {
-    const shop = setUp(true)
-    const { cli } = shop
-    await finishWithLateWork(shop)
-    expect(await cli("purge", "late")).toMatchObject({ code: 1, stderr: expect.stringContaining("--codec") })
-    expect((await cli("purge", "--status", "done", "--keep", "0 seconds")).stdout).toContain("0 runs deleted")
-    expect((await cli("purge", "late", "--codec", "codec.mjs")).stderr).toContain("`resolve` first")
-    await cli("resolve", "late", "--why", "checked", "--codec", "codec.mjs")
-    expect((await cli("purge", "late", "--codec", "codec.mjs")).stdout).toBe("1 run deleted\n")
-  })
+  // The CLI runs in this process, where all Layers of a SQLite file share its codec.
+  if (database === "PostgreSQL")
+    it("a CLI without the codec keeps a run that may have late work, and asks for the codec", async () => {
+      const shop = setUp(true)
+      const { cli } = shop
+      await finishWithLateWork(shop)
+      expect(await cli("purge", "late")).toMatchObject({ code: 1, stderr: expect.stringContaining("--codec") })
+      expect((await cli("purge", "--status", "done", "--keep", "0 seconds")).stdout).toContain("0 runs deleted")
+      expect((await cli("purge", "late", "--codec", "codec.mjs")).stderr).toContain("`resolve` first")
+      await cli("resolve", "late", "--why", "checked", "--codec", "codec.mjs")
+      expect((await cli("purge", "late", "--codec", "codec.mjs")).stdout).toBe("1 run deleted\n")
+    })
 
   it.each([
     ["Charge", 1],

@@ -9,7 +9,10 @@ export interface StepWork {
   readonly index?: number
   /** The child run that the work has called. Its own history lists its own undos. */
   readonly child?: { readonly workflow: string; readonly id: string }
-  /** Set if the work started but produced no result, so that it may or may not have taken effect. */
+  /**
+   * Set if the work started but produced no result, so that it may or may not have taken effect. In `inEffect`, it is also
+   * set for a child that is not done, and has no completed step of its own to undo.
+   */
   readonly unfinished?: true
 }
 

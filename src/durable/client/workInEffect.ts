@@ -4,15 +4,18 @@ import type { RunStatus } from "../../core/base/status.ts"
 import { describeWork, type UndoableWork, workOfStoredStep } from "../encoding/undoRecords.ts"
 import { parseCheckpoint, startLayer } from "../journal/checkpointData.ts"
 import { findEncodedValue } from "../journal/encodedText.ts"
+import { findWithoutData } from "../journal/findWithoutData.ts"
 import type { Journal, LoadedRun, Step } from "../journal/Journal.ts"
 import { rollbackOf } from "../journal/runStatus.ts"
 import type { JournalEffect } from "../records/declareRecord.ts"
 import { currentUndoRecord, lateWorkNumber, readUnsettled } from "../records/parts.ts"
 import { readGeneration } from "../versions/completedParts.ts"
+import { findRunsWithSteps } from "../worker/maintenance/runsWithSteps.ts"
 import { workIdName } from "../worker/steps/RecoveredParts.ts"
 import { readLateSteps } from "../worker/undo/storedSteps.ts"
 import type { Client } from "./Client.ts"
 import type { CompletedStep } from "./DurableRun.ts"
+import { toHeader } from "./descendants.ts"
 import { filterNeedingUndo, readNewlyUndoableSteps } from "./pendingCompensations.ts"
 
 /** The numbers of the first and the last visit. */
@@ -43,9 +46,26 @@ export const readWorkInEffect = (
 ): JournalEffect<ReadonlyArray<UndoableWork>> =>
   findEncodedValue(run) !== undefined
     ? Effect.map(readStoredSteps(client.journal, run, range), (steps) => steps.map(workOfStoredStep))
-    : Effect.map(readUndoableSteps(client, run, range), (steps) =>
-        withLateWork(steps, run).filter((work) => isWithin(work, range))
+    : Effect.flatMap(readUndoableSteps(client, run, range), (steps) =>
+        markUncertainCalls(
+          client.journal,
+          withLateWork(steps, run).filter((work) => isWithin(work, range))
+        )
       )
+
+/** A child that is blocked in its first charge may have done nothing, so its parent must not claim more than the child does. */
+const markUncertainCalls = Effect.fnUntraced(function* (journal: Journal, all: ReadonlyArray<UndoableWork>) {
+  const calls = all.flatMap(({ work }) => work.child ?? [])
+  if (calls.length === 0) return all
+  const children = yield* findWithoutData(journal, calls, toHeader)
+  const incomplete = children.filter(({ status }) => status !== "done")
+  const withSteps = yield* findRunsWithSteps(journal, incomplete)
+  const uncertain = new Set(incomplete.flatMap(({ id, key }) => (withSteps.get(key)?.hasFinishedStep ? [] : id)))
+  return all.map((undoable): UndoableWork => {
+    const { work } = undoable
+    return work.child && uncertain.has(work.child.id) ? { ...undoable, work: { ...work, unfinished: true } } : undoable
+  })
+})
 
 /** Describes the work that `resolve` marks as undone, given all of the run's `stored` steps. */
 export const findWorkToResolve = (

@@ -58,7 +58,7 @@ it.live.each(["SQLite", "PostgreSQL"])("the shortcuts agree with the ordinary me
     expect(yield* shortcuts.countAcross(["A", "B"], 10)).toEqual({ running: 1, waiting: 2 })
     expect(yield* shortcuts.countAcross(["B", "C"], 2)).toEqual({ waiting: 2 })
     expect(yield* shortcuts.originsWithDescendants(["a/1", "a/1/1", "c"])).toEqual(["a/1"])
-    expect(yield* shortcuts.runsWithSteps([1, 2, 99])).toEqual([{ key: 1, hasOwnStep: false }])
+    expect(yield* shortcuts.runsWithSteps([1, 2, 99])).toEqual([{ key: 1, hasOwnStep: false, hasFinishedStep: false }])
     const dueTimes = yield* shortcuts.dueTimes({ A: [1], B: [1], C: [1] })
     expect(Object.fromEntries(dueTimes)).toEqual({ B: 7_000_000, C: 8_000_000 })
 

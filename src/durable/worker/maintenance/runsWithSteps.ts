@@ -7,17 +7,20 @@ const keysPerQuery = 1000
 
 const maxConcurrentReads = 100
 
-/** Returns them by key. Without the journal's shortcuts, `hasOwnStep` looks only at a run's newest step. */
+const maxStepsRead = 20
+
+/** Returns them by key. Without the journal's shortcuts, it looks only at a run's newest steps. */
 export const findRunsWithSteps = (
   journal: Journal,
   runs: ReadonlyArray<{ readonly key: number }>
 ): JournalEffect<ReadonlyMap<number, RunWithSteps>> => {
   const keys = runs.map(({ key }) => key)
   const readOne = (key: number): JournalEffect<ReadonlyArray<RunWithSteps>> =>
-    Effect.map(
-      journal.toUndo(key, undefined, 1),
-      Array.map(({ kind }) => ({ key, hasOwnStep: kind !== "run" }))
-    )
+    Effect.map(journal.toUndo(key, undefined, maxStepsRead), (steps) => {
+      const own = steps.filter(({ kind }) => kind !== "run")
+      const hasFinishedStep = own.some(({ kind }) => kind !== "unfinished")
+      return steps.length === 0 ? [] : [{ key, hasOwnStep: own.length > 0, hasFinishedStep }]
+    })
   const reading =
     journal.shortcuts === undefined
       ? Effect.forEach(keys, readOne, { concurrency: maxConcurrentReads })
