@@ -1,4 +1,5 @@
-/** Shows a cancellation and the signals that a run has not acted on yet. */
+/** Shows a cancellation and the signals that a run has not acted on. */
+import { count } from "../../core/base/displayText.ts"
 import { describePendingCancellation, type PendingMessages } from "../../durable/client/pendingMessages.ts"
 import { drawRelativeTime } from "./formatTime.ts"
 import { type Html, html, truncate } from "./html.ts"
@@ -8,6 +9,7 @@ const maxShownSignals = 20
 /** The outer `div` is rendered even if nothing is pending, so that a live update can fill it later. */
 export const drawPending = (
   { pendingCancellation: cancellation, pendingSignals = [] }: PendingMessages,
+  leftOverCount: number,
   now: number
 ): Html => {
   const omitted = pendingSignals.length - maxShownSignals
@@ -24,5 +26,8 @@ export const drawPending = (
     signals.length > 0 &&
     html`<div class="warning"><b>These signals are pending.</b> They have had no effect so far, and will have none unless a state handles them.
 <ul>${signals}${omitted > 0 && html`<li>and ${omitted} more</li>`}</ul></div>`
+  }${
+    leftOverCount > 0 &&
+    html`<p class="warning"><b>${count(leftOverCount, "signal")} left over.</b> <a href="#facts">Details</a> shows what the run has accepted, but will never handle.</p>`
   }</div>`
 }

@@ -155,6 +155,12 @@ document.addEventListener("click", ({ target }) => {
   else dialog?.showModal()
 })
 
+// If this page is the response to a form, Back would ask to send that form again. So before the user leaves, turn its entry
+// in the history into an ordinary one. Doing so earlier would make a reload lose the form's result.
+const forgetSubmission = () => history.replaceState(null, "", location.href)
+document.addEventListener("click", ({ target }) => target.closest("a[href]") !== null && forgetSubmission())
+document.addEventListener("submit", forgetSubmission)
+
 // A bulk action can take a while. Until its response replaces this page, count the runs that it has yet to reach.
 const progress = document.getElementById("progress")
 const showProgress = (page) => {

@@ -57,10 +57,17 @@ const drawEffect = (site: Site, { seq, state, work }: UndoableWork): Html =>
   html`<li>${drawName(site, seq, state, work)} <span class="status waiting">${describeEffect(work)}</span></li>`
 
 const drawRecords = (site: Site, undos: ReadonlyArray<StoredUndo>): Html => {
-  const isDone = ({ record }: StoredUndo) => record.result === "done"
+  // A failure stays on record after a retry has succeeded, but only the latest result of each step counts.
+  const failedFirst = undos.toSorted(
+    (a, b) => Number(b.record.result === "failed") - Number(a.record.result === "failed")
+  )
+  const latest = new Set(new Map(failedFirst.map((undo) => [`${undo.seq}/${undo.n}`, undo])).values())
+  const rank = (undo: StoredUndo) => (!latest.has(undo) ? 2 : Number(undo.record.result === "done"))
   // A long list is cut, so it begins with the undos that need attention.
-  const ordered = undos.length > maxListedWork ? undos.toSorted((a, b) => Number(isDone(a)) - Number(isDone(b))) : undos
-  const counts = [...tally(undos.map(({ record }) => describeUndoResult(record)))].map(([label, n]) => `${n} ${label}`)
+  const ordered = undos.length > maxListedWork ? undos.toSorted((a, b) => rank(a) - rank(b)) : undos
+  const counts = [...tally([...latest].map(({ record }) => describeUndoResult(record)))].map(
+    ([label, n]) => `${n} ${label}`
+  )
   return html`${undos.length > maxListedWork && html`<p>${counts.join(", ")}</p>`}
 <ul id="undone">${ordered.slice(0, maxListedWork).map(({ record, seq, state }) => html`<li>${drawName(site, seq, state, record)} ${drawResult(record)}</li>`)}${drawOmitted(undos)}</ul>`
 }

@@ -129,6 +129,29 @@ const testActions = (database: "SQLite" | "PostgreSQL", source: "module" | "runs
     await untilAttempts(3)
   })
 
+  it("Back leads to the list after a bulk action, and does not repeat the action", async () => {
+    await startOrders(["back"], "charge")
+    await visit("?search=back&do=retry")
+    await press("Retry 1 run")
+    expect(await notice()).toBe("1 run changed.")
+    await page.locator(".runs a.id").click()
+    await untilShown("Blocked")
+    await page.goBack()
+    expect(await textsOf(".runs .id")).toEqual(["back"])
+    await expect.poll(() => callsOf("charge back"), patiently).toBe(2)
+  })
+
+  it("the buttons follow the run while a signal's field has the focus", async () => {
+    await startOrders(["typing"])
+    await visit("/Order/typing")
+    await page.getByLabel("by").fill("Ad")
+    await shop.orders.pause("typing")
+    await page.getByRole("button", { name: "Resume…" }).waitFor()
+    expect(await buttons()).not.toContain("Pause…")
+    await page.keyboard.type("a")
+    expect(await page.getByLabel("by").inputValue()).toBe("Ada")
+  })
+
   it("each form of a run can be sent to two processes at once, and acts once", async () => {
     const send = async (selector: string, shownId = "one") => {
       const responses = await sendToBothProcesses(selector, "/Order/one")
@@ -263,6 +286,11 @@ const testActions = (database: "SQLite" | "PostgreSQL", source: "module" | "runs
     await visit("/Batch/b")
     await page.locator(".branches summary", { hasText: "1 succeeded, 2 blocked" }).waitFor()
     expect(await textsOf(".branches .status")).toEqual(["succeeded", "blocked", "blocked"])
+    expect((await textsOf("#in-effect li")).map((text) => text.replace(/.*PayAll, /, "")).toSorted()).toEqual([
+      "ada (Payment) in effect",
+      "bob (Payment) may be in effect",
+      "cy (Payment) may be in effect"
+    ])
     shop.bank.outages.delete("charge bob")
     await confirm("Retry")
     await expect.poll(() => shop.bank.ledger("bob"), patiently).toEqual(["charged"])

@@ -38,7 +38,7 @@ const testFacts = (database: "SQLite" | "PostgreSQL", source: "module" | "runs s
   const press = (name: string) => page.getByRole("button", { name, exact: true }).click()
   const submit = (name: string) => Promise.all([page.waitForEvent("load"), press(name)])
   const buttons = () => page.locator("#next > .row > button").allTextContents()
-  const untilShown = (words: string) => page.locator("#standing", { hasText: words }).waitFor()
+  const untilShown = (words: string) => page.locator("#standing", { hasText: new RegExp(words) }).waitFor()
   const until = (id: string, status: RunStatus) =>
     expect.poll(() => shop.orders.get(id), patiently).toMatchObject({ status })
   /** Starts an order whose id is also its account. */
@@ -116,7 +116,7 @@ const testFacts = (database: "SQLite" | "PostgreSQL", source: "module" | "runs s
     shop.bank.outages.delete("ship late")
     await shop.orders.retry("late")
     await untilShown("Done")
-    expect(await textOf("#pending")).toBe("")
+    expect(await textOf("#pending")).toMatch(/^1 signal left over\./)
     expect(await textOf("#facts")).toMatch(/Signals left over.*Approval.*Eve/)
     await expectMoney("late", ["Charge: in effect"], "charged")
   })

@@ -23,11 +23,15 @@ class Trip extends Workflow.durable("Trip", { timeout: "1 day" })
   .start("Book") {}
 
 const nothing = async () => {}
+let failingRefundCount = 0
+const refund = async () => {
+  if (failingRefundCount-- > 0) throw new Error("The bank is down")
+}
 const Book = Trip.task("Book", ({ payload, to }) => to.Pay(payload))
 const others = {
   Pay: Trip.forEach("Pay", ({ payload }) => Array.from({ length: payload }, (_, n) => ({ n })), nothing)
     .journal(Schema.Void)
-    .undo(nothing)
+    .undo(refund, { retry: { times: 0 } })
     .join(Join.all, ({ to }) => to.Wait()),
   Wait: Trip.wait("Wait", {
     Bad: () => Promise.reject(new Error("A bug")),
@@ -111,6 +115,18 @@ it("a long list of undos is counted and cut, and the timeline has one row for it
   expect(await app.undosCard()).toMatch(/The rollback is complete.*130 undone.*Pay, item 129 undone.*and 30 more/s)
   expect(await app.page()).toContain("↺ Pay: 130 undos")
   expect((await cli("show", "t")).match(/undone: Pay, item/g)).toHaveLength(130)
+})
+
+it("the counts of a long list leave out the failures that a retry has made good", async () => {
+  await using app = await deploy(false)
+  await app.start(130)
+  failingRefundCount = 3
+  await app.runs.cancel("t")
+  await app.until("failed")
+  expect(await app.undosCard()).toContain("3 undo failed")
+  await app.runs.undoAgain("t")
+  await expect.poll(app.undosCard, patiently).toMatch(/The rollback is complete\.\s*130 undone\s/)
+  expect(await app.undosCard()).not.toContain("undo failed")
 })
 
 it("a pending signal hides its secrets, and skipping a signal is recorded as such", async () => {
