@@ -60,26 +60,31 @@ it.effect("a run without an origin takes along only the runs that it called, inc
 )
 
 it.effect.each([
-  ["failed", ["o/x/0/1.d", "o/x/0/1.c", "o/x/0/1.b", "o/x/0/1.a", "o"]],
-  ["cancelled", []]
+  { status: "failed", called: "abc", isKept: true },
+  { status: "cancelled", called: "abc", isKept: true },
+  { status: "cancelled", called: "ac", isKept: true },
+  { status: "cancelled", called: "bc", isKept: true },
+  { status: "cancelled", called: "c", isKept: false }
 ] as const)(
-  "a %s parent and the children that it has not undone remain only if its rollback failed",
-  ([status, remaining]) =>
+  "a $status parent remains with its children only if it has yet to undo one of them (calls to undo: $called)",
+  ({ called, isKept, status }) =>
     Effect.gen(function* () {
       const journal = make(new MemoryDatabase())
       const step = { seq: 0, n: 0, state: "Pay", kind: "target", name: "Paid", value: "null", undo: true } as const
-      const calls = [..."abc"].map((name, n) => ({ ...step, n, kind: "run", name: `o/x/0/1.${name}` }) as const)
+      const call = { ...step, kind: "run", value: '"Order"' } as const
+      const calls = [...called].map((name, n) => ({ ...call, n, name: `o/x/0/1.${name}` }))
       const root = yield* addEndedRun(journal, "o", { origin: "o/x", parts: calls, status })
       const child = { caller: root.key, parts: [step] }
-      yield* addEndedRun(journal, "o/x/0/1.a", { ...child, status: "cancelled" })
+      if (called.includes("a")) yield* addEndedRun(journal, "o/x/0/1.a", { ...child, status: "cancelled" })
       yield* addEndedRun(journal, "o/x/0/1.b", { ...child, status: "done" })
       // One child has nothing to undo, and the steps of another have become permanent.
       yield* addEndedRun(journal, "o/x/0/1.c", { caller: root.key, status: "cancelled" })
       yield* addEndedRun(journal, "o/x/0/1.d", { ...child, status: "done" })
+      const all = yield* listIds(journal)
       for (const isDry of [true, false]) {
         const { kept } = yield* deleteRuns(journal, [root], { isDry, ignoresRate: true, descendantsEndedBefore: 1 })
-        expect(kept.map(({ why }) => why)).toEqual(status === "failed" ? ["it has steps to undo"] : [])
+        expect(kept.map(({ why }) => why)).toEqual(isKept ? ["it has steps to undo"] : [])
       }
-      expect(yield* listIds(journal)).toEqual(remaining)
+      expect(yield* listIds(journal)).toEqual(isKept ? all : [])
     })
 )

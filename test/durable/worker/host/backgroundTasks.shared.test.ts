@@ -108,7 +108,7 @@ const tasks: Readonly<Record<string, () => Task>> = {
     hasContinued: Effect.map(Durable.history(Job, "j"), ({ length }) => length < 7)
   }),
   retention: () => ({
-    method: "purge",
+    method: "expired",
     live: Durable.layer(job, { keep: { done: "1 milli" } }),
     atStartup: true,
     act: start("now"),
