@@ -1,4 +1,4 @@
-/** An operator who moves a blocked run decides what its failed step amounts to, so nothing may undo that step any more. */
+/** An operator who moves a blocked run decides what its failed step amounts to, so only a later rollback undoes that step. */
 import { Effect } from "effect"
 import type { JournalUnavailable } from "../../core/base/JournalUnavailable.ts"
 import type { LoadedRun } from "../journal/Journal.ts"
@@ -6,7 +6,7 @@ import { pendingDecisionOf } from "../journal/runStatus.ts"
 import type { RunReader } from "./duplicateStart.ts"
 import { isCompensatedTarget } from "./pendingCompensations.ts"
 
-/** Returns a warning if moving a blocked run to `target` means that its failed step will never be undone. */
+/** Returns a warning if moving a blocked run to `target` means that its failed step may never be undone. */
 export const describeAbandonedWork = Effect.fnUntraced(function* (
   { graph, journal }: RunReader,
   run: LoadedRun,
@@ -22,5 +22,5 @@ export const describeAbandonedWork = Effect.fnUntraced(function* (
     const covered = yield* Effect.forEach(targets, (other) => isCompensatedTarget(journal, run, other))
     if (choices.length < 2 || covered.includes(false)) return undefined
   }
-  return `Run '${run.id}' of workflow '${run.workflow}' leaves state '${run.visit.place}' without undoing its failed work. If that work took effect and is unwanted, undo it by hand. Only an exit with \`rollback: true\` would have undone it`
+  return `Run '${run.id}' of workflow '${run.workflow}' leaves state '${run.visit.place}' without undoing its failed work. If that work took effect and is unwanted, undo it by hand. Only a rollback of the run would undo it`
 })

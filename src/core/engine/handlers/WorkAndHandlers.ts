@@ -34,6 +34,9 @@ export abstract class WorkAndHandlers extends Listening {
   /** Holds the work's result back while a handler is running. Returns `undefined` if none is. */
   protected abstract awaitHandlers(exit: AnyExit): AnyEffect | undefined
 
+  /** Called with the work's outcome, while the handlers are still listening. */
+  protected abstract onWorkEnded(exit: AnyExit): void
+
   /** Called before the work is interrupted, if that is because the handlers have ended with `exit`. */
   protected abstract onHandlersEnded(exit: AnyExit): void
 
@@ -105,6 +108,7 @@ export abstract class WorkAndHandlers extends Listening {
 
   private followWork(step: AnyEffect): AnyEffect {
     if (isExit(step) && !this.queue.hasOpenTurn(this.receiver)) {
+      this.onWorkEnded(step)
       this.wait?.close(step)
       return this.finish(step, false)
     }
@@ -114,6 +118,7 @@ export abstract class WorkAndHandlers extends Listening {
   }
 
   private holdResult(exit: AnyExit): AnyEffect {
+    this.onWorkEnded(exit)
     const handlersIdle = this.awaitHandlers(exit)
     return handlersIdle === undefined ? exit : Effect.flatMap(handlersIdle, () => exit)
   }

@@ -63,9 +63,8 @@ const randomState = (dice: Dice, index: number, mishap: Mishap): State => {
   const casesOf = (some: ReadonlyArray<string>): Cases =>
     Object.fromEntries(some.map((name, position) => [name, position > 0 && dice.next() < 0.6]))
   const others = names.slice(2).filter(() => dice.next() < 0.7)
-  // Dates lie between the signals. The later one comes first, because a wait's first `.after` fires after the state's
-  // other overdue timers, as `rare-cases.md` says.
-  const timers = [25, 15].map((seconds) => ({
+  // Dates lie between the signals.
+  const timers = shuffled(dice, [25, 15]).map((seconds) => ({
     atSeconds: seconds + 10 * index,
     stays: dice.next() < 0.3,
     isComputed: dice.next() < 0.5

@@ -84,3 +84,13 @@ it.live("a fork by the CLI's client inherits the workflow's timeout", () =>
     expect(deadline! - startedAt).toBe(7 * 86_400_000)
   })
 )
+
+it.live("a rollback refunds a failed charge that an operator has moved the run past", () =>
+  play(function* ({ bank }) {
+    bank.slow.set("parcel", 600_000)
+    yield* blockInCharge(bank)
+    yield* Durable.retry(Order, "o", { from: { Ship: undefined } })
+    yield* Effect.delay(Durable.cancel(Order, "o"), "1 minute")
+    expect([(yield* orderAfter("20 minutes")).status, bank.statement]).toEqual(["cancelled", ["+ada", "-ada"]])
+  })
+)
