@@ -53,6 +53,8 @@ export class World {
   readonly counts: Array<{ readonly at: number; readonly votes: number }> = []
   /** The handlers that saw a store change made by work that was still running. */
   readonly peeks: Array<string> = []
+  /** The unfinished work's entries that a handler has read with `get`, and written back with `set`. */
+  readonly copiedEntries = new Set<string>()
   /** The names of all points reached so far at which a disturbance could be injected. */
   readonly moments = new Set<string>()
   readonly facts: {
@@ -138,7 +140,9 @@ export class World {
 
   /** Records a handler that has read a store change made by work that is still running. */
   peek(id: string, booked: ReadonlyArray<string>): void {
-    if (booked.some((entry) => isWork(entry) && this.executing.has(entry))) this.peeks.push(id)
+    const unfinished = booked.filter((entry) => isWork(entry) && this.executing.has(entry))
+    if (unfinished.length > 0) this.peeks.push(id)
+    if (id === "first") for (const entry of unfinished) this.copiedEntries.add(entry)
   }
 }
 

@@ -151,7 +151,9 @@ const oneWrite: Law = function* (play) {
   if (hasJournal && world.peeks.length > 0) yield `a function sees unwritten changes of the work: '${world.peeks[0]}'`
   if (!circumstance.works || place.isWait) return
   const count = end.booked.length - signals.length
-  if (count > 1) yield `the change by the work is applied ${count} times`
+  // In memory, a `set` of what `get` returned keeps a change that is taken back later, as `guarantees.md` says.
+  const copies = end.booked.filter(isWork).filter((entry, n) => n < count - 1 && world.copiedEntries.has(entry))
+  if (count - copies.length > 1) yield `the change by the work is applied ${count} times`
   if (count === 0 && hasPaid && place.endedBy === "work") yield "the change by the work is lost"
 }
 
