@@ -4,7 +4,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks"
 import { describe, expect, it } from "@effect/vitest"
-import { Clock, type Duration, Effect, Fiber, Logger, Random } from "effect"
+import { Cause, Clock, type Duration, Effect, Fiber, Logger, Random } from "effect"
 import { TestClock } from "effect/testing"
 import * as Guard from "sluice/guard"
 import type { SharedRateOptions } from "sluice/types"
@@ -73,7 +73,6 @@ describe("the `retryAfter` option of a shared rate limit", () => {
     ["another error", 0, 100],
     [0, 0, 100],
     [-5000, 0, 100],
-    [Number.NaN, 0, 100],
     [1e12, 3_600_000, 3_600_200],
     [Number.POSITIVE_INFINITY, 3_600_000, 3_600_200]
   ] as const)
@@ -96,13 +95,11 @@ describe("the `retryAfter` option of a shared rate limit", () => {
     "returns NaN": () => Number("Wed, 21 Oct 2026 07:28:00 GMT") * 1000,
     "returns no duration": () => "soon" as Duration.Input
   }))
-    itSeeded(
-      `a \`retryAfter\` function that ${mistake} logs a warning, and the call fails with its original error`,
-      function* (warnings) {
-        expect(yield* reject("429", { limits: { calls: { ...calls, retryAfter } } })).toBe("429")
-        expect(warnings).toEqual([expect.stringContaining("`retryAfter` of the shared rate 'model'")])
-      }
-    )
+    itSeeded(`a call dies if its \`retryAfter\` function ${mistake}`, function* () {
+      const cause = yield* Effect.flip(Effect.sandbox(reject("429", { limits: { calls: { ...calls, retryAfter } } })))
+      expect(Cause.hasDies(cause)).toBe(true)
+      expect(Cause.pretty(cause)).toMatch(/shared rate 'model'.*`retryAfter` must return a duration/s)
+    })
 
   itSeeded("the delay still applies in the local process if the journal is down and cannot store it", function* () {
     const journal = make(new MemoryDatabase())

@@ -18,7 +18,7 @@ export const defineOrder = (suffix: string, version: number, isLimited: boolean,
   // The types require literals, but no code depends on their values.
   define(`Order${suffix}` as "Order", version as 1, isDurable)
     .failure(Schema.Union([Down, Rejected, CompensationFailed]))
-    .tag("account", Schema.String, isLimited ? { concurrency: 1, latest: true } : {})
+    .tag("account", Schema.String, isLimited && isDurable ? { concurrency: 1, latest: true } : {})
     .signal("Card", Schema.String)
     .signal("Deposit", Schema.String)
     .signal("Note", Schema.String)

@@ -9,8 +9,6 @@ const BuiltIn: unique symbol = Symbol.for("sluice/BuiltInGuard")
 interface BuiltInInfo {
   /** The option, such as `key`, that receives the handler's context if it is a function. Nothing else reads the context. */
   readonly option: unknown
-  /** True for rate limits and circuit breakers, which are meant to see every request. A bulkhead is not. */
-  readonly countsCalls: boolean
 }
 
 /** Marks a guard that only admits, delays or rejects a call, and so does nothing that a compensation must undo. */

@@ -28,7 +28,8 @@ export const migrationProblems = (graph: Graph, migrations: ReadonlyArray<AnyMig
       ...(migrations.findIndex((other) => other.from.version === from.version) < index
         ? ["there are two migrations from this version: remove one"]
         : []),
-      ...caseProblems(migration)
+      ...caseProblems(migration),
+      ...unusedConversionProblems(migration)
     ]
     return problems.map((problem) => `the migration from version ${from.version} to ${to.version}: ${problem}`)
   })
@@ -72,3 +73,12 @@ const caseProblems = ({
       .map((name) => `'${name}' is not a state of version ${from.version}`)
   ]
 }
+
+/** A signal is converted only if both versions have it, so a function for any other signal would never be called. */
+export const unusedConversionProblems = ({ cases, from, to }: AnyMigration): ReadonlyArray<string> =>
+  Object.entries(cases.signals ?? {}).flatMap(([name, convert]) => {
+    const lacking = [from, to].filter(({ signals }) => !signals.some((signal) => signal.name === name))
+    if (convert === undefined || lacking.length === 0) return []
+    const cause = lacking.length === 1 ? `version ${lacking[0]!.version} has no` : "neither version has the"
+    return `\`signals.${name}\` would never be called, because ${cause} signal '${name}': use the same name in both versions, or remove the function`
+  })

@@ -5,7 +5,7 @@
 import { Array, Effect, Option, Predicate, Schema } from "effect"
 import { escapeControlChars } from "../../core/base/escapeControlChars.ts"
 import type { Graph } from "../../core/graph/Graph.ts"
-import type { HandlerSpec, Policy } from "../../core/graph/HandlerSpec.ts"
+import type { HandlerSpec } from "../../core/graph/HandlerSpec.ts"
 import { definitionProblems } from "../../core/graph/validate.ts"
 import { GroupMigrationsKey, type UntypedGroup } from "../../durable/group.ts"
 import type { AnyMigration } from "../../durable/versions/Migration.ts"
@@ -22,8 +22,6 @@ export interface ExportedWorkflow {
   readonly graph: Graph
   /** The description of each state's handler, by state name. `undefined` for a definition, which has no handlers. */
   readonly specs: ReadonlyMap<string, HandlerSpec> | undefined
-  /** Policies, such as a retry or a timeout, that the workflow applies to all its handlers. */
-  readonly shared: ReadonlyArray<Policy> | undefined
   /** Validation errors in the definition, plus any exported handlers that are shadowed by another handler. */
   readonly problems: ReadonlyArray<string>
 }
@@ -59,7 +57,6 @@ export const loadExports = Effect.fnUntraced(function* (source: ModuleSource) {
       kind: graph.policies === undefined ? "definition" : "workflow",
       graph,
       specs: workflows.get(graph)?.specs,
-      shared: workflows.get(graph)?.shared.policies,
       problems: [...definitionProblems(graph), ...findShadowedHandlers(graph, workflows, module)]
     }
   })

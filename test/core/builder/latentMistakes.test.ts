@@ -1,12 +1,14 @@
-/** Mistakes that compile are reported at startup, with the form that works, and do not keep the program from running. */
+/** Mistakes that compile are rejected at startup, with the form that works. */
 import { describe, expect, it } from "@effect/vitest"
-import { Cause, Context, Effect, Layer, Logger, Record, Schema, Stream } from "effect"
+import { Cause, Context, Effect, Layer, Record, Schema, Stream } from "effect"
 import { type CompensationFailed, Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
 import type { Handler } from "sluice/types"
 import * as z from "zod"
+import type { TagOptions } from "../../../src/core/builder/Builder.ts"
+import { problemsOf } from "../../support/loose.ts"
 import { passing } from "../../support/processes.ts"
 
 class Refund extends Workflow.durable("Refund", { timeout: "1 day" })
@@ -33,19 +35,9 @@ const items = Order.forEach(
   () => 1
 ).journal(Schema.Int)
 
-const warningsOf = <E, R>(effect: Effect.Effect<unknown, E, R>) => {
-  const warnings: Array<string> = []
-  const logger = Logger.make(({ logLevel, message }) => void (logLevel === "Warn" && warnings.push(String(message))))
-  return Effect.as(Effect.provide(effect, Logger.layer([logger])), warnings)
-}
-
-// The cast is safe because no run is started, so no handler asks for a service.
-const warningsAtStartup = (layer: Layer.Any) =>
-  warningsOf(Effect.provide(Effect.void, Layer.provide(layer as Layer.Layer<never>, MemoryJournal.layer)))
-
 const undoAdvice = /cannot be a compensation.*Refund\.run\(input/
 
-it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, unknown>, RegExp]>([
+it.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, unknown>, RegExp]>([
   ["a call as an undo", pay.undo(call), undoAdvice],
 
   ["a call as a branch's undo", split.undo({ card: call }).join(Join.all, done), undoAdvice],
@@ -68,36 +60,45 @@ it.effect.each<readonly [string, Handler<typeof Order, "Pay", "Done", unknown, u
     /cannot be an exit handler/
   ],
   ["a call in `Durable.once`", Order.task("Pay", Durable.once(callThenDone)), /cannot be inside `Durable.once`/]
-])("building a Layer logs one warning about %s", ([, Pay, message]) =>
-  Effect.gen(function* () {
-    expect(yield* warningsAtStartup(Durable.layer(Order.implement({ Pay })))).toEqual([expect.stringMatching(message)])
-  })
-)
+])("`implement` rejects %s", (_, Pay, message) => {
+  expect(problemsOf(() => Order.implement({ Pay }))).toEqual([expect.stringMatching(message)])
+})
 
-it.effect("a rule whose `without` is part of its `after` causes a warning", () =>
-  Effect.gen(function* () {
-    const Ruled = unstarted.never({ reach: "Pay", after: "Pay -> Done", without: "Pay -> Done" }).start("Pay")
-    const layer = Durable.layer(Ruled.implement({ Pay: ({ to }) => to.Done() }))
-    expect(yield* warningsAtStartup(layer)).toEqual([expect.stringContaining("a rule can never be broken")])
-  })
-)
+it("a definition rejects a rule whose `without` is part of its `after`", () => {
+  expect(() => unstarted.never({ reach: "Pay", after: "Pay -> Done", without: "Pay -> Done" }).start("Pay")).toThrow(
+    "a rule can never be broken"
+  )
+})
 
-it.effect("a workflow without a Layer warns at its first run, and still runs if it avoids the mistake", () =>
-  Effect.gen(function* () {
-    const quote = Quote.implement({ Ask: Quote.task("Ask", ({ to }) => to.Done()).undo(call) })
-    const twice = Effect.provide(
-      Effect.andThen(quote.run(), quote.run()),
-      Testing.layer(Refund, ({ to }) => to.Sent())
-    )
-    expect(yield* warningsOf(twice)).toEqual([expect.stringMatching(undoAdvice)])
-  })
-)
+describe("a tag's limits", () => {
+  const implement = (limits: TagOptions) =>
+    Workflow.define("Copy")
+      .tag("shop", Schema.String, limits)
+      .state("Work", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Work")
+      .implement({ Work: ({ to }) => to.Done() })
 
-it.effect("a durable workflow does not warn if the test kit runs it", () =>
-  Effect.gen(function* () {
-    expect(yield* warningsOf(Testing.run(Order.implement({ Pay: pay }), undefined))).toEqual([])
-  })
-)
+  it.each<TagOptions>([{ concurrency: 1 }, { rate: { limit: 1, window: "1 second" } }])(
+    "are rejected without a journal (%j)",
+    (limits) => expect(() => implement(limits)).toThrow("the limits of tag 'shop' need a journal")
+  )
+
+  it.effect("are not needed for a run in memory", () =>
+    Effect.map(implement({}).run(), ({ _tag }) => expect(_tag).toBe("Done"))
+  )
+
+  it.effect("keep neither the test kit from running a durable workflow, nor a stub from replacing it", () =>
+    Effect.gen(function* () {
+      const Limited = unstarted.tag("shop", Schema.String, { concurrency: 1 }).start("Pay")
+      Testing.assertReport(yield* Testing.run(Limited.implement({ Pay: ({ to }) => to.Done() }), undefined), {
+        outcome: "Done"
+      })
+      const stub = Testing.layer(Limited, ({ to }) => to.Done())
+      expect((yield* Effect.provide(Limited.run(), stub))._tag).toBe("Done")
+    })
+  )
+})
 
 it.effect("the recommended way to undo with another workflow refunds once, wherever the process crashes", () =>
   Effect.gen(function* () {
@@ -106,7 +107,6 @@ it.effect("the recommended way to undo with another workflow refunds once, where
       Send: ({ run, to }) => Effect.sync(() => keys.add(run.idempotencyKey) && to.Sent())
     })
     const order = Order.implement({ Pay: pay.undo(({ run }) => Refund.run(1, { id: run.idempotencyKey })) })
-    expect(yield* warningsAtStartup(Durable.layer(order))).toEqual([])
     const report = yield* Testing.crashes(order, undefined, {
       process: Durable.layer(refund),
       reset: () => keys.clear(),
@@ -192,32 +192,32 @@ describe("a guard that provides a service", () => {
   )
 })
 
-it.effect("`undefined` as an initial value gets a warning exactly if the key's type excludes it", () =>
-  Effect.gen(function* () {
-    const rejecting = {
-      effect: Schema.Int,
-      zod: z.number(),
-      nullable: z.number().nullable(),
-      defaulted: z.number().default(5),
-      throwing: Schema.declare((value): value is string => (value as string).length > 0)
-    }
-    const allowing = {
-      a: Schema.UndefinedOr(Schema.Int),
-      b: Schema.Unknown,
-      c: z.number().nullish(),
-      d: z.void(),
-      e: Workflow.type<number | undefined>()
-    }
-    const schemas = { ...rejecting, ...allowing }
-    // The cast stands in for a project without `exactOptionalPropertyTypes`.
-    const Cart = Workflow.define("Cart")
-      .store(schemas, Record.map(schemas, () => undefined) as {})
-      .store({ unset: z.number(), email: z.email() }, { email: "" })
-      .state("Add", Schema.Void, ["Done"])
-      .exit("Done")
-      .start("Add")
-    expect(yield* warningsOf(Cart.implement({ Add: ({ to }) => to.Done() }).run())).toEqual(
-      Object.keys(rejecting).map((key) => expect.stringContaining(`store key '${key}' is \`undefined\``))
-    )
-  })
-)
+it("`undefined` as an initial value is rejected exactly if the key's type excludes it", () => {
+  const rejecting = {
+    effect: Schema.Int,
+    zod: z.number(),
+    nullable: z.number().nullable(),
+    defaulted: z.number().default(5),
+    throwing: Schema.declare((value): value is string => (value as string).length > 0)
+  }
+  const allowing = {
+    a: Schema.UndefinedOr(Schema.Int),
+    b: Schema.Unknown,
+    c: z.number().nullish(),
+    d: z.void(),
+    e: Workflow.type<number | undefined>()
+  }
+  const schemas = { ...rejecting, ...allowing }
+  // The cast stands in for a project without `exactOptionalPropertyTypes`.
+  const Cart = Workflow.define("Cart")
+    .store(schemas, Record.map(schemas, () => undefined) as {})
+    .store({ unset: z.number(), email: z.email() }, { email: "" })
+    .state("Add", Schema.Void, ["Done"])
+    .exit("Done")
+    .start("Add")
+  expect(problemsOf(() => Cart.implement({ Add: ({ to }) => to.Done() }))).toEqual(
+    Object.keys(rejecting)
+      .sort()
+      .map((key) => expect.stringContaining(`store key '${key}' is \`undefined\``))
+  )
+})

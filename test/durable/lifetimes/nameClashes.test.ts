@@ -8,29 +8,33 @@ import { untyped } from "../../support/loose.ts"
 import { minute, Office } from "../worker/office.ts"
 
 it.effect.each([
-  ["last join", 0],
-  ["event price", 0],
-  ["start request", 1],
-  ["signals set aside", 1],
-  ["action 1 retry", 1]
-] as const)("the store key '%s' is forked, rewound and migrated like any other", ([name, warnings]) =>
+  ["last join", false],
+  ["event price", false],
+  ["start request", true],
+  ["signals set aside", true],
+  ["action 1 retry", true]
+] as const)("the stored key '%s' is forked, rewound and migrated like any other (reserved: %s)", ([name, isReserved]) =>
   Effect.gen(function* () {
     const key = untyped<"total">(name)
-    const define = (version: 1) =>
+    const define = (version: 1, key: "total") =>
       Workflow.durable("Room", { version, timeout: Infinity })
         .signal("Set", Schema.Int)
         .store({ [key]: Schema.Int })
         .state("Wait", Schema.Void, ["Wait"])
         .start("Wait")
-    const [Old, New] = [define(1), define(untyped(2))]
-    const implement = (Room: typeof Old) =>
+    const [Old, New] = [define(1, key), define(untyped(2), "total")]
+    const implement = (Room: typeof Old, key: "total") =>
       Room.implement({
         Wait: Room.wait("Wait", { Set: ({ signal, store, to }) => Effect.as(store.set(key, signal), to.Wait()) })
       })
     const read = (id: string) => Effect.map(Effect.andThen(minute, Durable.get(Old, id)), ({ store }) => store[key])
+    const old = implement(Old, key)
+    if (isReserved) expect(() => Durable.layer(old)).toThrow("rename the key")
+    // Release 0.12.0 accepted every name. Hiding the store from the check lets this worker write what that release did.
+    const unchecked = { ...old, graph: { ...old.graph, cells: {} } }
     const office = new Office()
     yield* office.process(
-      Durable.layer(implement(Old)),
+      Durable.layer(isReserved ? untyped<typeof old>(unchecked) : old),
       Effect.gen(function* () {
         yield* Durable.start(Old, undefined, { id: "r" })
         for (const value of [1, 2]) yield* Old.signal("r", "Set", value)
@@ -43,14 +47,13 @@ it.effect.each([
         expect(yield* read(yield* endAndFork(Old, "s", { from: 1 }))).toBe(1)
       })
     )
-    expect(office.warnings.filter((warning) => warning.includes("rename the key"))).toHaveLength(warnings)
-    const convert = ({ store }: { store: Record<string, number> }) => ({ [key]: 100 * store[key]! })
+    const convert = ({ store }: { store: Record<string, number> }) => ({ total: 100 * store[key]! })
     const migrations = [Durable.migrate(Old, untyped<never>(New), untyped<never>({ store: convert }))]
     const { store } = yield* office.process(
-      Durable.layer(implement(New), untyped<never>({ migrations })),
+      Durable.layer(implement(New, "total"), untyped<never>({ migrations })),
       Durable.get(New, "r")
     )
-    expect(store[key]).toBe(100)
+    expect(store).toEqual({ total: 100 })
   })
 )
 

@@ -62,15 +62,15 @@ it("`sluice runs start` sets the run's deadline from the definition's timeout", 
   expect(run!.deadline! - run!.startedAt).toBe(604_800_000)
 })
 
-it("`check` warns of a `Workflow.call` that is used as an undo, and still succeeds", async () => {
+it("`check` fails if a `Workflow.call` is used as an undo", async () => {
   writeOrder("call.mjs", [
     'Workflow.durable("Order", { timeout: "7 days" })',
     "undo(Workflow.call(Order, () => 0))",
     "undo(refund)"
   ])
   expect(await sluice("check call.mjs")).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining("warning: state 'Charge': `Workflow.call` cannot be a compensation")
+    code: 1,
+    stderr: expect.stringContaining("state 'Charge': `Workflow.call` cannot be a compensation")
   })
 })
 
@@ -102,20 +102,19 @@ it("`publish` and `check` find the workflows and migrations of an exported group
   expect(await sluice(`check migrated.mjs --against ${published}`)).toMatchObject({ code: 0 })
 })
 
-it("`check` warns of an `undefined` initial value and an unused conversion, and still succeeds", async () => {
+it("`check` fails if a migration has a function that would never be called", async () => {
   writeFileSync(
     join(project, "bill.mjs"),
     `import { Schema } from "effect"
     import { Workflow } from "sluice"
     import * as Durable from "sluice/durable"
     const define = (version, key) => Workflow.durable("Bill", { timeout: "1 day", version })
-      .store({ [key]: Schema.Int }, { [key]: undefined }).state("Sum", Schema.Void, ["Done"]).exit("Done").start("Sum")
+      .store({ [key]: Schema.Int }, { [key]: 0 }).state("Sum", Schema.Void, ["Done"]).exit("Done").start("Sum")
     const [Bill, done] = [define(2, "cents"), ({ to }) => to.Done()]
     export const bill = Bill.implement({ Sum: done })
     export const fromV1 = Durable.migrate(define(1, "euros"), Bill, { signals: { Tip: () => 0 } })`
   )
   const { code, stdout } = await sluice("check bill.mjs")
-  expect(code).toBe(0)
-  expect(stdout).toContain("warning: the initial value of the store key 'cents' is `undefined`")
-  expect(stdout).toContain("warning: the migration of 'Bill' from version 1 to 2 never calls `signals.Tip`")
+  expect(code).toBe(1)
+  expect(stdout).toContain("the migration from version 1: `signals.Tip` would never be called")
 })

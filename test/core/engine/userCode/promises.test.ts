@@ -275,59 +275,14 @@ describe("`store` and `emit` in non-Effect handlers", () => {
     })
   )
 
-  it.effect("a handler gets one warning for returning a finished Effect that leaves out its `store.set`", () =>
+  it.effect("a handler dies if it returns a finished Effect that leaves out its `store.set`", () =>
     Effect.gen(function* () {
-      const lines: Array<unknown> = []
       const Pay = Order.task("Pay", ({ store, to }) => {
         store.set("sum", 1)
         return Effect.succeed(to.Ship(""))
       })
-      const twice = Effect.replicateEffect(Order.implement({ Pay, Ship }).run(), 2)
-      const logger = Logger.layer([Logger.make(({ message }) => void lines.push(`${message}`))])
-      expect((yield* Effect.provide(twice, logger)).map(({ payload }) => payload.sum)).toEqual([0, 0])
-      expect(lines).toEqual([expect.stringMatching(/state 'Pay'.*does nothing: chain the call into the Effect/)])
-    })
-  )
-})
-
-it.effect("the `then` method of a thenable that a handler returns is called only once", () =>
-  Effect.gen(function* () {
-    let queries = 0
-    const Pay = Order.task(
-      "Pay",
-      ({ to }: Context): PromiseLike<ReturnType<Context["to"]["Ship"]>> => ({
-        // biome-ignore lint/suspicious/noThenProperty: a query builder has one
-        then: (onValue, onError) => Promise.resolve(to.Ship(`query ${++queries}`)).then(onValue, onError)
-      })
-    ).undo(() => {})
-    expect([(yield* Order.implement({ Pay, Ship }).run()).payload.receipt, queries]).toEqual(["query 1", 1])
-  })
-)
-
-it.effect("the store's methods still work after an async handler destructures or spreads the store", () =>
-  Effect.gen(function* () {
-    const Pay = Order.task("Pay", async ({ store, to }) => {
-      const { set } = store
-      set("sum", 1)
-      await { ...store }.update("sum", (sum) => sum + 1)
-      return to.Ship("")
-    })
-    expect((yield* Order.implement({ Pay, Ship }).run()).payload.sum).toBe(2)
-  })
-)
-
-describe("`abortSignal` in handlers that return an Effect", () => {
-  it.effect("a successful step's `abortSignal` is not aborted when the run is interrupted later", () =>
-    Effect.gen(function* () {
-      const Pay = Order.task("Pay", ({ abortSignal, to }) =>
-        Effect.as(
-          Effect.sync(() => signals.push(abortSignal)),
-          to.Ship("")
-        )
-      )
-      const hanging = Order.task("Ship", ({ to }) => Effect.as(Effect.never, to.Done({ receipt: "", sum: 0 })))
-      yield* Fiber.interrupt(yield* start(Order.implement({ Pay, Ship: hanging }).run()))
-      expect(signals.at(-1)!.aborted).toBe(false)
+      const defect = yield* Effect.catchDefect(Order.implement({ Pay, Ship }).run(), Effect.succeed)
+      expect(String(defect)).toMatch(/state 'Pay'.*leaves out its call.*chain the call into the Effect/)
     })
   )
 

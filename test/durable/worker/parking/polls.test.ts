@@ -90,29 +90,30 @@ describe("a guard around a poll", () => {
   const services = Layer.merge(Guard.layer(), Layer.effect(Desk, Semaphore.make(1)))
   const rate = Guard.sharedRate("cloud", () => ({ limits: { calls: { limit: 60, window: "1 minute" } } }))
   const ask = () => poll("..!")
-  const cases: ReadonlyArray<
-    [string, number, Layer.Layer<Job, never, Durable.Journal | Layer.Success<typeof services>>]
-  > = [
-    ["a shared rate", 1, Durable.layer(Job.implement({ Ask: ask().guard(rate) }))],
+
+  it.each([
+    ["a shared rate", () => Job.implement({ Ask: ask().guard(rate) })],
     [
       "a rate limiter",
-      1,
-      Durable.layer(Job.implement({ Ask: ask().guard(Guard.rateLimiter({ key: "a", limit: 1, window: "1 day" })) }))
+      () => Job.implement({ Ask: ask().guard(Guard.rateLimiter({ key: "a", limit: 1, window: "1 day" })) })
     ],
-    ["a breaker", 1, Durable.layer(Job.implement({ Ask: ask().guard(Guard.circuitBreaker({ key: "a" })) }))],
-    [
-      "a rate in the shared policy",
-      1,
-      Durable.layer(Job.implement({ Ask: ask() }, { policy: (step) => step.guard(rate) }))
-    ],
-    ["a bulkhead", 0, Durable.layer(Job.implement({ Ask: ask().guard(Guard.bulkhead(Desk)) }))]
-  ]
+    ["a rate in the shared policy", () => Job.implement({ Ask: ask() }, { policy: (step) => step.guard(rate) })]
+  ])("%s is rejected, because it would see only one call", (_, implement) => {
+    expect(implement).toThrow("a task that loops with `to.Ask.after(")
+  })
 
-  it.live.each(cases)("%s still wraps the whole poll, with %i warnings", ([, count, worker]) =>
+  it.live.each<[string, Layer.Layer<Job, never, Durable.Journal | Layer.Success<typeof services>>]>([
+    ["a breaker", Durable.layer(Job.implement({ Ask: ask().guard(Guard.circuitBreaker({ key: "a" })) }))],
+    ["a bulkhead", Durable.layer(Job.implement({ Ask: ask().guard(Guard.bulkhead(Desk)) }))],
+    [
+      "a shared rate that excepts the poll",
+      Durable.layer(Job.implement({ Ask: ask() }, { policy: (step) => step.guard(rate), except: ["Ask"] }))
+    ]
+  ])("%s is accepted", ([, worker]) =>
     play(function* ({ warnings }) {
       yield* Effect.andThen(boot(Layer.provide(worker, services)), start)
       expect((yield* Effect.delay(get, "3 minutes")).status).toBe("done")
-      expect(warnings).toEqual(Array(count).fill(expect.stringContaining("a task that loops with `to.Ask.after(")))
+      expect(warnings).toEqual([])
     })
   )
 })

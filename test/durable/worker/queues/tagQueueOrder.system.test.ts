@@ -338,24 +338,3 @@ it.live(
       expect(begun).toEqual([0, 1, 2])
     })
 )
-
-it.effect.each<readonly [TagOptions, number]>([
-  [{ concurrency: 1 }, 1],
-  [{ rate: { limit: 1, window: "1 second" } }, 1],
-  [{}, 0]
-])(
-  "`Workflow.layer` warns that it ignores the concurrency and rate limits that a workflow declares with `.tag` (tag options: %j)",
-  ([limits, warnings]) =>
-    Effect.gen(function* () {
-      class Copy extends Workflow.define("Copy")
-        .tag("shop", Schema.String, limits)
-        .state("Work", Schema.Void, ["Done"])
-        .exit("Done", Schema.Void)
-        .start("Work") {}
-      const logged: Array<string> = []
-      const logger = Logger.layer([Logger.make(({ message }) => logged.push(String(message)))])
-      const live = Layer.provide(Workflow.layer(Copy.implement({ Work: ({ to }) => to.Done() })), logger)
-      expect((yield* Effect.provide(Copy.run(undefined), live))._tag).toBe("Done")
-      expect(logged).toEqual(Array(warnings).fill(expect.stringContaining("the limits of tag 'shop' do not apply")))
-    })
-)
