@@ -33,7 +33,8 @@ export interface TestRunOptions<D extends AnyDefinition, E, S, T extends TimeLim
    * How long to wait in real time before reporting that a run without a timer hangs. Default: one second while real
    * work is in progress, or a few milliseconds while the run waits only for signals and stubs.
    *
-   * This option also limits how long the virtual clock pauses for a pending Promise. That limit defaults to one second.
+   * This option also limits how long the virtual clock pauses for a pending Promise. Virtual time then goes on without
+   * the Promise. If you don't set the option, a Promise that is pending for a second fails the test.
    */
   readonly patience?: Duration.Input | undefined
 }

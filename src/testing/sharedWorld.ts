@@ -2,13 +2,13 @@
  * All runs of a crash test use the same idempotency keys, so a charge that an earlier run left in the ledger hides one
  * that a crash has lost.
  *
- * We can only advise. Rebuilding a Layer that the test provides would run its finalizer, which may drop a shared table,
+ * Only the test can prevent that. Rebuilding a Layer that the test provides would run its finalizer, which may drop a shared table,
  * and looking at the ledger between runs would call `effects`, which may empty it.
  */
 import { Context, Layer, Predicate } from "effect"
 
 /** `provided` has the test's own services, and `first` and `second` have those of `world` in two runs. */
-export const sharedWorldWarnings = (
+export const sharedWorldProblems = (
   provided: Context.Context<never>,
   first: Context.Context<never>,
   second: Context.Context<never>
@@ -23,4 +23,4 @@ export const sharedWorldWarnings = (
 }
 
 const advise = (reason: string): string =>
-  `A run of this crash test may see what an earlier run left behind, because ${reason}. That can hide a lost or double charge. Consider emptying the ledger in \`reset\`, or creating it inside a Layer, as \`Layer.sync\` does, and passing \`world: Layer.fresh(layer)\``
+  `a run may see what an earlier run left behind, because ${reason}. That can hide a lost or double charge. Empty the ledger in \`reset\`, or create it inside a Layer, as \`Layer.sync\` does, and pass \`world: Layer.fresh(layer)\``

@@ -3,22 +3,17 @@
  * and the test would then pass in silence.
  */
 import { Cause, Predicate } from "effect"
-import { formatErrorLine } from "../core/base/formatErrorLine.ts"
 import type { AnyFunction } from "../core/types/Result.ts"
 import { intercept, watchFailures } from "./intercept.ts"
-import { currentWarner } from "./warnings.ts"
+import { currentFailureReporter } from "./testFailures.ts"
 
-/** `subject` names what the stub replaces, as in `state 'Charge'`. */
-export const warnOfFailedAssertions = (stub: AnyFunction, subject: string): AnyFunction =>
+/** Fails the test with the assertion's own error, whose diff and stack the test runner shows. */
+export const reportFailedAssertions = (stub: AnyFunction): AnyFunction =>
   intercept(stub, () => {
-    const warn = currentWarner()
+    const failTest = currentFailureReporter()
     return watchFailures((cause) => {
       const assertion = findAssertion(Cause.squash(cause))
-      if (assertion === undefined) return
-      warn(
-        "test-stub-assertion",
-        `An assertion failed inside the stub of ${subject}, which by itself does not fail the test. Record the value in the stub, and assert after the run. ${formatErrorLine(assertion)}`
-      )
+      if (assertion !== undefined) failTest(assertion)
     })
   })
 

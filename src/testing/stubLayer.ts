@@ -1,5 +1,5 @@
 /** Replaces a whole child workflow with a stub. */
-import type { Effect, Layer } from "effect"
+import { Effect, Layer } from "effect"
 import { assemble } from "../core/builder/Implementation.ts"
 import { ServiceKey, workflowLayer } from "../core/builder/service.ts"
 import type { Graph, GraphPlace } from "../core/graph/Graph.ts"
@@ -10,6 +10,7 @@ import type { CheckedCallee, OutcomeParts } from "../core/types/Stubs.ts"
 import type { AnyDefinition, ExitName, Input, ServiceOf } from "../core/types/Table.ts"
 import type { OnlyTo } from "../core/types/Transition.ts"
 import { asFunction } from "./stubs.ts"
+import { dieOfFirst, TestFailures } from "./testFailures.ts"
 
 /** The context that `Testing.layer` passes to the function that stands in for a child workflow. */
 export interface CalleeContext<D extends AnyDefinition> {
@@ -61,7 +62,7 @@ export const layer = <
   const states = places
     .filter((place) => entries.includes(place.name))
     .map((place): GraphPlace => ({ ...place, targets }))
-  const spec: HandlerSpec = { work: { _tag: "task", run: asFunction(outcome, `workflow '${name}'`) }, policies: [] }
+  const spec: HandlerSpec = { work: { _tag: "task", run: asFunction(outcome) }, policies: [] }
   const workflow = assemble({
     definition: { ...graph, name: stubName(name), entries, places: [...states, ...exits], fallback: [], tags: [] },
     specs: new Map(entries.map((entry) => [entry, spec])),
@@ -71,8 +72,21 @@ export const layer = <
   const { [ServiceKey]: service } = definition as unknown as HasServiceKey
   // The cast drops the services that the stub needs. This is safe, because the function's return type still requires
   // them.
-  return workflowLayer(service, workflow) as Layer.Layer<ServiceOf<D>>
+  return withTestFailures(workflowLayer(service, workflow)) as Layer.Layer<ServiceOf<D>>
 }
+
+/** The stub also works outside the kit's own runs. An assertion that fails in it is then thrown when its Layer closes. */
+const withTestFailures = (layer: Layer.Layer<never>): Layer.Layer<never> =>
+  Layer.provide(
+    layer,
+    Layer.effect(
+      TestFailures,
+      Effect.gen(function* () {
+        const outer = yield* TestFailures
+        return outer ?? (yield* Effect.acquireRelease(Effect.succeed<Array<unknown>>([]), dieOfFirst))
+      })
+    )
+  )
 
 interface HasServiceKey {
   readonly [ServiceKey]: Parameters<typeof workflowLayer>[0]

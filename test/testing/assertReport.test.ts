@@ -146,7 +146,14 @@ describe("`Testing.assertReport` with a mismatch", () => {
   it.effect.each<[string, Expected, ReadonlyArray<string>]>([
     ["busy", { outcome: "There" }, ["- There", `+ fails with Busy {"line":"1"}`]],
     ["faulty", { outcome: "There" }, ["- There", "+ dies with Fault: a flat tyre"]],
-    ["endless", { outcome: "There" }, ["- There", "+ has not ended (hangs): in state 'Ride', its work has not ended"]],
+    [
+      "endless",
+      { outcome: "There" },
+      [
+        "- There",
+        "+ has not ended (hangs): in state 'Ride', its work has not ended. If a step is only slow, raise the test's `patience`"
+      ]
+    ],
     [
       "busy",
       { exit: Exit.fail(new Busy({ line: "2" })) },

@@ -115,9 +115,9 @@ describe.each(["a function", "an Effect"])("`effects` is %s that always returns 
     expect(await judge(hold, false)).toBe("passes")
   })
 
-  it.each(Object.entries(hidden))("the test warns if it cannot see the charges (%s)", async (_, hold) => {
+  it.each(Object.entries(hidden))("the test is rejected if it cannot see the charges (%s)", async (_, hold) => {
     for (const isWrong of [true, false])
-      expect(await judge(hold, isWrong)).toMatch(/^warns: .*return the entries of the ledger/)
+      await expect(judge(hold, isWrong)).rejects.toThrow("return the entries of the ledger")
   })
 })
 
@@ -128,7 +128,9 @@ it("an Effect may return immutable data, an iterator, or an instance whose metho
     expect(await verdictOf(Testing.crashes(pay, undefined, { effects: Effect.sync<unknown>(make), reset() {} }))).toBe(
       "passes"
     )
-  const [report] = await withLog(Testing.crashes(pay, undefined, { effects: Effect.sync(() => new WithGetter([40])) }))
+  const [report] = await withLog(
+    Testing.crashes(pay, undefined, { effects: Effect.sync(() => new WithGetter([40])), reset() {} })
+  )
   expect(report.effects.count()).toBe(1)
 })
 
@@ -193,9 +195,9 @@ it("each run may return a new Ref, and the report's Ref can be read", async () =
   expect(Effect.runSync(report.effects.pipe(Ref.get))).toEqual([40])
 })
 
-it("an Effect that returns nothing gets a warning, but a test without `effects` does not", async () => {
-  expect(await verdictOf(Testing.crashes(pay, undefined, { effects: Effect.void, reset() {} }))).toMatch(
-    /^warns: .*nothing/
+it("an Effect that returns nothing is rejected, but a test without `effects` is not", async () => {
+  await expect(verdictOf(Testing.crashes(pay, undefined, { effects: Effect.void, reset() {} }))).rejects.toThrow(
+    "nothing"
   )
   expect(await verdictOf(Testing.crashes(pay, undefined))).toBe("passes")
 })
@@ -204,10 +206,14 @@ it("a Layer that the test provides is built once, and `effects` is called once f
   class Table extends Context.Service<Table, object>()("Table") {}
   let [builds, reads] = [0, 0]
   const world = Layer.sync(Table, () => ({ build: builds++ }))
-  const test = Testing.crashes(pay, undefined, { world, effects: () => ++reads > 0 })
-  const [{ crashes }, lines] = await withLog(Effect.provide(test, world))
+  const options = { world, effects: () => ++reads > 0 }
+  const [{ crashes }] = await withLog(
+    Effect.provide(Testing.crashes(pay, undefined, { ...options, reset() {} }), world)
+  )
   expect([builds, reads]).toEqual([1, crashes.length + 1])
-  expect(lines).toEqual([expect.stringContaining("the test itself provides 'Table' of `world`")])
+  await expect(withLog(Effect.provide(Testing.crashes(pay, undefined, options), world))).rejects.toThrow(
+    "the test itself provides 'Table' of `world`"
+  )
 })
 
 it("`Guard.layer` keeps its counts between runs, unless it is suspended", async () => {
@@ -222,14 +228,21 @@ it("`Guard.layer` keeps its counts between runs, unless it is suspended", async 
   )
 })
 
-it("a crash test says when its patience with a Promise runs out", async () => {
+it("a crash test says when its patience with a Promise runs out after a crash", async () => {
   let calls = 0
   const slow = Pay.implement({
     Charge: Pay.task("Charge", async ({ to }) => {
-      if (calls++ === 0) await new Promise(() => {})
+      if (++calls === 2) await new Promise(() => {})
       return to.Paid()
     }).timeout("1 minute")
   })
-  const [, lines] = await withLog(Testing.crashes(slow, undefined))
-  expect(lines).toContainEqual(expect.stringContaining("patience ran out in state 'Charge'"))
+  const [report] = await withLog(
+    Testing.crashes(slow, undefined, {
+      patience: 50,
+      reset: () => {
+        calls = 0
+      }
+    })
+  )
+  expect(() => Testing.assertSurvives(report)).toThrow("with a Promise ran out in state 'Charge'")
 })

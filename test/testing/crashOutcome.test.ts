@@ -10,14 +10,11 @@ class Trip extends Workflow.durable("Trip", { timeout: "1 minute" })
   .exit("Booked", z.int())
   .start("Book") {}
 
-const crashTest = async (book: (calls: number) => number) => {
+const crashTest = (book: (calls: number) => number, onBlocked?: () => undefined) => {
   let calls = 0
-  const lines: Array<string> = []
-  const log = (line: string) => void lines.push(line)
   const trip = Trip.implement({ Book: ({ to }) => to.Booked(book(++calls)) })
-  const test = Testing.crashes(trip, undefined, { reset: () => (calls = 0) })
-  const report = await toPromise(test, { logger: { info: log, warn: log, error: log } })
-  return { report, blocks: lines.filter((line) => line.includes("was blocked")) }
+  const test = Testing.crashes(trip, undefined, { reset: () => (calls = 0), onBlocked })
+  return toPromise(test, { logger: { info() {}, warn() {}, error() {} } })
 }
 
 function findRoom(): never {
@@ -25,21 +22,26 @@ function findRoom(): never {
 }
 
 it("the report of a working workflow has its typed outcome", async () => {
-  const { blocks, report } = await crashTest(() => 7)
+  const report = await crashTest(() => 7)
+  Testing.assertSurvives(report)
   expectTypeOf(report.outcome?.payload).toEqualTypeOf<number | undefined>()
-  expect([report.outcome, blocks]).toEqual([{ _tag: "Booked", payload: 7 }, []])
+  expect(report.outcome).toEqual({ _tag: "Booked", payload: 7 })
 })
 
-it("a run that is blocked until it times out survives, but has no outcome, and its error is logged once", async () => {
-  const { blocks, report } = await crashTest(findRoom)
+it("a run that is blocked until it times out fails the test with its error", async () => {
+  const report = await crashTest(findRoom)
+  expect(() => Testing.assertSurvives(report)).toThrow(
+    /without a crash: state 'Book' has failed: TypeError: no room.*at findRoom/s
+  )
+})
+
+it("a block that the test plans survives, but has no outcome", async () => {
+  const report = await crashTest(findRoom, () => undefined)
   Testing.assertSurvives(report)
   expect([report.outcome, report.run.status]).toEqual([undefined, "failed"])
-  expect(blocks).toEqual([
-    expect.stringMatching(/without a crash: state 'Book' has failed: TypeError: no room.*at findRoom/s)
-  ])
 })
 
-it("an error that blocks the run only after a crash is logged once", async () => {
-  const { blocks } = await crashTest((calls) => (calls > 1 ? findRoom() : 7))
-  expect(blocks).toEqual([expect.stringContaining("after a crash: state 'Book' has failed: TypeError: no room")])
+it("an error that blocks the run only after a crash fails the test", async () => {
+  const report = await crashTest((calls) => (calls > 1 ? findRoom() : 7))
+  expect(() => Testing.assertSurvives(report)).toThrow("after a crash: state 'Book' has failed: TypeError: no room")
 })

@@ -1,4 +1,4 @@
-/** The test kit warns of the fields that `.journal` would drop. */
+/** A test fails if `.journal` would drop a field. */
 import { expect, it } from "@effect/vitest"
 import { type } from "arktype"
 import { Effect, Logger, Schema } from "effect"
@@ -29,7 +29,7 @@ const observe = <A, E>(test: Effect.Effect<A, E>) => {
   return Effect.runPromise(Effect.map(Effect.provide(test, Logger.layer([logger])), (report) => ({ report, warnings })))
 }
 
-const warning =
+const message =
   "In workflow 'Order', branch 'risk' of state 'Check' returns fields that its `.journal` schema drops, so a durable run reads them as `undefined`: `isFraud`. Declare them in the schema, or don't return them"
 
 it.each<[string, () => unknown, unknown?]>([
@@ -46,14 +46,11 @@ it.each<[string, () => unknown, unknown?]>([
   ],
   ["Effect's schema", () => risk, Schema.Struct({ score: Schema.Int })],
   ["Valibot", () => risk, v.object({ score: v.number() })]
-])("two tests get one warning, and see what a durable run reads (with: %s)", async (_, branch, schema) => {
-  const test = Testing.run(orderOf(branch, schema), undefined)
-  const { report, warnings } = await observe(Effect.andThen(test, test))
-  expect(warnings).toEqual([warning])
-  expect(report.outcome?.payload).toEqual({ score: 9 })
-})
+])("a dropped field fails the test (with: %s)", (_, branch, schema) =>
+  expect(observe(Testing.run(orderOf(branch, schema), undefined))).rejects.toThrow(message)
+)
 
-it("a crash test, a stub, and a child in either kind of test get the warning too", async () => {
+it("a crash test, a stub, and a child in either kind of test fail too", async () => {
   const Shop = Workflow.durable("Shop", { timeout: "2 days" })
     .state("Buy", z.void(), ["Done"])
     .exit("Done")
@@ -69,10 +66,10 @@ it("a crash test, a stub, and a child in either kind of test get the warning too
     Testing.runDurable(shop, undefined, { process: Durable.layer(lossy()) }),
     Testing.crashes(shop, undefined, { process: Durable.layer(lossy()) })
   ]
-  for (const test of tests) expect((await observe(test)).warnings).toEqual([warning])
+  for (const test of tests) await expect(observe(test)).rejects.toThrow(message)
 })
 
-it("items with an undo get one warning that names nested fields", async () => {
+it("the error names the nested fields of items with an undo", async () => {
   const Check = Order.forEach(
     "Check",
     () => [1, 2, 3],
@@ -81,9 +78,9 @@ it("items with an undo get one warning that names nested fields", async () => {
     .journal(z.object({ card: Score, lines: z.array(Score) }))
     .undo(() => {})
     .join(Join.all, ({ to }) => to.Done(0))
-  expect((await observe(Testing.run(Order.implement({ Check }), undefined))).warnings).toEqual([
-    expect.stringMatching(/an item of state 'Check' .*: `card\.isFraud`, `lines\[\]\.isFraud`\./)
-  ])
+  await expect(observe(Testing.run(Order.implement({ Check }), undefined))).rejects.toThrow(
+    /an item of state 'Check' .*: `card\.isFraud`, `lines\[\]\.isFraud`\./
+  )
 })
 
 it.each<[string, unknown]>([
@@ -92,7 +89,7 @@ it.each<[string, unknown]>([
   ["ArkType", type({ score: "number" })],
   ["a custom schema", z.custom()],
   ["an empty struct", Schema.Struct({})]
-])("a schema that keeps the field in a durable run gets no warning (schema: %s)", async (_, schema) => {
+])("a schema that keeps the field in a durable run passes (schema: %s)", async (_, schema) => {
   const { report, warnings } = await observe(
     Testing.crashes(
       orderOf(() => risk, schema),
@@ -103,7 +100,7 @@ it.each<[string, unknown]>([
   expect(report).toMatchObject({ run: { payload: risk } })
 })
 
-it("an activity, an instance and an `undefined` field get no warning", async () => {
+it("an activity, an instance and an `undefined` field pass", async () => {
   class Row {
     score = 9
     connection = {}

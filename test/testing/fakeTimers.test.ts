@@ -33,7 +33,9 @@ it("`Testing.run` reports a handler that waits for a fake `setTimeout` as stuck"
 it("`Testing.crashes` still detects a double payment under fake timers", async () => {
   const ledger: Array<string> = []
   const careless = makePayout((key) => ledger.push(key))
-  const report = await Effect.runPromise(Testing.crashes(careless, hour, { effects: () => ledger.splice(0) }))
+  const report = await Effect.runPromise(
+    Testing.crashes(careless, hour, { effects: () => ledger, reset: () => ledger.splice(0) })
+  )
   expect(() => Testing.assertSurvives(report)).toThrow("ran twice")
 })
 

@@ -128,7 +128,7 @@ const makePayment = (charge: (key: string) => Promise<unknown>) =>
   })
 
 it("a Promise left over from before a simulated crash cannot change a run's store", async () => {
-  let keys: Array<string> = []
+  const keys: Array<string> = []
   const payment = makePayment(async (key) => {
     await after(1)
     keys.push(key)
@@ -137,10 +137,9 @@ it("a Promise left over from before a simulated crash cannot change a run's stor
   const effects = Effect.sync(() => {
     const different = [...new Set(keys)]
     charges.push(keys.length)
-    keys = []
     return different
   })
-  const report = await toPromise(Testing.crashes(payment, undefined, { effects }))
+  const report = await toPromise(Testing.crashes(payment, undefined, { effects, reset: () => keys.splice(0) }))
   Testing.assertSurvives(report)
   expect(report.run).toMatchObject({ outcome: { _tag: "Shipped", payload: 1 } })
   expect(new Set(charges)).toEqual(new Set([1, 2]))

@@ -81,7 +81,10 @@ it("cancels the run at `cancelAt`, also in a crash test", async () => {
   Testing.assertReport(report, { exit: Exit.interrupt(), duration: "1 hour" })
   expect([report.run.status, ledger.size]).toEqual(["cancelled", 0])
 
-  const crashes = await toPromise(Testing.crashes(order, 40, { ...scenario, effects: () => [...ledger] }), quiet)
+  const crashes = await toPromise(
+    Testing.crashes(order, 40, { ...scenario, effects: () => [...ledger], reset: () => ledger.clear() }),
+    quiet
+  )
   Testing.assertSurvives(crashes)
   expect([crashes.run.status, crashes.effects]).toEqual(["cancelled", []])
 })
@@ -178,13 +181,12 @@ it.each([Testing.runDurable, Testing.crashes])("rejects an invalid `cancelAt`", 
   ).rejects.toThrow("cancelAt")
 )
 
-it("a crash test warns of a blocked child, and lets it time out", async () => {
+it("a crash test lets a blocked child time out, and `assertSurvives` reports it", async () => {
   const { order, process, send } = makeShop()
   send.mockRejectedValue(new Error("503"))
-  const logger = makeLogger()
-  const { outcome } = await toPromise(Testing.crashes(order, 40, { process }), { logger })
-  expect(outcome?._tag).toBe("Failed")
-  expect(String(logger.warn.mock.calls)).toContain("was blocked even without a crash")
+  const report = await toPromise(Testing.crashes(order, 40, { process }), quiet)
+  expect(report.outcome?._tag).toBe("Failed")
+  expect(() => Testing.assertSurvives(report)).toThrow("was blocked even without a crash")
 })
 
 it("lets the operator retry more than 100 children after one outage", async () => {

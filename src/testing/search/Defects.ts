@@ -11,21 +11,14 @@ import { intercept, watchFailures } from "../intercept.ts"
 import { wrapSteps } from "../recordSteps.ts"
 import type { ControlledEnvironment } from "./ControlledEnvironment.ts"
 
-/** A message with an id or a time in it differs in every order of events. */
-const maxWarnings = 10
-
 /** Causes may form a cycle. */
 const maxCauseDepth = 8
 
 export class Defects {
   /** The process that is being simulated. */
   environment: ControlledEnvironment | undefined
-  /** One warning for each error message. The search tries the simplest orders first, so we keep the first. */
-  private readonly found = new Map<string, string>()
-
-  get warnings(): ReadonlyArray<string> {
-    return [...this.found.values()]
-  }
+  /** Describes the first defect, because the search tries the simplest orders first. */
+  found: string | undefined
 
   /** Watches the workflow's own functions, because no event reports the failure of a catch, or of `.on` and `.after`. */
   watch(parts: WorkflowParts): WorkflowParts {
@@ -51,12 +44,11 @@ export class Defects {
   )
 
   private record(workflow: string, state: string | undefined, defect: unknown): void {
-    const line = formatErrorLine(defect)
-    if (this.found.has(line) || this.found.size >= maxWarnings || this.isAnswer(defect)) return
+    if (this.found !== undefined || this.isAnswer(defect)) return
     const place = state === undefined ? "a shared handler" : `state '${state}'`
     const story = this.environment!.story().map((events) => `\n  ${events}`)
     const steps = story.length === 0 ? "" : `\nThese events lead there:${story.join("")}`
-    this.found.set(line, `The search has found a defect in ${place} of workflow '${workflow}': ${line}${steps}`)
+    this.found = `The search has found a defect in ${place} of workflow '${workflow}': ${formatErrorLine(defect)}${steps}\nIf the test plans the defect, make it an answer of \`world.ask\``
   }
 
   /** A test may plan a defect, because `fetch` reports an outage with a `TypeError`. A handler may wrap it on the way. */

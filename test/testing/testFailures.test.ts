@@ -6,7 +6,6 @@ import { Join, Workflow } from "sluice"
 import * as Durable from "sluice/durable"
 import * as MemoryJournal from "sluice/durable/memory"
 import * as Testing from "sluice/testing"
-import { onTestFinished, vi } from "vitest"
 import { withLog } from "./verdict.ts"
 
 class Job extends Workflow.durable("Job", { timeout: "7 days" })
@@ -14,12 +13,14 @@ class Job extends Workflow.durable("Job", { timeout: "7 days" })
   .exit("Done")
   .start("Ask") {}
 
+class Chore extends Workflow.define("Chore").state("Ask", Schema.Void, ["Done"]).exit("Done").start("Ask") {}
+
 const Ask = Job.task("Ask", async ({ to }) => to.Done())
   .retry({ times: 2 })
   .catch(({ to }) => to.Done())
 const job = Job.implement({ Ask })
 const check = (): never => assert.fail("wrong address")
-const warningFor = (subject: string) => [expect.stringMatching(`inside the stub of ${subject}.*wrong address`)]
+const expectFailure = (test: Effect.Effect<unknown>) => expect(Effect.runPromise(test)).rejects.toThrow("wrong address")
 
 describe("an assertion that fails inside a stub", () => {
   const stubs = { Ask: Testing.stub(Ask, async () => check()) }
@@ -38,18 +39,27 @@ describe("an assertion that fails inside a stub", () => {
     ],
     ["Vitest", async () => expect("wrong address").toBe("")],
     ["Jest", () => Promise.reject(Object.assign(new Error("wrong address"), { matcherResult: {} }))]
-  ])("one warning names the state (%s)", async (_, stub) => {
+  ])("fails the test, although a catch handles it (%s)", (_, stub) =>
     // The forms have different types, but none of them succeeds.
-    const [, lines] = await withLog(Testing.run(job, undefined, { stubs: { Ask: stub as Effect.Effect<never> } }))
-    expect(lines).toEqual(warningFor("state 'Ask'"))
+    expectFailure(Testing.run(job, undefined, { stubs: { Ask: stub as Effect.Effect<never> } }))
+  )
+
+  it("fails a crash test", () => expectFailure(Testing.crashes(job, undefined, { stubs })))
+
+  it("fails a test of a workflow in memory", () => {
+    const Ask = Chore.task("Ask", async ({ to }) => to.Done()).catch(({ to }) => to.Done())
+    return expectFailure(
+      Testing.run(Chore.implement({ Ask }), undefined, { stubs: { Ask: Testing.stub(Ask, async () => check()) } })
+    )
   })
 
-  it("a crash test warns once, and the catch still runs", async () => {
-    const [{ outcome }, lines] = await withLog(Testing.crashes(job, undefined, { stubs }))
-    expect([outcome?._tag, lines]).toEqual(["Done", warningFor("state 'Ask'")])
-  })
-
-  it("the warning names a branch, the items or a stubbed workflow", async () => {
+  it("fails the test if it replaces a branch, the items or a workflow", async () => {
+    const Parent = Workflow.durable("Parent", { timeout: "1 day" })
+      .state("Call", Schema.Void, ["Done"])
+      .exit("Done")
+      .start("Call")
+    const parent = Parent.implement({ Call: Workflow.call(Job, () => undefined, { Done: ({ to }) => to.Done() }) })
+    const child = Testing.layer(Job, Effect.sync(check))
     const Split = Job.split("Ask", { mail: async () => 1 }).join(Join.allSettled({}), ({ to }) => to.Done())
     const Each = Job.forEach(
       "Ask",
@@ -63,39 +73,52 @@ describe("an assertion that fails inside a stub", () => {
       "the items of state 'Ask'": Testing.run(Job.implement({ Ask: Each }), undefined, {
         stubs: { Ask: Testing.items(Each, async () => check()) }
       }),
-      "workflow 'Job'": Effect.provide(Effect.exit(Job.run(undefined)), Testing.layer(Job, Effect.sync(check)))
+      "a workflow outside the kit's runs": Effect.provide(Effect.exit(Job.run(undefined)), child),
+      "a child in `process`": Testing.runDurable(parent, undefined, { process: child }),
+      "a child that the test provides": Effect.provide(Testing.run(parent, undefined), child),
+      "a child in a search": Testing.explore(parent, undefined, {
+        world: Testing.world({}),
+        services: child,
+        invariant: () => true
+      })
     }
-    for (const [subject, test] of Object.entries(tests))
-      expect((await withLog(test))[1]).toEqual(expect.arrayContaining(warningFor(subject)))
+    for (const test of Object.values(tests)) await expectFailure(test)
   })
 
-  it("a stub that simulates an outage gets no warning", async () => {
+  it("a stub that simulates an outage does not fail the test", async () => {
     const down = Testing.stub(Ask, () => Promise.reject(new Error("503")))
     expect((await withLog(Testing.run(job, undefined, { stubs: { Ask: down } })))[1]).toEqual([])
   })
-
-  it.effect("the warning is printed although `it.effect` silences the console", () =>
-    Effect.gen(function* () {
-      const log = vi.spyOn(console, "log").mockImplementation(() => {})
-      onTestFinished(() => log.mockRestore())
-      yield* Testing.run(job, undefined, { stubs })
-      expect(log.mock.calls.map(String)).toEqual(warningFor("state 'Ask'"))
-    })
-  )
 })
 
-class Chore extends Workflow.define("Chore").state("Ask", Schema.Void, ["Done"]).exit("Done").start("Ask") {}
-
 describe("`patience`", () => {
-  const ranOut = [expect.stringContaining("`patience` ran out in state 'Ask' after 5ms")]
-
-  it("a warning explains the timeout of a run whose Promise is slow", async () => {
-    const slow = Chore.implement({ Ask: ({ to }) => new Promise(() => {}).then(() => to.Done()) })
-    const [{ error }, lines] = await withLog(Testing.run(slow, undefined, { patience: 5, timeout: "7 days" }))
-    expect([error, lines]).toMatchObject([{ _tag: "RunTimeout" }, ranOut])
+  const never = () => new Promise(() => {})
+  const slowChore = Chore.implement({ Ask: ({ to }) => never().then(() => to.Done()) })
+  const slowJob = Job.implement({
+    Ask: Job.task("Ask", ({ to }) => never().then(() => to.Done()))
+      .timeout("1 minute")
+      .catch(({ to }) => to.Done())
   })
 
-  it("a warning explains why real work counts as stuck, but a stub may hang in silence", async () => {
+  it("is needed to go on without a pending Promise", async () => {
+    const tests: ReadonlyArray<Effect.Effect<unknown>> = [
+      Testing.run(slowChore, undefined, { timeout: "7 days" }),
+      Testing.runDurable(slowJob, undefined),
+      Testing.crashes(slowJob, undefined)
+    ]
+    await Promise.all(
+      tests.map((test) => expect(Effect.runPromise(test)).rejects.toThrow("A Promise in state 'Ask' was still pending"))
+    )
+  })
+
+  it("lets a Promise that hangs on purpose time out", async () => {
+    const [{ error }, lines] = await withLog(Testing.run(slowChore, undefined, { patience: 5, timeout: "7 days" }))
+    expect([error, lines]).toMatchObject([{ _tag: "RunTimeout" }, []])
+    const [report] = await withLog(Testing.runDurable(slowJob, undefined, { patience: 5 }))
+    Testing.assertReport(report, { outcome: "Done", duration: "1 minute" })
+  })
+
+  it("is named if a test does not expect its run to be stuck", async () => {
     const slow = Chore.implement({
       Ask: ({ to }) =>
         Effect.as(
@@ -103,9 +126,8 @@ describe("`patience`", () => {
           to.Done()
         )
     })
-    const options = { patience: 5 }
-    expect((await withLog(Testing.run(slow, undefined, options)))[1]).toEqual(ranOut)
-    expect((await withLog(Testing.run(slow, undefined, { ...options, stubs: { Ask: Effect.never } })))[1]).toEqual([])
+    const [report] = await withLog(Testing.run(slow, undefined, { patience: 5 }))
+    expect(() => Testing.assertReport(report, { outcome: "Done" })).toThrow("raise the test's `patience`")
   })
 })
 
