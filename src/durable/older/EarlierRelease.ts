@@ -43,7 +43,6 @@ export class EarlierRelease implements OlderRun {
     this.interruptedUndos = new Set(run.parts.flatMap((part) => (wasUndoingInMemory(run, part) ? part.n : [])))
   }
 
-  /** Whether a release up to 0.12.0 may have begun step `seq`. The answer is the same in every process. */
   hasBegunStep(seq: number): boolean {
     return this.run.isInOldStep === true && this.run.visit.seq === seq
   }

@@ -12,6 +12,7 @@ import {
   makeItemSource,
   StreamSource
 } from "../../../core/engine/split/branchSources.ts"
+import { makeUniqueNameCheck } from "../../../core/engine/split/uniqueNames.ts"
 import type { UserCall } from "../../../core/engine/userCode/UserCall.ts"
 import { type ItemRoots, type ListEntry, type ListRow, lazyRoots } from "../../encoding/listRows.ts"
 import { type StoredValue, UnstorableValue, ValueReader, ValueWriter } from "../../encoding/storedValues.ts"
@@ -99,7 +100,7 @@ export class ListAttempt {
     )
   }
 
-  /** Items that share a name are told apart only by their order, which a new list may not have kept. */
+  /** Items that share a name, as in a step that 0.12.0 began, are told apart only by their order, which a new list may not have kept. */
   private hasNamesake(name: string): boolean {
     const base = stripDuplicateSuffix(name)
     return this.stored.find(base) !== undefined && this.stored.find(`${base}~2`) !== undefined
@@ -114,7 +115,7 @@ export class ListAttempt {
 
   /** Calls `items`, unless `knownItems` replaces its result. The source's branches have not been stored. */
   openSource(knownItems: unknown): BranchSource | StreamSource {
-    const { host, values, visit } = this.host.owned
+    const { host, older, run, values, visit } = this.host.owned
     const { kind, labelOf, mayReadInput, read, visit: attempt } = this.list
     const { payload, place } = visit.transition
     const { codecs, graph } = host.code
@@ -129,9 +130,13 @@ export class ListAttempt {
     this.valueWriter = new ValueWriter(roots, decodeRoots, graph.version)
     const result = knownItems === undefined ? read() : { items: knownItems }
     const nameOf = this.makeNamer()
+    // Releases up to 0.12.0 numbered items with the same name. Renaming them in mid-step would change their keys.
+    const hasOldKeys = older?.hasBegunStep(run.seq) || older?.repeatedWork(run.seq) !== undefined
+    const checkName = hasOldKeys ? undefined : makeUniqueNameCheck(attempt)
     this.call = result.call
     const source = makeItemSource(attempt, result, (item, index, isUnneeded) => {
       const label = labelOf(item, index, isUnneeded)
+      if (!isUnneeded) checkName?.(label)
       return { index, label, named: nameOf(label), kind }
     })
     if (source instanceof StreamSource && attempt.node.hasFinalWork) {

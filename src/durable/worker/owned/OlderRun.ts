@@ -18,6 +18,8 @@ export interface OlderRun {
   readonly outdatedRows: ReadonlyArray<PartKey>
   /** The numbers of the loaded step's rows whose undo had begun, although no undo record lists them. */
   readonly interruptedUndos: ReadonlySet<number>
+  /** Whether a release up to 0.12.0 may have begun step `seq`. The answer is the same in every process. */
+  hasBegunStep(seq: number): boolean
   /** Returns the step whose idempotency keys step `seq` has inherited, if there is one. */
   repeatedWork(seq: number): EarlierWork | undefined
   /** Whether a later step may still inherit keys. */

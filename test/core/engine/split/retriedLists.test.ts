@@ -65,21 +65,21 @@ it("mutating a `forEach` item does not change the item's idempotency key on a re
   expect((await runLogged(Job.implement({ Work }).run(0))).result).toBe(1)
 })
 
-// The retry's list is shorter, so the second item moves into the position of the completed first one.
-it("a retried `forEach` does not mistake an unfinished item for a completed item with the same `name`", async () => {
-  const sent = new Map<string, string>()
+// A retry's shorter list would otherwise give the second item the key of the first.
+it("a `forEach` dies before it starts a second item with the same `name`", async () => {
+  const started: Array<string> = []
   const Work = Job.forEach(
     "Work",
-    ({ attempt }) => (attempt === 1 ? [a, b] : [b]),
-    function* ({ attempt, item, run }) {
-      if (attempt === 1 && item === b) yield* Effect.fail("busy")
-      sent.set(`${run.idempotencyKey}/${item.id}`, item.id)
-    },
-    { name: () => "customer" }
+    () => [a, c, b],
+    ({ item }) => void started.push(item.id),
+    { name: ({ item }) => (item === c ? "other" : "secret") }
   )
-    .join(Join.all, ({ to }) => to.Done([...sent.values()]))
+    .join(Join.all, ({ to }) => to.Done(0))
     .retry({ times: 1 })
-  expect((await runLogged(Job.implement({ Work }).run(0))).result).toEqual(["a", "b"])
+  const defect = await Effect.runPromise(Effect.catchDefect(Job.implement({ Work }).run(0), Effect.succeed))
+  expect(String(defect)).toMatch(/Items 0 and 2 of state 'Work' in workflow 'Job' have the same `name`/)
+  expect(String(defect)).not.toContain("secret")
+  expect(started).toEqual(["a", "c"])
 })
 
 it("retrying a `forEach` does not require its items to be serializable", async () => {

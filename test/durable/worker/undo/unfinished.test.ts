@@ -72,9 +72,9 @@ describe("cancelling runs after a shutdown", () => {
 
 // A shutdown interrupts both items, and the `forEach` fails after the restart.
 it.effect.each<
-  [what: string, items: ReadonlyArray<string | ReadonlyArray<string>>, options: { readonly name?: () => string }]
+  [what: string, items: ReadonlyArray<string | ReadonlyArray<string>>, options: { readonly name?: (context: { readonly index: number }) => string }]
 >([
-  ["strings that share a `name`", ["card:a", "card:b"], { name: () => "card" }],
+  ["named strings", ["card:a", "card:b"], { name: ({ index }) => `card ${index}` }],
   ["arrays", [["card:a"], ["card:b"]], {}]
 ])(
   "a `forEach` compensates all of its interrupted items if it fails after a restart and is cancelled (kind of items: %s)",
