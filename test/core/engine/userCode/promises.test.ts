@@ -252,7 +252,7 @@ describe("`store` and `emit` in non-Effect handlers", () => {
     })
   )
 
-  it.effect("using `store` or `emit` after the handler has returned logs one warning per state", () =>
+  it.effect("using `store` or `emit` after the handler has returned logs one warning for each run and state", () =>
     Effect.gen(function* () {
       const lines: Array<unknown> = []
       const late: Array<() => unknown> = []
@@ -267,11 +267,12 @@ describe("`store` and `emit` in non-Effect handlers", () => {
       const logger = Logger.layer([Logger.make(({ message }) => void lines.push(`${message}`))])
       yield* Effect.provide(Effect.replicateEffect(Order.implement({ Pay, Ship }).run(), 2), logger)
       expect(lines).toEqual([])
-      for (const write of late) write()
-      expect(lines).toEqual([
+      for (const write of [...late, ...late]) write()
+      const warnings = [
         expect.stringMatching(/state 'Pay' in workflow 'Order'.*after it has returned.*await that work/),
         expect.stringContaining("state 'Ship'")
-      ])
+      ]
+      expect(lines).toEqual([...warnings, ...warnings])
     })
   )
 

@@ -35,7 +35,7 @@ it.live.each(Struct.keys(sources))("a duplicate blocks the run until a deploy re
 it.live.each(Struct.keys(sources))("a step that 0.12.0 began keeps its numbered names (source: %s)", (source) =>
   playBills(function* ({ bank, memory }) {
     yield* start
-    for (const run of memory.runs.values()) run.oldSeq = 0
+    for (const run of memory.runs.values()) Object.assign(run, { oldSeq: 0 })
     yield* boot(workersOf(bank, source, "aba"))
     expect((yield* billAfter(5)).status).toBe("done")
     expect(bank.calls.map(({ key }) => key.split(".").at(-1))).toEqual(["a", "b", "a~2"])

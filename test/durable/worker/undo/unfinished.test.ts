@@ -72,7 +72,11 @@ describe("cancelling runs after a shutdown", () => {
 
 // A shutdown interrupts both items, and the `forEach` fails after the restart.
 it.effect.each<
-  [what: string, items: ReadonlyArray<string | ReadonlyArray<string>>, options: { readonly name?: (context: { readonly index: number }) => string }]
+  [
+    what: string,
+    items: ReadonlyArray<string | ReadonlyArray<string>>,
+    options: { readonly name?: (context: { readonly index: number }) => string }
+  ]
 >([
   ["named strings", ["card:a", "card:b"], { name: ({ index }) => `card ${index}` }],
   ["arrays", [["card:a"], ["card:b"]], {}]
