@@ -26,7 +26,8 @@ const withBranchForms = (original: Step, dice: Dice): Step => {
 const withForms = (step: Step, dice: Dice): Step => ({
   ...dice.features<Step>({
     giveUp: [needsApproval(step) ? 0 : 0.15, "next", "refuse"],
-    guardedBy: [step.kind === "wait" ? 0 : 0.2, "breaker", "bulkhead", "limiter"]
+    // A rate limit around a poll is rejected.
+    guardedBy: [step.kind === "wait" ? 0 : 0.2, "breaker", "bulkhead", step.kind === "poll" ? "breaker" : "limiter"]
   }),
   ...(hasBranches(step) ? withBranchForms(step, dice) : step),
   ...dice.features<Step>({ timeout: [step.timeout === "all" ? 0.3 : 0, "date"] })
