@@ -94,7 +94,7 @@ describe.each(["async functions", "Effect"])("the user guide's examples (code st
   it("the order example refunds a charge when the run times out before the bank confirms the charge", async () => {
     const { bank, books, charge, order } = await money(form)
     bank.charge = (cents: number, key: string) => charge(cents, key).then(down)
-    const report = await survives(order, 4000, { ...books, timeout: "1 minute" })
+    const report = await survives(order, 4000, { ...books, timeout: "1 minute", onBlocked: () => undefined })
     expect(report).toMatchObject({ run: { reason: expect.stringContaining("RunTimeout") }, effects: [4000, -4000] })
   })
 

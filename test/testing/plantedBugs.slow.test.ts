@@ -204,20 +204,22 @@ const judge = (plan: Plan, setup: Setup, isWrong: boolean): Promise<string> => {
   return verdictOf(provided, (effects) => String(effects) === String(plan.ledger))
 }
 
-const advice = /^warns: A run of this crash test may see .*`reset`.*Layer\.fresh.*$/
+const advice = /a run may see what an earlier run left behind.*`reset`.*Layer\.fresh/
 
 describe.each(Object.entries(plans))("a payment with %s", (name, plan) => {
   // The whole table takes minutes, so CI runs only its first column, and the row that depends most on the setup.
   const columns = isLong || name === "a mark before the charge" ? setups : setups.slice(0, 1)
 
-  it.each(columns)("the test fails or names the cure, unless a stated limit applies (%j)", async (setup) => {
+  it.each(columns)("the test fails, unless a stated limit applies (%j)", async (setup) => {
     const isLimited = plan.limit === "async" ? setup.async : plan.limit === "variable" && !setup.cacheInProcess
-    const verdict = await judge(plan, setup, true)
-    if (setup.leaks) expect(verdict).toMatch(new RegExp(`^fails|${advice.source}`))
-    else expect(verdict).toMatch(isLimited ? /^(fails|passes)/ : /^fails/)
+    const verdict = judge(plan, setup, true)
+    if (setup.leaks) await expect(verdict).rejects.toThrow(advice)
+    else expect(await verdict).toMatch(isLimited ? /^(fails|passes)/ : /^fails/)
   })
 
-  it.each(columns)("its correct twin passes, with advice only if the ledger is shared (%j)", async (setup) => {
-    expect(await judge(plan, setup, false)).toMatch(setup.leaks ? advice : /^passes$/)
+  it.each(columns)("its correct twin passes, unless the ledger is shared (%j)", async (setup) => {
+    const verdict = judge(plan, setup, false)
+    if (setup.leaks) await expect(verdict).rejects.toThrow(advice)
+    else expect(await verdict).toBe("passes")
   })
 })
